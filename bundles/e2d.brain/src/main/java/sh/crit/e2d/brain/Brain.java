@@ -35,7 +35,7 @@ public final class Brain {
     return seen.state().stance() == Stance.PAUSED ? paused(decision) : decision;
   }
 
-  /** What is wrong with the nodes that are present, the most urgent first. */
+  /** Returns the health problems of the reachable nodes, the most urgent first. */
   public static List<HealthProblem> healthProblems(
       ClusterSpec spec, Observation seen, long nowNanos) {
     if (!seen.hasMeasurements()) {
@@ -44,25 +44,25 @@ public final class Brain {
     return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).checkup().healthProblems();
   }
 
-  /**
-   * The zones of this node and of those that it has heard, by peer URL, as far as they are known.
-   */
+  /** Returns the known zones of this node and of the peers that it has heard from, by peer URL. */
   public static Map<String, String> zones(ClusterSpec spec, Observation seen, long nowNanos) {
     return new Zones(new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos)).known();
   }
 
-  /** A warning if one zone holds a majority of the voters, although there are others. */
+  /**
+   * Returns a warning if one zone holds a majority of the voters, although there are other zones.
+   */
   public static Optional<String> crowdedZone(ClusterSpec spec, Observation seen, long nowNanos) {
     RuleContext context = new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos);
     return context.cluster().flatMap(new Zones(context)::crowded);
   }
 
-  /** The other nodes that would take a free seat. */
+  /** Returns the other nodes that would join if the cluster needed another voter. */
   public static List<NodeInfo> spares(ClusterSpec spec, Observation seen, long nowNanos) {
     return Tenures.spares(new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos));
   }
 
-  /** The nodes that were heard once, and are known never to return. */
+  /** Returns the nodes that were once reachable and are known never to return. */
   public static List<NodeInfo> gone(ClusterSpec spec, Observation seen, long nowNanos) {
     return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).gone();
   }

@@ -55,7 +55,7 @@ public record ClusterSpec(
         false);
   }
 
-  /** With what the operator says about this node's machine. */
+  /** Returns a copy with the operator's settings for this node's machine. */
   public ClusterSpec withMachine(String inZone, boolean volumeIsKept) {
     return new ClusterSpec(
         requiredClusterSize,
@@ -73,7 +73,7 @@ public record ClusterSpec(
         sizeUndecided);
   }
 
-  /** With another answer to whether the size is only a default. */
+  /** Returns a copy with {@code sizeUndecided} changed. */
   public ClusterSpec withSizeUndecided(boolean undecided) {
     return new ClusterSpec(
         requiredClusterSize,
@@ -91,7 +91,7 @@ public record ClusterSpec(
         undecided);
   }
 
-  /** With another choice of who recovers the cluster. */
+  /** Returns a copy with {@code operatorRecovers} changed. */
   public ClusterSpec withOperatorRecovering(boolean operator) {
     return new ClusterSpec(
         requiredClusterSize,
@@ -109,7 +109,7 @@ public record ClusterSpec(
         sizeUndecided);
   }
 
-  /** With another answer to whether the node acts on unhealthy members. */
+  /** Returns a copy with {@code heals} changed. */
   public ClusterSpec withHealing(boolean acts) {
     return new ClusterSpec(
         requiredClusterSize,
@@ -127,7 +127,7 @@ public record ClusterSpec(
         sizeUndecided);
   }
 
-  /** With another answer to whether nodes send each other backups. */
+  /** Returns a copy with {@code sendsBackups} changed. */
   public ClusterSpec withSendingBackups(boolean sends) {
     return new ClusterSpec(
         requiredClusterSize,
@@ -146,8 +146,8 @@ public record ClusterSpec(
   }
 
   /**
-   * For a node whose data may come from another machine. That one may only be restarting, and would
-   * lose its place to a copy.
+   * Returns a copy that says whether this node's data may come from another machine. That machine
+   * may only be restarting, and would lose its membership to a clone of its disk.
    */
   public ClusterSpec withDataOfAnotherMachine(boolean other) {
     return new ClusterSpec(
@@ -167,8 +167,8 @@ public record ClusterSpec(
   }
 
   /**
-   * How long a node that is not where its member is listed listens for another one with the same
-   * data.
+   * How long a node whose member is listed at another address waits to see whether another node has
+   * the same data.
    */
   public Duration listening() {
     return hasDataOfAnotherMachine ? healthTimeout : presence;
@@ -179,7 +179,10 @@ public record ClusterSpec(
     return voters / 2 + 1;
   }
 
-  /** What further failures would mean, in words, when so many of the voters answer. */
+  /**
+   * Describes how many more failures the cluster tolerates when the given number of its voters
+   * answer.
+   */
   public static String tolerance(long answering, long voters) {
     long spare = answering - quorum(voters);
     if (spare < 0) {

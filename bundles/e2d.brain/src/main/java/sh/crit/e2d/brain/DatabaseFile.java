@@ -3,9 +3,9 @@ package sh.crit.e2d.brain;
 import java.time.Duration;
 
 /**
- * The database file of a member. It never shrinks by itself: etcd reuses the pages of deleted keys
- * and old revisions, and only defragmentation gives them back. etcd compares the size of the file,
- * not its content, with the quota.
+ * The database file of a member. The file never shrinks automatically: etcd reuses the pages of
+ * deleted keys and old revisions, and only defragmentation releases them. etcd compares the size of
+ * the file, not its content, with the quota.
  *
  * @param size bytes of the file
  * @param inUse bytes that defragmentation would leave
@@ -14,7 +14,7 @@ import java.time.Duration;
 public record DatabaseFile(long size, long inUse, long quota) {
   private static final long MIB = 1 << 20;
 
-  /** Defragmentation stops the member for a moment, which less free space is not worth. */
+  /** The least free space that justifies a defragmentation, which briefly stops the member. */
   private static final long MIN = 64 * MIB;
 
   private static final long MUCH = 200 * MIB;
@@ -26,17 +26,23 @@ public record DatabaseFile(long size, long inUse, long quota) {
     return Math.max(0, size - inUse);
   }
 
-  /** About how long the member is away when it is defragmented, on a small machine. */
+  /** Estimates how long the member is unavailable during defragmentation, on a small machine. */
   public Duration outage() {
     return copyTime().plusSeconds(1);
   }
 
-  /** The part of the outage in which the data is copied. A running etcd needs no more. */
+  /**
+   * The part of the outage in which the data is copied. Online defragmentation takes only this
+   * long.
+   */
   public Duration copyTime() {
     return Duration.ofSeconds(1 + inUse / BYTES_PER_SECOND);
   }
 
-  /** How long to wait for a running etcd. It reports no progress, and continues after this time. */
+  /**
+   * How long to wait for an online defragmentation. etcd reports no progress, and keeps working
+   * after this timeout.
+   */
   public Duration onlineTimeout() {
     return outage().multipliedBy(20).plusMinutes(15);
   }
@@ -46,7 +52,9 @@ public record DatabaseFile(long size, long inUse, long quota) {
     return quota > 0 && size >= quota / 5 * 4;
   }
 
-  /** Whether writes are possible again, for more than a moment. */
+  /**
+   * Whether the file is far enough below the quota for writes to succeed for more than a moment.
+   */
   public boolean hasSpace() {
     return quota <= 0 || size <= quota / 20 * 19;
   }
@@ -58,8 +66,8 @@ public record DatabaseFile(long size, long inUse, long quota) {
   }
 
   /**
-   * The shortest time between two defragmentations. Where keys come and go, the file soon has its
-   * previous size again, and nothing was gained.
+   * The minimum time between two defragmentations. If keys are constantly created and deleted, the
+   * file soon regains its previous size, and nothing is gained.
    *
    * @param full whether etcd accepts no writes because of its quota
    */

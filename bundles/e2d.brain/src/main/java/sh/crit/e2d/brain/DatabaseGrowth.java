@@ -18,13 +18,21 @@ public record DatabaseGrowth(List<Sample> samples) {
   private static final long BETWEEN = Duration.ofMinutes(10).toNanos();
   private static final long WINDOW = Duration.ofHours(12).toNanos();
 
-  /** Each compaction frees space, so that a shorter time shows no trend. */
+  /**
+   * The minimum observation time. A shorter one shows no trend, because each compaction frees
+   * space.
+   */
   private static final long MIN = Duration.ofHours(2).toNanos();
 
-  /** A pace is expected to last for so many times as long as it was observed. */
+  /**
+   * A growth rate is extrapolated for at most this multiple of the time for which it was observed.
+   */
   private static final long TRUST = 24;
 
-  /** Less than this part of the quota tells nothing: many clusters are filled at their start. */
+  /**
+   * No forecast is made below 1/PART of the quota, because many clusters are filled with data right
+   * after their start.
+   */
   private static final long PART = 10;
 
   /**
@@ -54,7 +62,9 @@ public record DatabaseGrowth(List<Sample> samples) {
     return samples.get(samples.size() - 1);
   }
 
-  /** The time from the last sample until the quota is reached; empty if that is not in sight. */
+  /**
+   * The time from the last sample until the quota is reached; empty if that cannot be predicted.
+   */
   public Optional<Duration> untilFull(long quota) {
     if (quota <= 0 || samples.isEmpty() || last().inUse() < quota / PART) {
       return Optional.empty();

@@ -25,7 +25,8 @@ public record Decision(
     List<String> refused,
     Memory memory) {
   /**
-   * The start of the text while the node pauses between two attempts. The rest differs each time.
+   * The prefix of the message that is shown during the backoff between two attempts. The rest of
+   * the message differs each time.
    */
   public static final String NEXT_ATTEMPT = "the next attempt to ";
 

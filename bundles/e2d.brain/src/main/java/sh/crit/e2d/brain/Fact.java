@@ -25,12 +25,12 @@ public sealed interface Fact<T> {
     return this instanceof Unknown<T> unknown ? unknown.reason() : "";
   }
 
-  /** Whether it is unknown only because it is still being found out. */
+  /** Whether the value is unknown only because it is still being determined. */
   default boolean isPending() {
     return this instanceof Unknown<T> unknown && unknown.pending();
   }
 
-  /** This fact if it is young enough, otherwise an unknown one. */
+  /** Returns this fact if it is recent enough, otherwise an unknown fact. */
   default Fact<T> within(long maxAgeNanos, long nowNanos) {
     if (nowNanos - atNanos() <= maxAgeNanos || this instanceof Unknown<T>) {
       return this;
@@ -49,7 +49,7 @@ public sealed interface Fact<T> {
   /**
    * A value that could not be observed, with the reason.
    *
-   * @param pending whether it is still being found out
+   * @param pending whether the value is still being determined
    */
   record Unknown<T>(String reason, String source, long atNanos, boolean pending)
       implements Fact<T> {

@@ -7,10 +7,12 @@ import java.util.TreeMap;
 /**
  * What a node remembers about unhealthy members.
  *
- * @param leaderSince by the current term, since when this member would lead much better than the
- *     leader
- * @param unattendedSince by the current term, since when the leader's node has not been present
- * @param uselessSince by member ID, since when a voter has served nobody; kept by the leader's node
+ * @param leaderSince since when this member would be a much better leader than the current one,
+ *     keyed by the current term
+ * @param unattendedSince since when the leader's node has been unreachable, keyed by the current
+ *     term
+ * @param uselessSince since when a voter has served no clients, by member ID; kept by the leader's
+ *     node
  */
 public record HealthHistory(
     Map<Long, Long> leaderSince,
@@ -27,10 +29,10 @@ public record HealthHistory(
   }
 
   /**
-   * The time after its own health problem in which this member does not take the leadership.
+   * The period after a health problem in which this member does not take over the leadership.
    *
-   * @param unhealthyNanos when it was last unhealthy
-   * @param terms how many terms it has led while it was unhealthy
+   * @param unhealthyNanos when the member was last unhealthy
+   * @param terms in how many terms it was the leader while unhealthy
    * @param lastTerm the last of those terms
    */
   public record Probation(long unhealthyNanos, long untilNanos, int terms, long lastTerm) {

@@ -5,14 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Since when members of the cluster have had failures, as this node sees them. Only time counts in
- * which it saw a quorum and observed regularly. After a suspension, the count starts from zero.
+ * Since when members of the cluster have been failing, as seen by this node. Time counts only while
+ * the node sees a quorum and observes regularly. After a suspension, the count starts from zero.
  *
- * @param absentSince by member ID, since when a member has neither been heard nor answered
- * @param learnerSince by member ID, since when a learner has not been promoted
- * @param lookedNanos the last observation of this node
- * @param quorumNanos when it last saw a cluster with a quorum, under any leader; before that, when
- *     it started to observe
+ * @param absentSince by member ID, since when neither the member's node nor its etcd has been
+ *     reachable
+ * @param learnerSince by member ID, since when a learner has been waiting for promotion
+ * @param lookedNanos the time of this node's last observation
+ * @param quorumNanos when this node last saw a cluster with a quorum, under any leader; until then,
+ *     when it started to observe
  */
 public record MemberFailures(
     Map<Long, Long> absentSince, Map<Long, Long> learnerSince, long lookedNanos, long quorumNanos) {

@@ -54,7 +54,7 @@ public record Memory(
         Turnover.NONE);
   }
 
-  /** Of a node that begins to hear others only now. */
+  /** Returns a copy for a node that starts listening for peers at the given time. */
   public Memory listeningSince(long nowNanos) {
     return new Memory(
         nowNanos,
@@ -128,7 +128,7 @@ public record Memory(
         turnover);
   }
 
-  /** With the history of the local data. */
+  /** Returns a copy with {@code hadData} and {@code bootstrappedHere} changed. */
   public Memory withPast(boolean data, boolean bootstrapped) {
     return new Memory(
         startedNanos,

@@ -11,23 +11,23 @@ import sh.crit.e2d.internal.cluster.Placement;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * What a node must never forget, so it is saved on disk.
+ * The state that a node must never forget, and therefore saves on disk.
  *
- * @param name its member name; empty until it has one
- * @param bootstrap its promises to bootstrap clusters
- * @param stance whether the operator wants it to take part
+ * @param name the member name; empty until the node has one
+ * @param bootstrap the node's promises to bootstrap clusters
+ * @param stance whether the operator wants the node to take part
  * @param heldData whether member data existed here that this node has not moved aside since
  * @param removedBy the cluster that removed this node and may still exist; 0 for none, and as soon
  *     as there is member data here again
- * @param startEmpty whether the operator ordered an empty cluster, whatever a backup store holds;
- *     reset when one is bootstrapped
+ * @param startEmpty whether the operator requested an empty cluster, regardless of what a backup
+ *     store holds; reset when a cluster is bootstrapped
  * @param recoveries recoveries of the cluster whose data is here; some may only have been started
  *     before a crash, and some may have given up this data
- * @param inPlaceRestore the order to restore a backup in place, until it is carried out or
+ * @param inPlaceRestore the request to restore a backup in place, until it is carried out or
  *     withdrawn
- * @param machine the machine for which the name was invented, until this node has used the name in
+ * @param machine the machine for which the name was generated, until this node has used the name in
  *     a cluster; empty for all other names
- * @param promisedTo the node that may have recovered the cluster without the data here, because
+ * @param promisedTo the node that may have recovered the cluster without the local data, because
  *     this node has agreed to that; empty for none
  * @param placements the machines of the other nodes
  */
@@ -68,7 +68,7 @@ public record NodeState(
     return withName(newName, "");
   }
 
-  /** With a name that was invented for a machine. */
+  /** Returns a copy with a name that was generated for the given machine. */
   public NodeState withName(String newName, String on) {
     return new NodeState(
         newName,
@@ -208,7 +208,7 @@ public record NodeState(
         placements);
   }
 
-  /** With an operation to restore a backup in place, or with none any more. */
+  /** Returns a copy with the given in-place restore request, or with none. */
   public NodeState withInPlaceRestore(Optional<InPlaceRestoreRecord> order) {
     return new NodeState(
         name,
@@ -224,7 +224,7 @@ public record NodeState(
         placements);
   }
 
-  /** Without any promise, because the cluster that they were for is given up. */
+  /** Returns a copy without any bootstrap promise, for when the promised cluster is abandoned. */
   public NodeState withoutPromises() {
     return new NodeState(
         name,
@@ -241,7 +241,8 @@ public record NodeState(
   }
 
   /**
-   * Without an operation to restore a backup in place, unless this node knows that it is decided.
+   * Returns a copy without the in-place restore request, unless this node knows that the restore is
+   * decided.
    */
   public NodeState withoutOffer() {
     return withInPlaceRestore(inPlaceRestore.filter(InPlaceRestoreRecord::decided));

@@ -46,12 +46,15 @@ public record Observation(
     return !etcd.measurements().equals(Measurements.NONE);
   }
 
-  /** Only failures that a user of etcd for this node would fix name this key. */
+  /**
+   * The configuration key that a failure message mentions only if giving this node an etcd user
+   * would fix the failure.
+   */
   private static final String USER_KEY = "etcd.user";
 
   /**
-   * Why etcd's authentication does not let this node see the cluster, which may well serve; empty
-   * if that is not the reason.
+   * Returns why etcd's authentication keeps this node from reading the cluster, which may still be
+   * serving; empty if authentication is not the problem.
    */
   public Optional<String> lockout() {
     return Optional.of(cluster.problem()).filter(problem -> problem.contains(USER_KEY));
@@ -67,10 +70,10 @@ public record Observation(
   /**
    * The local etcd.
    *
-   * @param process whether it runs, and how the last one exited
+   * @param process whether etcd is running, and how its last process exited
    * @param data the data directory; while etcd runs, what etcd reports about itself
    * @param measurements what this node has measured
-   * @param leaderId the leader that etcd named when it last answered; 0 for none
+   * @param leaderId the leader that etcd reported when it last answered; 0 for none
    */
   public record LocalEtcd(
       EtcdProcessState process,
@@ -83,8 +86,9 @@ public record Observation(
     }
 
     /**
-     * Whether this node's requests reach the running etcd, which answers them or stays silent. If
-     * they fail at the network, at TLS or at etcd's limit of open files, it may well serve others.
+     * Whether this node's requests reach the running etcd, whether or not it answers them. If they
+     * fail because of the network, TLS or etcd's limit of open files, etcd may still be serving
+     * other clients.
      */
     public boolean isReached() {
       return measurements.progress().pid() == process.pid()
@@ -92,8 +96,8 @@ public record Observation(
     }
 
     /**
-     * The exit of etcd, if it refused the current data. That counts more than what this node sees
-     * in the data, because etcd reads more of it.
+     * Returns the last exit of etcd if it rejected the current data. That outweighs this node's own
+     * inspection of the data, because etcd reads more of it.
      */
     public Optional<EtcdExit> refusal() {
       return running()
@@ -106,10 +110,12 @@ public record Observation(
    * The other nodes.
    *
    * @param discovered the gossip addresses from discovery, resolved
-   * @param sightings every peer heard, by name and instance, including silent ones
-   * @param heartbeats when members' etcds last answered this node; only those that were asked
-   * @param signs of a cluster that has replaced the local one
-   * @param platform what is known of the machines
+   * @param sightings every peer that was ever heard from, by name and instance, including
+   *     unreachable ones
+   * @param heartbeats when the etcd of each member last answered this node; only for members that
+   *     were asked
+   * @param signs the evidence that another cluster has replaced the local one
+   * @param platform what is known about the machines
    */
   public record Peers(
       Fact<List<HostPort>> discovered,

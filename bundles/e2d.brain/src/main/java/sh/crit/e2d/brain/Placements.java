@@ -16,14 +16,14 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Placement;
 
 /**
- * Keeps the record of which node ran on which machine, and of which machines are gone. A placement
- * without a machine is about one run of a node, which only the operator can declare gone.
+ * Tracks which node ran on which machine, and which machines are gone. A placement without a
+ * machine refers to one run of a node, which only the operator can declare gone.
  *
- * <p>Platforms soon forget terminated machines, so each node saves where it has heard the others,
- * and tells later nodes.
+ * <p>Platforms soon forget terminated machines, so each node saves the machines of its peers and
+ * passes them on to nodes that start later.
  */
 public final class Placements {
-  /** Marks the instance of a placement that stands for every node on one machine. */
+  /** The instance prefix of a placement that stands for every node on one machine. */
   private static final String ANY_NODE_ON = "machine:";
 
   private final Observation seen;
@@ -47,12 +47,12 @@ public final class Placements {
         .map(PeerSighting::info);
   }
 
-  /** What this node has saved, and what the present nodes tell. */
+  /** Returns the placements that this node has saved and those that reachable nodes report. */
   public Stream<Placement> all() {
     return Stream.concat(seen.state().placements().stream(), told.stream());
   }
 
-  /** What this node has to remember now. */
+  /** Returns the placements that this node must save. */
   public List<Placement> toSave() {
     Map<String, Placement> known = new TreeMap<>();
     told.stream().filter(p -> p.machine().isEmpty() && p.gone()).forEach(p -> known.put(key(p), p));
@@ -78,8 +78,8 @@ public final class Placements {
   }
 
   /**
-   * What this node tells the others. Without a cluster it adds the nodes that it misses, so that
-   * one order on any node can give up all of them.
+   * Returns the placements that this node sends to its peers. Without a cluster, it adds the
+   * missing nodes, so that one command on any node can give up all of them.
    */
   public List<Placement> toTell() {
     List<Placement> saved = seen.state().placements();
@@ -121,7 +121,10 @@ public final class Placements {
         .toList();
   }
 
-  /** Whether somebody knows it to be gone, and neither gossip nor the platform contradicts that. */
+  /**
+   * Whether some node knows that the placement is gone, and neither gossip nor the platform
+   * contradicts that.
+   */
   public boolean isGone(Placement placement) {
     return !isPresent(placement)
         && seen.peers().platform().machines().value().orElse(List.of()).stream()
@@ -151,7 +154,10 @@ public final class Placements {
     return node.machine().map(MachineInfo::id).filter(id -> !id.isEmpty());
   }
 
-  /** A node may not know its machine. The address of an unreachable node may be reused. */
+  /**
+   * Returns the machine of a peer. If the peer does not announce one, it is looked up by address,
+   * but only while the peer is reachable, because the address may be reused.
+   */
   private Optional<String> machineOf(PeerSighting sighting) {
     return announced(sighting.info())
         .or(() ->
@@ -162,7 +168,10 @@ public final class Placements {
                 .map(CloudMachine::id));
   }
 
-  /** A node that joins is a member before it can tell, and may be killed in between. */
+  /**
+   * Returns the member ID of a peer. Falls back to the member lists, because a joining node is a
+   * member before it can announce that, and may be killed in between.
+   */
   private Optional<Long> memberOf(PeerSighting sighting) {
     NodeInfo node = sighting.info();
     return node.data().isIntact()
@@ -176,7 +185,10 @@ public final class Placements {
             .findFirst();
   }
 
-  /** A placement is kept while a sighting or the local data may ask for it. */
+  /**
+   * Whether to keep a placement, which is the case while a sighting or the local data may refer to
+   * it.
+   */
   private boolean matters(Placement placement) {
     if (placement.instance().startsWith(ANY_NODE_ON)) {
       return seen.cluster().value().isEmpty();

@@ -8,14 +8,14 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 
 /**
- * What the platform behind discovery says about machines.
+ * What the discovery provider's platform reports about machines.
  *
- * @param machines those that match the discovery, and those that are gone; pending until the
+ * @param machines the machines that match the discovery, and those that are gone; pending until the
  *     platform has been asked once
  * @param own this node's machine when it was last listed
  * @param notice what is planned for this node's machine
- * @param shuttingDown whether the node has been told to stop
- * @param unlisted the machines that the store's record names and discovery does not match
+ * @param shuttingDown whether the node has been asked to stop
+ * @param unlisted the machines that the store's record lists and discovery does not match
  */
 public record PlatformReport(
     Fact<List<CloudMachine>> machines,
@@ -48,7 +48,9 @@ public record PlatformReport(
         .toList();
   }
 
-  /** The machine of a node that runs. Empty if two networks have a machine at that address. */
+  /**
+   * Returns the machine of a running node. Empty if two networks have a machine at that address.
+   */
   public Optional<CloudMachine> at(HostPort gossip) {
     List<CloudMachine> found =
         existing().stream()
@@ -66,7 +68,8 @@ public record PlatformReport(
   }
 
   /**
-   * Whether this node's machine stays. A platform that fails or lists nobody holds no node back.
+   * Returns whether this node's machine is staying. If the platform fails or lists no running
+   * machine, that does not block the node.
    */
   public MachineInfo.Tenure tenure(HostPort self) {
     if (notice != MachineNotice.NONE) {

@@ -19,10 +19,9 @@ import sh.crit.e2d.internal.cluster.BackupState;
  *     starts again
  * @param rejected backups that are damaged, or that no node can read; forgotten when etcd starts
  *     again
- * @param offeredNanos since when this node has offered its own order to restore a backup, without a
- *     decision
- * @param untoldSince instances of nodes that have not announced yet which backups they can read,
- *     and since when this node waits for each
+ * @param offeredNanos since when this node has offered its own restore request, without a decision
+ * @param untoldSince the instances of nodes that have not yet announced which backups they can
+ *     read, and since when this node has waited for each
  */
 public record RestoreProgress(
     String prepared,
@@ -67,7 +66,10 @@ public record RestoreProgress(
         untoldSince);
   }
 
-  /** With data again, so that the findings about backups are no longer needed. */
+  /**
+   * Returns a copy without the findings about backups, which are not needed once the node has data
+   * again.
+   */
   public RestoreProgress withData() {
     return new RestoreProgress(
         prepared, marked, Optional.empty(), List.of(), offeredNanos, untoldSince);
@@ -78,7 +80,7 @@ public record RestoreProgress(
     return new RestoreProgress(prepared, marked, proven, rejected, sinceNanos, untoldSince);
   }
 
-  /** With other nodes that this one waits for, or none. */
+  /** Returns a copy with {@code untoldSince} changed. */
   public RestoreProgress withUntold(Map<String, Long> sinceNanos) {
     return new RestoreProgress(prepared, marked, proven, rejected, offeredNanos, sinceNanos);
   }

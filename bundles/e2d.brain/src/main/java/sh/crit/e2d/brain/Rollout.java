@@ -15,17 +15,17 @@ import sh.crit.e2d.internal.cluster.PodSet.Pod;
 
 /**
  * Decides how the cluster follows its StatefulSet: which outdated pod is replaced next, and which
- * member is removed because the set has shrunk. Every node decides by the same rules, so that an
- * update does not depend on a node that it has broken.
+ * member is removed because the set has shrunk. Every node applies the same rules, so that an
+ * update never depends on a node that the update has broken.
  *
  * @param self the name of the node that decides
  * @param stopping whether that node is shutting down, and so will not join again
- * @param unchanged for how long each pod has been seen as it is now
+ * @param unchanged for how long each pod has been in its current state
  * @param cluster empty without a quorum
- * @param nodes the nodes that are reachable, including this one, by their names
+ * @param nodes the reachable nodes, including this one, by name
  * @param answering the names of the members whose etcd answers, with or without a quorum
- * @param serving those of them that answer a read through the quorum, so that they have caught up
- * @param paused the nodes that were paused when they were last heard
+ * @param serving the members that answer a quorum read, and so have caught up
+ * @param paused the nodes that were paused when they were last reachable
  */
 public record Rollout(
     String self,
@@ -38,17 +38,22 @@ public record Rollout(
     Set<String> serving,
     List<String> paused) {
 
-  /** Lets a Service take up a new pod, and exposes one that fails right after its start. */
+  /**
+   * Gives a Service time to route to a new pod, and reveals a pod that fails right after its start.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
-  /** For a node that runs but does not serve, because it may be starting or catching up. */
+  /**
+   * How long to wait for a node that runs but does not serve, because it may be starting or
+   * catching up.
+   */
   private static final Duration SERVING_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * What a node says.
+   * The state that a node reports.
    *
-   * @param restoring whether it takes part in a restore
-   * @param unreached the members that it does not reach by their names
+   * @param restoring whether the node takes part in a restore
+   * @param unreached the members that the node cannot reach by their names
    */
   public record Peer(boolean etcdRunning, boolean restoring, List<String> unreached) {}
 
@@ -58,7 +63,7 @@ public record Rollout(
   /** Nothing can be done yet, for the reason in this line. */
   public record Defer(String line) implements Move {}
 
-  /** Evicts a pod, which Kubernetes then makes again. */
+  /** Evicts a pod, which Kubernetes then recreates. */
   public record Replace(Pod pod) implements Move {}
 
   /** Removes the member of a pod that is not wanted any more. */
@@ -71,13 +76,16 @@ public record Rollout(
       return update();
     }
     Move shrinking = shrink(surplus);
-    // A broken pod may be what the removal waits for.
+    // The removal may be waiting for a broken pod, so a replacement may go first.
     return shrinking instanceof Defer
         ? update().filter(Replace.class::isInstance).or(() -> Optional.of(shrinking))
         : Optional.of(shrinking);
   }
 
-  /** The name of a member's pod. One that never started has it only in its peer URL. */
+  /**
+   * Returns the name of a member's pod. If the member never started, the name is only in its peer
+   * URL.
+   */
   public static String podOf(Member member) {
     return member.name().isEmpty()
         ? member.peerUrls().get(0).replaceFirst("^[a-z]+://([^.:]*).*", "$1")
@@ -90,8 +98,9 @@ public record Rollout(
   }
 
   /**
-   * Members that are down go first, so no removal leaves a smaller share of working voters than the
-   * last one does. A member that serves is left to its own node, which would otherwise join again.
+   * Picks the next surplus member to remove. Members that are down go first, so that no removal
+   * leaves a smaller share of working voters than the final one. A serving member is removed only
+   * by its own node, which would otherwise join again.
    */
   private Move shrink(List<Member> surplus) {
     String removal =
@@ -111,7 +120,10 @@ public record Rollout(
         .orElse(new Defer(removal + "each member leaves when its pod stops"));
   }
 
-  /** Broken pods come first and the leader last; otherwise the highest number begins. */
+  /**
+   * Picks the next pod to update: broken pods first, the leader last, and otherwise the highest
+   * ordinal first.
+   */
   private Optional<Move> update() {
     List<Pod> outdated =
         wantedPods()
@@ -134,9 +146,10 @@ public record Rollout(
     return new Defer("the update of pod " + pod.name() + ": " + obstacle(pod).orElseThrow());
   }
 
-  /** Whether stopping this pod takes nothing from a quorum, or from the chance to regain one. */
+  /** Whether this pod can be stopped without weakening the quorum or the chance to regain one. */
   private boolean isDown(Pod pod) {
-    // If a member is not reached or a node not heard, it may be this one that is cut off.
+    // An unreachable member or node is not enough evidence, because this node may be the one that
+    // is cut off.
     if (cluster.isPresent()) {
       long others = voters().map(Rollout::podOf).filter(serving::contains).count();
       return !pod.ready()
@@ -170,7 +183,7 @@ public record Rollout(
         : Optional.of("it is not ready, and has " + HumanText.duration(time) + " to recover");
   }
 
-  /** A template gets a second pod only when it has worked in one. */
+  /** Blocks the update of a second pod until the new template has worked in one pod. */
   private Optional<String> whileUnproven() {
     boolean proven =
         wantedPods()
@@ -210,7 +223,7 @@ public record Rollout(
     if (!serving.contains(name)) {
       return Optional.of(answering.contains(name) ? "is catching up" : "does not answer");
     }
-    // Pods that serve but fail a wrong probe must not wait for each other.
+    // Pods that serve but fail a misconfigured readiness probe must not wait for each other.
     if (!pod.get().ready() && away.ready()) {
       return Optional.of("is not ready");
     }

@@ -46,15 +46,15 @@ public enum Situation {
   CONTRADICTION(19),
   /** All members agree on a smaller cluster. */
   SIZE_REDUCED(20),
-  /** An operator has ordered the cluster back to a backup. */
+  /** An operator has requested that the cluster be restored from a backup. */
   RESTORE_REQUESTED(21),
   /** The cluster lists this member at an address that the node no longer has. */
   ADDRESS_CHANGED(22),
   /** The leader's disk, CPU or links are much worse than this voter's. */
   SICK_LEADER(23),
-  /** The local etcd neither answers nor works. */
+  /** The local etcd neither answers nor makes progress. */
   HUNG_ETCD(24),
-  /** A voter is present but serves nobody, and a spare waits. */
+  /** A voter is reachable but serves no clients, and a spare is waiting. */
   USELESS_MEMBER(25),
   /** The majority of the members contradicts the local data. */
   DATA_DIFFERS(26),
@@ -62,7 +62,7 @@ public enum Situation {
   MACHINE_GOES(27),
   /** The machines of all voters are gone, and this node was a learner or had been removed. */
   VOTERS_GONE(28),
-  /** No cluster runs here, and the backup store names another one as its owner. */
+  /** No cluster runs here, and the backup store records another cluster as its owner. */
   STORE_OWNED(29),
   /** The leader's etcd serves, but its e2d is down. */
   UNATTENDED_LEADER(30);

@@ -12,9 +12,9 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
- * The one thing to do next. Each step can be repeated without harm. Each step that changes a
- * cluster holds the reading that it was based on, so that the reading can be checked again right
- * before.
+ * The one thing to do next. Every step can be repeated safely. A step that changes a cluster holds
+ * the reading that it is based on, so that the reading can be checked again right before the
+ * change.
  */
 public sealed interface Step {
   /** One line for log, plan and explanation. */
@@ -54,8 +54,8 @@ public sealed interface Step {
   }
 
   /**
-   * Fetch the agreed backup and prepare its data beside the data directory. This promises nothing,
-   * and replaces nothing.
+   * Fetch the agreed backup and prepare its data next to the data directory. This makes no promise
+   * and replaces no data.
    */
   record Prepare(Ballot ballot) implements Step {
     @Override
@@ -65,7 +65,7 @@ public sealed interface Step {
   }
 
   /**
-   * Verify a backup before any data is moved aside for it. The catalog may call it verified and be
+   * Verify a backup before any data is moved aside for it. The catalog's "verified" may be
    * outdated, and data that was moved aside cannot be compared any more.
    */
   record Prove(BackupState.Offer backup) implements Step {
@@ -86,7 +86,7 @@ public sealed interface Step {
     }
   }
 
-  /** Revert the commitment after an etcd that stopped before it wrote anything. */
+  /** Revert the commitment because etcd stopped before it wrote anything. */
   record Uncommit(Ballot ballot) implements Step {
     @Override
     public String describe() {
@@ -103,12 +103,12 @@ public sealed interface Step {
   }
 
   /**
-   * Stop a serving etcd and start it again with its data. The brain never decides this step, but
-   * the orders to restart and to upgrade use it.
+   * Stop a serving etcd and start it again with its data. The brain never chooses this step, but
+   * the restart and upgrade commands use it.
    *
-   * @param previous the program to go back to when etcd does not start with the change; empty when
+   * @param previous the binary to roll back to if etcd does not start with the change; empty when
    *     nothing has changed
-   * @param clientUrl this node's own, which shows when etcd serves
+   * @param clientUrl this node's client URL, used to check when etcd serves
    * @param atOnce whether etcd is killed instead of being given time to send its clients elsewhere
    * @param defragment whether the database is defragmented in between
    */
@@ -213,7 +213,7 @@ public sealed interface Step {
     }
   }
 
-  /** Stop etcd, and put into the backup store what its member has beyond it. */
+  /** Stop etcd, and upload the member's writes that the backup store does not have yet. */
   record StoreRemains() implements Step {
     @Override
     public String describe() {
@@ -229,7 +229,9 @@ public sealed interface Step {
     }
   }
 
-  /** No longer wait for the cluster that has removed this node, so that it can be restored. */
+  /**
+   * Stop waiting for the cluster that has removed this node, so that the cluster can be restored.
+   */
   record GiveUpCluster(long clusterId) implements Step {
     @Override
     public String describe() {
@@ -240,7 +242,7 @@ public sealed interface Step {
   /**
    * Stop an etcd that has no quorum and cannot get one, so that all of its log can be read.
    *
-   * @param clientUrl this node's own, where a read with a quorum cancels the step
+   * @param clientUrl this node's client URL; a successful quorum read there cancels the step
    */
   record Halt(String clientUrl) implements Step {
     @Override
@@ -263,11 +265,12 @@ public sealed interface Step {
   }
 
   /**
-   * Continue with this node's data alone, because the operator says that the others are lost. An
-   * etcd that runs without a quorum is stopped first; its log may be longer then, never shorter.
+   * Continue with this node's data alone, because the operator has declared the others lost. An
+   * etcd that runs without a quorum is stopped first; its log may then be longer, but never
+   * shorter.
    *
-   * @param lastTerm 0 when it is not known, because etcd runs
-   * @param peerUrl this node's own, which tells its earlier instances from other nodes
+   * @param lastTerm 0 if unknown because etcd is running
+   * @param peerUrl this node's peer URL, which distinguishes its earlier instances from other nodes
    */
   record GoOnAlone(long clusterId, long lastTerm, long lastIndex, String peerUrl) implements Step {
     @Override
@@ -293,10 +296,11 @@ public sealed interface Step {
   }
 
   /**
-   * Have an unhealthy leader, or one whose e2d is down, hand over to this node's member.
+   * Transfer the leadership to this node's member, from a leader that is unhealthy or whose e2d is
+   * down.
    *
-   * @param term the term in which that was found
-   * @param clientUrl this node's own
+   * @param term the term in which the problem was found
+   * @param clientUrl this node's client URL
    */
   record TakeLeadership(Member from, long term, String clientUrl) implements Step {
     @Override
@@ -306,12 +310,13 @@ public sealed interface Step {
   }
 
   /**
-   * Have this node's member, which leads and applies nothing or is far behind, hand over.
+   * Transfer the leadership away from this node's member, which applies no entries or is far
+   * behind.
    *
-   * @param successors healthy voters, of which the first that serves a read gets the leadership
-   * @param suspension for how long etcd may be suspended if it cannot be asked, so that the others
-   *     elect a leader; zero if they are no quorum without it
-   * @param clientUrl this node's own
+   * @param successors healthy voters; the first that serves a read becomes the leader
+   * @param suspension how long etcd may be suspended if it cannot be asked, so that the others
+   *     elect a leader; zero if they have no quorum without it
+   * @param clientUrl this node's client URL
    */
   record GiveUpLeadership(
       long memberId, List<Member> successors, Duration suspension, String clientUrl)
@@ -327,9 +332,9 @@ public sealed interface Step {
   }
 
   /**
-   * End a hung etcd, and keep its stack dump. The usual rules start it again.
+   * Abort a hung etcd, and keep its stack dump. The usual rules start it again.
    *
-   * @param clientUrl this node's own, where an answer cancels the step
+   * @param clientUrl this node's client URL; an answer there cancels the step
    */
   record AbortEtcd(long pid, String clientUrl) implements Step {
     @Override
@@ -355,14 +360,14 @@ public sealed interface Step {
    * Move the member data aside.
    *
    * @param reason one word
-   * @param removedBy the cluster that still exists without this node, which must then never found
-   *     another one beside it by itself; 0 for none
+   * @param removedBy the cluster that still exists without this node, so that the node must never
+   *     automatically bootstrap a second one; 0 for none
    */
   record MoveAside(String reason, long removedBy) implements Step {
     /** The cluster has removed the member. */
     public static final String REMOVED = "removed";
 
-    /** The node has left by the operator's operation. */
+    /** The node has left on the operator's command. */
     public static final String LEFT = "left";
 
     /** All nodes have agreed to restore a fresher backup. */
@@ -380,8 +385,8 @@ public sealed interface Step {
   }
 
   /**
-   * Accept an operation to restore a backup in place: save it, then stop etcd until the node with
-   * the order decides.
+   * Accept a request to restore a backup in place: save it, then stop etcd until the requesting
+   * node decides.
    */
   record StandBy(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
@@ -391,8 +396,8 @@ public sealed interface Step {
   }
 
   /**
-   * Decide an operation to restore a backup in place, or follow the decision: save it, stop etcd if
-   * it runs, and move the data aside.
+   * Decide on an in-place restore, or follow that decision: save it, stop etcd if it runs, and move
+   * the data aside.
    */
   record MoveDataAsideForRestore(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
@@ -401,9 +406,7 @@ public sealed interface Step {
     }
   }
 
-  /**
-   * Drop an operation to restore a backup in place that was not decided. The data is used again.
-   */
+  /** Drop an in-place restore request that was not decided. The data is used again. */
   record Withdraw(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
     public String describe() {

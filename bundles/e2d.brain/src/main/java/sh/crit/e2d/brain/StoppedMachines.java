@@ -10,10 +10,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Finds the machines that may come back with the cluster's data. Discovery leaves out stopped
- * machines, so empty nodes would otherwise take their cluster for lost.
+ * Finds the machines that may come back with the cluster's data. Discovery omits stopped machines,
+ * so empty nodes would otherwise consider their cluster lost.
  *
- * <p>If the record in this node's own store names machines, only those count, even if discovery
+ * <p>If the record in this node's own store lists machines, only those count, even if discovery
  * does not match them. Otherwise every machine that the platform lists counts.
  */
 public final class StoppedMachines {
@@ -69,7 +69,8 @@ public final class StoppedMachines {
   private static boolean mayComeBack(CloudMachine machine) {
     return switch (machine.state()) {
       case STOPPED, STARTING -> true;
-      // Discovery is polled separately, and disagrees with the list just after a start or a stop.
+      // A running machine counts too, because discovery is polled separately and disagrees with
+      // this list just after a start or a stop.
       case RUNNING -> !machine.host().isEmpty();
       case TERMINATING, GONE -> false;
     };

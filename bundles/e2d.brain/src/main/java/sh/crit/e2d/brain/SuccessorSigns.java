@@ -6,15 +6,16 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * What a node without a quorum has found out about another cluster that may have its history.
+ * What a node without a quorum has found out about another cluster that may have replaced its own.
  *
- * @param addresses of those that discovery names and whose node was never heard
- * @param store whose the backup store is
- * @param sinceNanos when the node began to look, which is when a majority of the members was there,
- *     plus the time in which loading its own code kept it from looking
- * @param outranked the clusters beside whose nodes this one has served as the store's owner
- * @param startedFirst whether the launcher has started etcd before any of this was known, and etcd
- *     has served only while the node loaded, and for a few seconds more
+ * @param addresses what runs at the discovered addresses whose node was never reachable
+ * @param store which cluster owns the backup store
+ * @param sinceNanos when the node began to check, which is when a majority of the members was
+ *     present, plus the time for which loading its own code delayed the checks
+ * @param outranked the clusters whose nodes were present while this node's cluster served as the
+ *     store's owner
+ * @param startedFirst whether the launcher started etcd before any of this was known, and etcd has
+ *     served only while the node loaded and for a few seconds more
  */
 public record SuccessorSigns(
     Map<HostPort, Occupant> addresses,
@@ -33,17 +34,18 @@ public record SuccessorSigns(
       "other nodes run a restored cluster that may have replaced this one";
 
   /**
-   * Why a node waits for an answer through the store. Empty nodes ask only with this or the next.
+   * Why a node waits for an answer through the store. Empty nodes query the store's owner only with
+   * this reason or {@code OWNER_LIVES}.
    */
   public static final String OWNER_ASKED = "another cluster may own the backup store";
 
-  /** Why a node waits for the operator after that answer. */
+  /** Why a node waits for the operator after the store's owner has answered. */
   public static final String OWNER_LIVES = "another cluster owns the backup store";
 
   /** Why a node waits right before it starts etcd. Core claims the store only with this reason. */
   public static final String CLAIMING = "this cluster is taking the backup store over";
 
-  /** For a node without a store, which has not asked any address. */
+  /** The signs of a node that has no store and has not probed any address. */
   public static final SuccessorSigns NONE =
       new SuccessorSigns(
           Map.of(),
@@ -56,14 +58,14 @@ public record SuccessorSigns(
   public enum Occupant {
     /** The ports for gossip and for etcd's peers both refuse connections. */
     NOTHING,
-    /** The port for etcd's peers reacts. */
+    /** The etcd peer port responds. */
     ETCD,
     /** Only the port for gossip accepts connections. */
     NODE,
     UNKNOWN
   }
 
-  /** Returns what runs at an address that discovery names. */
+  /** Returns what runs at a discovered address. */
   public Occupant at(HostPort address) {
     return addresses.getOrDefault(address, Occupant.UNKNOWN);
   }

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a node remembers while machines come and go.
+ * What a node remembers while machines are replaced.
  *
- * @param since the conditions that hold, and since when they do without interruption
- * @param named the members that discovery has named at some time
+ * @param since the conditions that hold, and since when each has held without interruption
+ * @param named the members that discovery has listed at some time
  */
 public record Turnover(Map<Condition, Long> since, List<Long> named) {
   public static final Turnover NONE = new Turnover(Map.of(), List.of());
@@ -21,21 +21,21 @@ public record Turnover(Map<Condition, Long> since, List<Long> named) {
 
   /** What a node keeps track of. */
   public enum Condition {
-    /** Its machine has a notice. */
+    /** The platform has sent a notice for this node's machine. */
     NOTICE,
-    /** It is its member's turn to leave. */
+    /** It is the turn of this node's member to leave. */
     TURN,
-    /** All machines go, and none is coming. */
+    /** All machines are leaving, and no replacement is coming. */
     ALL_GO,
-    /** The store has all that its stopped member has. */
+    /** The backup store has all the data of this node's stopped member. */
     STORED,
-    /** Its machine has a notice, and may go. */
+    /** This node's machine has a notice, and may be terminated. */
     RELEASED,
-    /** It is a spare, and a seat can be taken. */
+    /** This node is a spare, and the cluster needs another voter. */
     VACANCY,
-    /** It is a spare, and the cluster needs nothing from it. */
+    /** This node is a spare, and the cluster needs nothing from it. */
     STANDING_BY,
-    /** The machines of too many voters are gone for a quorum. */
+    /** So many voters have lost their machines that no quorum is possible. */
     MAJORITY_GONE,
     /** The machines of all other nodes that had data are gone. */
     ORPHANED
@@ -45,7 +45,7 @@ public record Turnover(Map<Condition, Long> since, List<Long> named) {
     return since.containsKey(condition);
   }
 
-  /** With a condition that holds now, or does not. */
+  /** Returns a copy that records whether the condition currently holds. */
   public Turnover with(Condition condition, boolean holds, long nowNanos) {
     if (holds == holds(condition)) {
       return this;

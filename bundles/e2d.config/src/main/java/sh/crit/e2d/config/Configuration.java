@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  * be printed, because it omits the values of hidden keys.
  *
  * @param values the value of each of the {@link Keys}
- * @param undecided the keys that nobody has set, and whose default gives way to what the node finds
- *     out: the size of the other nodes, and the encryption of the data's backups
+ * @param undecided the keys that were never set, and whose default is overridden by what the node
+ *     finds out: the cluster size of the other nodes, and the encryption of the data's backups
  */
 public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   private static final Pattern SPACES =
@@ -49,7 +49,7 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
     return get(Keys.DATA_DIR);
   }
 
-  /** Whether the node only looks after an etcd that somebody else runs. */
+  /** Whether the node is a companion, which only looks after an etcd that e2d does not run. */
   public boolean isCompanion() {
     return !get(Keys.COMPANION_ENDPOINTS).isEmpty();
   }
@@ -115,9 +115,9 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
    * PEM files. A certificate always has its key.
    *
    * @param life how long certificates issued by the node are valid; zero if it issues none
-   * @param serverNames what a server certificate that it issues has besides the node's own names
+   * @param serverNames the names that an issued server certificate has besides the node's own
    * @param plaintext whether nodes and clients without certificates are accepted, while a cluster
-   *     changes to TLS
+   *     migrates to TLS
    */
   public record Certificates(
       Optional<Path> caCert,

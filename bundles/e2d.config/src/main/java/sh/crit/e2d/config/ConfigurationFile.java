@@ -24,13 +24,14 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Writes the changes of {@code config set} and {@code config unset} with the rights of the user,
+ * Writes the changes of {@code config set} and {@code config unset} with the user's permissions,
  * which the node may lack. The node only proposes changes of keys. This class decides whether to
- * believe it, and makes them in the file that the user's program has chosen.
+ * trust the proposal, and applies it to the file that the user's command has chosen.
  */
 public final class ConfigurationFile implements Call.Editor {
   /**
-   * With these, a later command of the user would run a program or use a file of the node's choice.
+   * The keys with which the node could make a later command of the user run a program or use a file
+   * of the node's choice.
    */
   private static final Pattern NAMES_FILES =
       Pattern.compile(
@@ -56,7 +57,7 @@ public final class ConfigurationFile implements Call.Editor {
     return new ConfigurationFile(source, environment, ConfigCommand.changes(call)::equals);
   }
 
-  /** Makes any change, for the shell of a node that has the rights of this user anyway. */
+  /** Accepts any change. For the shell of a node that has this user's permissions anyway. */
   public static ConfigurationFile forOwnNode(
       ConfigurationSource source, Map<String, String> environment) {
     return new ConfigurationFile(source, environment, changes -> true);

@@ -86,10 +86,10 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * A loader that accepts other providers and shares this one's answers about addresses.
+   * Returns a loader that accepts other providers and shares this loader's cached addresses.
    *
-   * @param remedy what may be missing if a value is not provided, to continue a message; empty if
-   *     unknown
+   * @param remedy what may be missing if no provider offers a value, as text to append to a
+   *     message; empty if unknown
    */
   public ConfigurationLoader with(
       Set<String> knownDiscoveryTypes, Predicate<String> moreStorageSchemes, String remedy) {
@@ -98,9 +98,10 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * A loader with another memory than the one in the configured data directory.
+   * Returns a loader that takes the remembered settings from another source than the configured
+   * data directory.
    *
-   * @param ofDataDir is given the configured data directory
+   * @param ofDataDir receives the configured data directory
    */
   public ConfigurationLoader remembering(Function<Path, NodeMemory> ofDataDir) {
     return new ConfigurationLoader(provided, hosts, ofDataDir);
@@ -164,7 +165,7 @@ public final class ConfigurationLoader {
         problems.warnings());
   }
 
-  /** A secret in a file that every user of the machine can read is known to all of them. */
+  /** Warns about secrets in a file that every user of the machine can read. */
   private static void warnOfReaders(
       Configuration read, Map<Key<?>, ValueOrigin> origins, Problems problems) {
     List<Key<?>> secrets = new ArrayList<>(List.of(Keys.ETCD_PASSWORD));
@@ -183,7 +184,7 @@ public final class ConfigurationLoader {
     }
   }
 
-  /** Whether a value stands in a file that every user can read. */
+  /** Whether a value comes from a file that every user can read. */
   static boolean isReadByAll(ValueOrigin origin) {
     try {
       return origin.line() > 0
@@ -238,13 +239,18 @@ public final class ConfigurationLoader {
     return usable ? Optional.of(dataDir) : Optional.empty();
   }
 
-  /** Finds it in a text that is not valid YAML. Empty if two lines set a directory. */
+  /**
+   * Finds the data directory in a text that is not valid YAML. Empty if two lines set a directory.
+   */
   private static Optional<Path> plainLine(String text) {
     List<MatchResult> lines = PLAIN_LINE.matcher(text).results().toList();
     return lines.size() == 1 ? Optional.of(Path.of(lines.get(0).group(2))) : Optional.empty();
   }
 
-  /** Whether the source could be read. Otherwise further checks would be misleading. */
+  /**
+   * Reads the source into the draft, and returns whether it could be read. If not, further checks
+   * would be misleading.
+   */
   public static boolean readSource(ConfigurationSource source, Draft draft, Problems problems) {
     Optional<MappingNode> document =
         new SourceReader(problems)

@@ -26,12 +26,15 @@ public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String me
         .anyMatch(name -> origin.key().matches(Pattern.quote(name) + "([.\\[].*)?"));
   }
 
-  /** Ignores the line number, which an edit of the file may have changed. */
+  /**
+   * Whether both are the same problem. Ignores the line number, which an edit of the file may have
+   * changed.
+   */
   boolean isSameAs(ConfigurationProblem other) {
     return origin.key().equals(other.origin.key()) && withoutSizes().equals(other.withoutSizes());
   }
 
-  /** The free space of a disk changes between two checks. */
+  /** Returns the message without the free disk space, which changes between two checks. */
   private String withoutSizes() {
     return message.replaceAll("[\\d.]+ ([KMG]iB|B|bytes) free", "");
   }

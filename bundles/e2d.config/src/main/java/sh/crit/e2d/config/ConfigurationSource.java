@@ -35,7 +35,7 @@ public sealed interface ConfigurationSource {
     }
   }
 
-  /** A content that a file does not have yet. */
+  /** Edited content that has not been written to its file yet. */
   record Edited(Path path, String yaml) implements ConfigurationSource {
     @Override
     public String label() {

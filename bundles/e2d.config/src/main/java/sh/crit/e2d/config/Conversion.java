@@ -16,8 +16,8 @@ import sh.crit.e2d.config.internal.schema.SchemaVersion;
  */
 public record Conversion(String document, List<ConfigurationProblem> warnings) {
   /**
-   * Keys that this version had added to those of the Go version before the second schema version.
-   * The keys of the Go version are never deprecated in the first one.
+   * The keys that this implementation added to those of the Go version before the second schema
+   * version existed. The keys of the Go version are never deprecated in the first schema version.
    */
   private static final Set<Key<?>> ADDED =
       Set.of(Keys.CLUSTER_TOKEN, Keys.LISTEN_WEB, Keys.CERT_LIFE);

@@ -41,13 +41,13 @@ public record Key<T>(
   public enum Effect {
     /** Seconds after the file is saved. */
     LIVE,
-    /** When the nodes have restarted their etcds, which they do by themselves. */
+    /** After a rolling restart of etcd, which the nodes perform automatically. */
     IN_TURN,
     /** At the next start of e2d. Until then, the bundles keep the previous value. */
     RESTART
   }
 
-  /** All names that it has or had in a file. */
+  /** All names that the key has or had in a file. */
   public Stream<String> names() {
     return Stream.of(Stream.of(fullName), alphaName.stream(), olderNames.stream())
         .flatMap(each -> each);
@@ -72,7 +72,9 @@ public record Key<T>(
     return fullName;
   }
 
-  /** Builds a key. Unless it is told otherwise, the key has no default and changes live. */
+  /**
+   * Builds a key. Unless specified otherwise, the key has no default and changes take effect live.
+   */
   static final class Declaration<T> {
     private final String fullName;
     private final Syntax<T> syntax;

@@ -71,19 +71,22 @@ public sealed interface LoadResult {
       return List.of();
     }
 
-    /** The same sources with the values in force, which differ from theirs until a restart. */
+    /**
+     * Returns a copy with the values in force, which differ from those in the sources until a
+     * restart.
+     */
     public Loaded with(Configuration inForce) {
       return new Loaded(inForce, version, origins, given, label, warnings);
     }
 
-    /** Whether the address that others are told was found on this machine, not written. */
+    /** Whether the advertised address was detected on this machine instead of being configured. */
     public boolean isHostDetected() {
       return Optional.ofNullable(origins.get(Keys.HOST))
           .filter(origin -> origin.source().equals(Interpreter.DETECTED))
           .isPresent();
     }
 
-    /** Whether the key is left out, and has the value that the node had before. */
+    /** Whether the key is not set, and has the value that the node remembers. */
     public boolean isRemembered(Key<?> key) {
       return origin(key).source().equals(ValueOrigin.REMEMBERED);
     }
@@ -94,7 +97,7 @@ public sealed interface LoadResult {
       return given != null ? given : new ValueOrigin(label, 0, version.nameOf(key));
     }
 
-    /** The same for a key's name in the newest version, or for a whole section. */
+    /** Returns the origin of a key by its name in the newest version, or of a whole section. */
     public ValueOrigin origin(String name) {
       return Keys.all().stream()
           .filter(key -> key.fullName().equals(name))

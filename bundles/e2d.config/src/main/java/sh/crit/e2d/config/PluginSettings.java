@@ -30,7 +30,7 @@ public final class PluginSettings {
     declared.forEach(each -> byName.put(each.name(), each));
   }
 
-  /** Reads the jars in a directory. One that cannot be read declares nothing. */
+  /** Reads the jars in a directory. A jar that cannot be read declares nothing. */
   public static PluginSettings in(Path directory) {
     List<PluginSetting> all = new ArrayList<>();
     String[] names = directory.toFile().list();
@@ -52,12 +52,12 @@ public final class PluginSettings {
       }
       return List.copyOf(all);
     } catch (IOException e) {
-      // A node reports such a jar when it is to install it.
+      // A node reports an unreadable jar when it tries to install it.
       return List.of();
     }
   }
 
-  /** Sorted by their names. */
+  /** Returns all settings, sorted by name. */
   public List<PluginSetting> all() {
     return List.copyOf(byName.values());
   }
@@ -66,7 +66,7 @@ public final class PluginSettings {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** Whether a value must not be shown, be it one of a plugin or of e2d. */
+  /** Whether a value of a plugin or of e2d must not be shown. */
   public boolean isSecret(SettingChange of) {
     if (of.key().equals(Keys.PLUGIN_SETTINGS)) {
       return isSecret(of.entry());
@@ -75,12 +75,12 @@ public final class PluginSettings {
     return of.key().hidden() || of.entry().matches("(?i).*(token|passw|secret|credential).*");
   }
 
-  /** One that nobody declares may be a secret too. */
+  /** Whether a plugin setting is secret. An undeclared setting may be, and so counts as secret. */
   private boolean isSecret(String name) {
     return find(name).map(PluginSetting::isSecret).orElse(true);
   }
 
-  /** Why there is no such setting, and what would be right. */
+  /** Returns the message for an unknown setting, with a suggestion. */
   public String unknown(String name) {
     return "is not a setting of any plugin; "
         + Spelling.nearest(name, byName.keySet())
@@ -89,7 +89,7 @@ public final class PluginSettings {
                 "copy its plugin to plugins/, or see e2d config show for the settings that exist");
   }
 
-  /** The values that their declarations forbid. */
+  /** Returns a problem for each value that its declaration does not allow. */
   public List<ConfigurationProblem> problems(LoadResult.Loaded loaded) {
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (GivenValue.Pair pair : given(loaded)) {
@@ -103,7 +103,10 @@ public final class PluginSettings {
     return problems;
   }
 
-  /** Unknown and missing settings. These only warn, because a plugin may come and go. */
+  /**
+   * Returns unknown and missing settings. These are only warnings, because plugins may be added and
+   * removed.
+   */
   public List<ConfigurationProblem> warnings(LoadResult.Loaded loaded) {
     Map<String, String> values = loaded.configuration().get(Keys.PLUGIN_SETTINGS);
     Map<String, ConfigurationProblem> warnings = new LinkedHashMap<>();

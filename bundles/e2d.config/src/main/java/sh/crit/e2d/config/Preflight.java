@@ -30,8 +30,7 @@ public final class Preflight {
   private final HostAddresses hosts = new LocalHostAddresses();
 
   /**
-   * @param e2dHome the directory of the unpacked e2d process, which may contain an etcd; empty if
-   *     unknown
+   * @param e2dHome the installation directory of e2d, which may contain an etcd; empty if unknown
    * @param environment the process's environment; only PATH is used
    */
   public Preflight(Optional<Path> e2dHome, Map<String, String> environment) {
@@ -95,7 +94,9 @@ public final class Preflight {
     return NodeFilesCheck.owner(files);
   }
 
-  /** One of the names under which the node is reached or listens, if it does not resolve now. */
+  /**
+   * Returns one of the node's advertised or listening host names that currently does not resolve.
+   */
   public Optional<String> unresolvedName(Configuration configuration) {
     Network network = configuration.network();
     return Stream.of(

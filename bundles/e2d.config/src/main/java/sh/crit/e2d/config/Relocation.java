@@ -34,10 +34,10 @@ public final class Relocation {
   private final Draft old;
 
   /**
-   * The new place of a node.
+   * The new location of a node.
    *
    * @param host its address; empty to have it detected
-   * @param peers addresses of the nodes, separated by commas; empty for the previous discovery
+   * @param peers addresses of the nodes, separated by commas; empty to keep the previous discovery
    * @param pki the directory of certificates and keys
    * @param store the URL of its backups
    */
@@ -45,10 +45,10 @@ public final class Relocation {
       Optional<String> host, Optional<String> peers, Path dataDir, Path pki, String store) {}
 
   /**
-   * A configuration for the new place.
+   * A configuration for the new location.
    *
    * @param files the names of the files that it needs in the directory of certificates
-   * @param notes what the operator has to know of the changes, one line each
+   * @param notes what the operator has to know about the changes, one line each
    */
   public record Moved(String document, Set<String> files, List<String> notes) {}
 
@@ -71,8 +71,8 @@ public final class Relocation {
   }
 
   /**
-   * Checks a moved configuration whose files exist. What needs plugins or credentials is left to
-   * the start of the node.
+   * Checks a relocated configuration whose files exist. Checks that need plugins or credentials are
+   * left to the start of the node.
    *
    * @throws E2dException BAD_CONFIGURATION with its first problem
    */
@@ -100,7 +100,7 @@ public final class Relocation {
     return Path.of(text(Keys.DATA_DIR));
   }
 
-  /** The former {@code snapshot.file}. */
+  /** The previous {@code snapshot.file}. */
   public String store() {
     return text(Keys.SNAPSHOT_FILE);
   }
@@ -137,7 +137,10 @@ public final class Relocation {
     return new Moved(new DocumentWriter().write(draft) + comments, files, notes);
   }
 
-  /** Turns settings that the new store does not use into comments, for a return to the former. */
+  /**
+   * Turns S3 settings that the new store does not use into comments, in case the operator returns
+   * to the previous store.
+   */
   private String unusedS3(Draft draft, String store, List<String> notes) {
     List<Key<?>> given =
         Keys.all().stream()
@@ -158,7 +161,10 @@ public final class Relocation {
     return comments.toString();
   }
 
-  /** Never widens a listener: one for a single address gets a single one, and loopback stays. */
+  /**
+   * Adapts a listener without widening it: a single address is replaced by a single address, and
+   * loopback stays loopback.
+   */
   private void listener(Draft draft, Key<?> key, Optional<String> host) throws E2dException {
     String bound = boundHost(key);
     boolean loopback = Address.isLoopback(bound);
@@ -235,7 +241,10 @@ public final class Relocation {
         "the node issues its certificates itself, because the old ones are for other machines; add any other names to tls.serverNames");
   }
 
-  /** A restored cluster counts by itself, and a trial must not delete bundles of the real one. */
+  /**
+   * Removes the keys for other stores. A restored cluster is independent, and a trial restore must
+   * not delete the recovery bundles of the real cluster.
+   */
   private void otherStores(Draft draft, List<String> notes) {
     for (Key<?> key : Keys.all()) {
       String section = key.fullName().split("\\.", 2)[0];

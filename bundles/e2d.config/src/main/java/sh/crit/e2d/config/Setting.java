@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.command.TextLayout;
  *     default}
  */
 public record Setting(String key, String value, String origin) {
-  /** Stands for a secret. */
+  /** The placeholder for a secret. */
   public static final String NOT_SHOWN = "(not shown)";
 
   /** All settings, in the order of the documentation, without hidden values. */
@@ -56,7 +56,7 @@ public record Setting(String key, String value, String origin) {
     };
   }
 
-  /** The words for where a value was set; null stands for its default. */
+  /** Describes where a value was set; null stands for the default. */
   public static String origin(ValueOrigin given) {
     if (given == null) {
       return "default";

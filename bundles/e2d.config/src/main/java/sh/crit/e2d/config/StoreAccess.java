@@ -18,8 +18,8 @@ import sh.crit.e2d.config.internal.values.LocalHostAddresses;
 import sh.crit.e2d.config.internal.values.ProvidedTypes;
 
 /**
- * What a command needs to read a store without a node. Only the keys of backups count, because the
- * files and addresses in the others may be gone with their machine.
+ * What a command needs to read a store without a node. Only the backup keys are used, because the
+ * files and addresses in the other keys may be gone with their machine.
  *
  * @param source the configuration
  * @param url overrides {@code snapshot.file}

@@ -13,7 +13,7 @@ import sh.crit.e2d.config.internal.model.TypedText;
 
 /**
  * The {@code config set} and {@code config unset} commands that a user has sent to a node's shell.
- * The client reads them itself, because it must not rely on the node's account. Any thread.
+ * The client parses them itself, because it must not trust what the node reports. Thread-safe.
  */
 public final class TypedChanges {
   /** A comment, a word with its quoted parts and lists, or a character that ends a command. */
@@ -26,7 +26,7 @@ public final class TypedChanges {
 
   private final List<List<SettingChange>> commands = new ArrayList<>();
 
-  /** Notes the commands in some lines of the shell's language. Variables are not expanded. */
+  /** Records the commands in the given lines of shell input. Variables are not expanded. */
   public synchronized void add(String lines) {
     List<String> words = new ArrayList<>();
     Matcher token = TOKEN.matcher(lines.replace("\\\n", "") + "\n");

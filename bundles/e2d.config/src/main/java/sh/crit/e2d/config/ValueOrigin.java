@@ -14,7 +14,7 @@ public record ValueOrigin(String source, int line, String key) {
   /** The source of a value that was changed in a running node, and not in its file. */
   public static final String CONFIG_ADMIN = "Config Admin";
 
-  /** The source of a value that the configuration leaves out, and that the node had before. */
+  /** The source of a value that the configuration does not set, and that the node remembers. */
   public static final String REMEMBERED = "remembered by this node";
 
   public ValueOrigin {

@@ -17,7 +17,7 @@ public final class ValueTypes {
    * @param tls whether it uses TLS
    */
   public record Listener(String bindHost, HostPort advertised, boolean tls) {
-    /** A socket that advertises the port it binds. */
+    /** The port, which the socket both binds and advertises. */
     public int port() {
       return advertised.port();
     }
@@ -59,7 +59,7 @@ public final class ValueTypes {
    * When full backups are made.
    *
    * @param period how often the leader's node brings the backups up to date; zero for never
-   * @param auto whether stored changes do for that, until a full backup pays
+   * @param auto whether incremental backups are used for that until a full backup is worthwhile
    */
   public record BackupInterval(Duration period, boolean auto) {}
 
@@ -78,7 +78,7 @@ public final class ValueTypes {
     E2D
   }
 
-  /** What a webhook gets. */
+  /** The payload format of a webhook. */
   public enum AlertFormat {
     JSON,
     SLACK,

@@ -38,7 +38,9 @@ public final class E2dException extends Exception {
     return code;
   }
 
-  /** What failed. The log shows it beside the message of a failed step or command. */
+  /**
+   * The operation that failed. The log shows it next to the message of a failed step or command.
+   */
   public String operation() {
     return operation;
   }

@@ -26,16 +26,17 @@ public record CloudMachine(String id, String host, String zone, State state) {
 
   /** The stages of a machine's lifecycle. */
   public enum State {
-    /** It is being created or started. */
+    /** The machine is being created or started. */
     STARTING,
     RUNNING,
-    /** It may still run, and the platform has begun to terminate it. */
+    /** The platform has begun to terminate the machine, which may still be running. */
     TERMINATING,
     /**
-     * It may run again with its disks. Report this for any state that the provider does not know.
+     * The machine may run again with its disks. Report this for any state that the provider does
+     * not know.
      */
     STOPPED,
-    /** The platform has proven that it does not run, and never will again. */
+    /** The platform has confirmed that the machine is not running and will never run again. */
     GONE
   }
 }

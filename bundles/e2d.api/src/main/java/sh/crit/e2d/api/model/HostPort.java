@@ -66,7 +66,10 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     return byHost != 0 ? byHost : Integer.compare(port, other.port);
   }
 
-  /** Compares host and port. The generated method would slow down the start of etcd. */
+  /**
+   * Compares host and port. Written by hand, because the generated method would delay the start of
+   * etcd.
+   */
   @Override
   public boolean equals(Object other) {
     return other instanceof HostPort that && port == that.port && host.equals(that.host);

@@ -6,8 +6,11 @@ public enum MachineNotice {
   NONE,
   /** The machine must not serve yet, and may be stopped, as in a warm pool. */
   RESERVE,
-  /** It will be terminated. The platform may wait for it, or shut it down cleanly. */
+  /**
+   * The machine will be terminated. The platform may wait for the node, or shut the machine down
+   * cleanly.
+   */
   TERMINATION,
-  /** It will be terminated or stopped within minutes, and the platform does not wait. */
+  /** The machine will be terminated or stopped within minutes, and the platform does not wait. */
   INTERRUPTION
 }

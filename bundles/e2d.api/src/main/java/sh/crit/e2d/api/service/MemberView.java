@@ -61,7 +61,9 @@ public record MemberView(
     UNSTARTED,
     /** The member has a health problem that affects its clients. */
     SICK,
-    /** It serves clients only on its own machine, so a companion elsewhere cannot ask it. */
+    /**
+     * The member serves clients only on its own machine, so a companion elsewhere cannot query it.
+     */
     UNKNOWN
   }
 }

@@ -20,39 +20,45 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Rules for a node whose machine has a notice, and for the only member of a cluster that was
- * ordered to leave (situation 27). It serves as usual until it is {@linkplain DepartureTurn its
- * turn}. Then it gives up the leadership, lets load balancers send its clients elsewhere, and
- * leaves. If all machines go, it stops etcd and stores what it has. Only then is its machine
- * released.
+ * Rules for a node whose machine has a notice from the platform, and for the only member of a
+ * cluster that was asked to leave (situation 27). The node serves as usual until it is {@linkplain
+ * DepartureTurn its turn}. Then it gives up the leadership, lets load balancers send its clients
+ * elsewhere, and leaves. If all machines are going away, it stops etcd and backs up its last
+ * writes. Only then is its machine released.
  *
- * <p>Nothing of this is saved, so a machine that comes back without a notice takes part again.
+ * <p>None of this state is saved, so a machine that comes back without a notice takes part again.
  *
  * <p>A member leaves before its successor joins, because the leader's node removes any member
- * beyond the size. Only a cluster of one does it the other way round. The last writes are not
- * stopped by an alarm, because the backup would contain it.
+ * beyond the configured size. Only a cluster of one does it the other way round. No alarm is raised
+ * to stop the last writes, because the backup would contain that alarm.
  */
 final class Departure {
-  /** Machines that go together have told each other by then, and a new voter has got clients. */
+  /**
+   * Within this time, nodes that leave together have informed each other, and a new voter has
+   * received clients.
+   */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
-  /** From {@link #SETTLED} until then the node serves, but is not ready. */
+  /** From {@link #SETTLED} until this time, the node serves but reports that it is not ready. */
   private static final Duration DRAINED = Duration.ofSeconds(7);
 
-  /** A replacement that is launched together with the notice is listed by then. */
+  /**
+   * Within this time, the platform lists a replacement that was launched together with the notice.
+   */
   private static final Duration LAST_CALL = Duration.ofSeconds(10);
 
   /**
-   * Most of the two minutes of a spot notice. A platform that gives less stops the node earlier.
+   * Most of the two minutes of a spot notice. A platform that gives less time stops the node
+   * earlier.
    */
   private static final Duration LAST_CALL_OF_INTERRUPTION = Duration.ofSeconds(75);
 
-  /** A node that is being shut down stops soon after this time, also if it still has its seat. */
+  /** A node that is being shut down stops soon after this time, even if it is still a voter. */
   private static final Duration LATE = Duration.ofSeconds(25);
 
   private Departure() {}
 
-  /** Notes how far this node is. */
+  /** Records how far this node's departure has progressed. */
   static RuleContext update(RuleContext before) {
     boolean notice = Tenures.own(before).ends();
     RuleContext context = before.noting(Condition.NOTICE, notice);
@@ -74,7 +80,7 @@ final class Departure {
         Condition.RELEASED, notice && (holds(next, Condition.RELEASED) || isDispensable(next)));
   }
 
-  /** Whether these rules are in charge. */
+  /** Whether these rules apply. */
   static boolean applies(RuleContext context) {
     return Tenures.own(context).ends()
         || (context.state().stance() == Stance.LEFT
@@ -86,7 +92,10 @@ final class Departure {
     return context.memory().turnover().holds(condition);
   }
 
-  /** A copy of another machine must not remove the member of its original. */
+  /**
+   * Returns this node's member. A clone of another machine gets none, because it must not remove
+   * the member of the original.
+   */
   private static Optional<Member> member(RuleContext context) {
     DataDescriptor data = context.data();
     return context
@@ -120,7 +129,10 @@ final class Departure {
     return context.data().isAbsent() && !context.etcd().running();
   }
 
-  /** The learner that this node added just before its notice, and that keeps other spares out. */
+  /**
+   * Returns the step that removes the learner that this node added just before its notice. That
+   * learner keeps other spares from joining.
+   */
   private static Optional<Step> unusedMembership(RuleContext context) {
     return context
         .cluster()
@@ -139,7 +151,9 @@ final class Departure {
         .orElseGet(() -> builder.wait(reason, WaitingState.PLATFORM.of()));
   }
 
-  /** Whether it has been this member's turn for so long, or there is no time left for that. */
+  /**
+   * Whether it has been this member's turn for the given time, or there is no time left to wait.
+   */
   private static boolean hasWaited(RuleContext context, Duration time) {
     boolean late = context.platform().shuttingDown() && context.hasHeld(Condition.NOTICE, LATE);
     return context.hasHeld(Condition.TURN, late ? Duration.ZERO : time);

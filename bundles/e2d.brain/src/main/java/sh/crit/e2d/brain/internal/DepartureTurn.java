@@ -16,17 +16,20 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Decides when a member whose machine goes may leave. Members leave one at a time, after dead
- * voters were removed and free seats were taken. One that has no time for that only keeps the
- * quorum, since it would cost more as a dead voter. A cluster goes down to one voter only if that
- * one stays.
+ * Decides when a member whose machine is going away may leave. Members leave one at a time, after
+ * dead voters were removed and vacancies were filled. A member that has no time to wait only makes
+ * sure that the quorum is kept, because it would do more harm as a dead voter. A cluster shrinks to
+ * one voter only if that voter is staying.
  */
 final class DepartureTurn {
   private static final String SUCCESSOR = "another node to join and take over";
 
   private DepartureTurn() {}
 
-  /** What must happen first; empty if nothing. The cluster has a quorum. */
+  /**
+   * Returns what must happen before the member may leave; empty if nothing. Requires a cluster with
+   * a quorum.
+   */
   static Optional<String> obstacle(RuleContext context, Member me) {
     ClusterReading cluster = context.cluster().orElseThrow();
     boolean leaves = Tenures.givesUpMembership(context, me);
@@ -51,7 +54,7 @@ final class DepartureTurn {
         context.platform().shuttingDown()
             || context.platform().notice() == MachineNotice.INTERRUPTION;
     if (hurries) {
-      // If all sent their clients away at once, a load balancer would have nobody left.
+      // If all members sent their clients away at once, a load balancer would have no target left.
       return others.stream().allMatch(m -> Tenures.givesUpMembership(context, m))
               && others.stream().anyMatch(m -> m.id() < me.id())
           ? Optional.of("another member to leave first")
@@ -104,12 +107,13 @@ final class DepartureTurn {
             p -> cluster.members().stream().noneMatch(m -> !m.learner() && m.isAt(p.peerUrl())));
   }
 
-  /** Whether there may be a machine that stays, and whose node is yet to be heard. */
+  /** Whether there may be a machine that is staying, and whose node is not reachable yet. */
   private static boolean isExpected(RuleContext context) {
     if (context.hasHeld(Turnover.Condition.NOTICE, context.spec().healthTimeout())) {
       return false;
     }
-    // A platform that lists nobody does not show that the unreachable nodes go too.
+    // If the platform lists no machines, there is no evidence that the unreachable nodes are
+    // leaving too.
     boolean unaccounted =
         context.platform().existing().isEmpty()
             && context.unreachable().stream().anyMatch(p -> !Tenures.of(p).ends());
@@ -123,14 +127,14 @@ final class DepartureTurn {
                     .noneMatch(p -> p.gossip().host().equals(m.host()) && Tenures.of(p).ends()));
   }
 
-  /** Whether nobody is left to whom the data could be handed over. */
+  /** Whether no node remains that could take over the data. */
   static boolean allGo(RuleContext context) {
     boolean voterStays =
         context.cluster().stream()
             .flatMap(c -> c.members().stream())
             .anyMatch(m ->
                 !m.learner() && !Tenures.goes(context, m) && !FailureDetector.isAbsent(context, m));
-    // Nobody can join without a quorum, but empty nodes can restore what this one stores.
+    // No node can join without a quorum, but empty nodes can restore what this node backs up.
     boolean closed =
         context.hasStore()
             && context.withoutQuorumNanos() > 2 * context.spec().presence().toNanos();

@@ -59,14 +59,15 @@ final class EtcdRunningRules {
   }
 
   /**
-   * An etcd that was removed learns that from the other members, and stops. With an empty log it
-   * knows no members, and would wait forever.
+   * Handles a running etcd whose member the cluster does not list. Usually etcd learns of its
+   * removal from the other members, and exits. With an empty log it knows no members, and would
+   * wait forever.
    */
   private static Decision unlisted(RuleContext context) {
     String reason = "the cluster does not list this member";
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
-    // Without a log entry nothing was acknowledged, and members that recovered their cluster
-    // without this one never tell it. So there is no reason to wait.
+    // There is no reason to wait in these cases: without a log entry nothing was acknowledged, and
+    // members that recovered their cluster without this member never notify it.
     boolean unaware =
         context.data().index() == 0
             || AbandonedCopies.byOthers(context).isPresent()
@@ -124,7 +125,10 @@ final class EtcdRunningRules {
         .or(() -> MemberCleanup.decide(context, cluster));
   }
 
-  /** The reason names the cause without its figures, because each new one is logged. */
+  /**
+   * Waits for a local etcd that does not serve. The reason gives the cause without measurements,
+   * because every new reason is logged.
+   */
   private static Decision notServing(RuleContext context) {
     Optional<String> cause = whyNotServing(context.checkup().self());
     return new DecisionBuilder(context, Situation.NO_QUORUM)
@@ -157,8 +161,9 @@ final class EtcdRunningRules {
   }
 
   /**
-   * Whether clients belong here all the same. A cluster that was bootstrapped empty by mistake has
-   * a lower revision than the right one, and a restored one has a higher one than its predecessor.
+   * Whether clients should use this cluster although data of another cluster exists. A cluster that
+   * was bootstrapped empty by mistake has a lower revision than the right one, and a restored
+   * cluster has a higher revision than its predecessor.
    */
   private static boolean isUnrivalled(RuleContext context, ClusterReading cluster) {
     return DivergedClusters.runningApart(context, cluster).isEmpty()
@@ -189,7 +194,8 @@ final class EtcdRunningRules {
               WaitingState.OTHER_NODE.of(
                   "the leader's node to remove it, so that it can join again")));
     }
-    // Also where no voter is wanted: the leader's node finds a learner only at its listed address.
+    // Check this even if no voter is needed, because the leader's node finds a learner only at its
+    // listed address.
     Optional<Decision> moved = AddressChange.haltLearner(context, me);
     if (moved.isPresent() && context.readingIsAfterLastStep()) {
       return moved.get();

@@ -57,8 +57,8 @@ final class Joining {
   }
 
   /**
-   * A node that lost its data and has a new address still has the name of its previous member. If
-   * that one does not come back, it was this node's.
+   * Removes this node's previous member. A node that lost its data and has a new address still has
+   * that member's name. If the member does not come back, it belonged to this node.
    */
   static Optional<Decision> removePreviousSelf(RuleContext context, ClusterReading cluster) {
     if (!context.readingIsAfterLastStep()) {
@@ -76,7 +76,7 @@ final class Joining {
                     new Step.RemoveStale(cluster, m)));
   }
 
-  /** Only conflicts with nodes that the cluster lists count against this node. */
+  /** Returns the reasons not to join. Only conflicts with nodes that the cluster lists count. */
   static List<String> refusals(RuleContext context, ClusterReading cluster) {
     List<String> fromMembers =
         context.present().stream()
@@ -230,8 +230,8 @@ final class Joining {
   }
 
   /**
-   * etcd adds no member while a voter is missing, and the leader removes no voter if too few would
-   * remain.
+   * Lists the absent voters that block the join. etcd adds no member while a voter is missing, and
+   * the leader removes no voter if too few would remain.
    */
   private static List<Awaited> missingVoters(RuleContext context, ClusterReading cluster) {
     return cluster.members().stream()

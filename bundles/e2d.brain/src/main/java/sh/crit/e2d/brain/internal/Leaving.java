@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Rules for a node that the operator ordered to leave. It moves leadership away, removes its
+ * Rules for a node that the operator asked to leave. The node transfers the leadership, removes its
  * member, and moves its data aside.
  */
 final class Leaving {
@@ -97,7 +97,10 @@ final class Leaving {
         .orElseGet(() -> wait(context, "this node has left its cluster", WaitingState.LEFT.of("")));
   }
 
-  /** This node does not remove the member at its address while that runs on another node. */
+  /**
+   * Removes the member that is listed at this node's address, unless that member runs on another
+   * node.
+   */
   private static Decision leaveEmpty(RuleContext context, ClusterReading cluster, Member listed) {
     return MemberElsewhere.reasonToWait(context, cluster, listed)
         .map(why ->
@@ -142,7 +145,9 @@ final class Leaving {
         : step(context, reason, new Step.Leave(cluster, me));
   }
 
-  /** The other voters whose etcds run, those first that should lead. */
+  /**
+   * Returns the other voters whose etcd runs, with the best candidates for the leadership first.
+   */
   static List<Member> healthyOthers(RuleContext context, ClusterReading cluster, Member me) {
     return cluster.members().stream()
         .filter(m -> !m.learner() && m.id() != me.id())

@@ -51,8 +51,8 @@ final class MemberCleanup {
   }
 
   /**
-   * After a recovery some versions of etcd still list the learners of before. Their data may go on
-   * where the recovered cluster does not, so they join again without it.
+   * Removes a learner that a recovery gave up, but that some versions of etcd still list. Its log
+   * may extend beyond that of the recovered cluster, so it must join again without its data.
    */
   private static Optional<Decision> abandonedLearner(
       RuleContext context, ClusterReading cluster, Member learner) {
@@ -140,9 +140,9 @@ final class MemberCleanup {
   }
 
   /**
-   * Requires that all members are present and configured with the smaller size, because another
-   * size on a single node is a mistake. A learner is removed first, because it would never be
-   * promoted.
+   * Removes a surplus member. All members must be present and configured with the smaller size,
+   * because a different size on a single node is a mistake. A learner is removed first, because it
+   * would never be promoted.
    */
   private static Optional<Decision> tooMany(RuleContext context, ClusterReading cluster) {
     if (cluster.voters() <= context.size()
@@ -172,8 +172,9 @@ final class MemberCleanup {
   }
 
   /**
-   * A default size removes only the second voter of an abandoned handover, because more voters mean
-   * that the configuration has lost its size.
+   * Lists what prevents shrinking. If the size is only a default, only the second voter of an
+   * abandoned handover is removed, because more voters mean that the size setting was lost from the
+   * configuration.
    */
   private static List<Awaited> disagreements(RuleContext context, ClusterReading cluster) {
     if (context.spec().sizeUndecided() && cluster.voters() > 2) {
@@ -192,7 +193,10 @@ final class MemberCleanup {
         .toList();
   }
 
-  /** The zone with the most voters gives one up. Which pods remain does not depend on zones. */
+  /**
+   * Orders members for removal: the zone with the most voters loses one. Zones are ignored for the
+   * pods of a StatefulSet.
+   */
   private static Comparator<Member> dispensability(RuleContext context, ClusterReading cluster) {
     Zones zones = new Zones(context);
     return Comparator.comparing(Member::learner)
@@ -202,8 +206,9 @@ final class MemberCleanup {
   }
 
   /**
-   * A StatefulSet keeps the pods with the lowest numbers. A leader that is not among them hands
-   * over, because it would remove a member that stays in place of its own.
+   * Returns the member to which a surplus leader hands over. A StatefulSet keeps the pods with the
+   * lowest ordinals, so a leader outside them would otherwise remove a member that stays instead of
+   * its own.
    */
   private static Optional<Member> heirOfSurplusPod(ClusterReading cluster, int size) {
     List<Member> kept =

@@ -78,7 +78,10 @@ final class NoQuorumRules {
                     new Step.Halt(context.self().clientUrl())));
   }
 
-  /** A node that has no answer from its etcd cannot say that the quorum is lost. */
+  /**
+   * Waits while the local etcd has not answered, because without an answer the node cannot know
+   * that the quorum is lost.
+   */
   private static Optional<Decision> awaitAnswer(RuleContext context) {
     if (context.clusterFact().isPending() || isAdoptedWithin(context, STARTING_NANOS)) {
       return Optional.of(
@@ -122,8 +125,8 @@ final class NoQuorumRules {
   }
 
   /**
-   * An etcd from before a restart of e2d probably serves, while a busy node may need several
-   * attempts to read it and to hear its peers.
+   * Whether etcd was adopted after a restart of e2d within the given time. Such an etcd probably
+   * serves, but a busy node may need several attempts to read it and to hear from its peers.
    */
   private static boolean isAdoptedWithin(RuleContext context, long nanos) {
     return context.nowNanos() - context.etcd().process().sinceNanos() < nanos
@@ -158,8 +161,9 @@ final class NoQuorumRules {
   }
 
   /**
-   * A late answer is no evidence that the quorum is lost while a majority is present, or while a
-   * restarted e2d may be too busy to hear it, unless etcd itself says that it has no leader.
+   * Whether a timeout is no evidence of a lost quorum. That holds while a majority is present. It
+   * also holds while a restarted e2d may be too busy to hear from its peers, unless etcd itself
+   * reports that it has no leader.
    */
   private static boolean isUnanswered(RuleContext context) {
     boolean leaderless = context.etcd().isReached() && context.etcd().leaderId() == 0;
@@ -169,14 +173,17 @@ final class NoQuorumRules {
         && !isLearner(context);
   }
 
-  /** What the operator can do about members that stay away. */
+  /** Returns what the operator can do about members that do not come back. */
   static Awaited remedy(RuleContext context) {
     return isLearner(context)
         ? WaitingState.RECOVERY_BY_VOTER.of()
         : WaitingState.RECOVERY.of("or, if the missing members are permanently lost");
   }
 
-  /** An etcd that has never seen a quorum does not tell about its data. */
+  /**
+   * Whether the local member is a learner. This also checks for a join in progress, because an etcd
+   * that has never seen a quorum does not report its data.
+   */
   private static boolean isLearner(RuleContext context) {
     return VotersGone.isOfLearner(context.data()) || context.memory().joining().isPresent();
   }

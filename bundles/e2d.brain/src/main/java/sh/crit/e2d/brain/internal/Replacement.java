@@ -24,22 +24,23 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Passes the seat of a member whose machine is gone to the best spare (situations 5 and 16). Beside
- * a quorum a mistake costs only one copy of the data, so this does not wait for healthCheckTimeout.
+ * Replaces a member whose machine is gone with the best spare (situations 5 and 16). While there is
+ * a quorum, a mistake costs only one copy of the data, so this does not wait for
+ * healthCheckTimeout.
  */
 final class Replacement {
-  /** For so long a member that discovery no longer names must have been silent. */
+  /** How long a member that discovery no longer lists must have been unreachable. */
   private static final long UNNAMED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The part of that time in which it counts as absent already. */
+  /** The part of {@code UNNAMED_NANOS} for which the member must also have counted as absent. */
   private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** For so long a free seat is left to a better spare. */
+  /** How long a vacancy is left to a better spare. */
   private static final Duration PRECEDENCE = Duration.ofSeconds(15);
 
   private Replacement() {}
 
-  /** Notes whom discovery names, and whether the cluster needs this node. */
+  /** Records which members discovery lists, and whether the cluster needs this node. */
   static RuleContext update(RuleContext context) {
     if (context.cluster().isEmpty()) {
       return context
@@ -69,7 +70,10 @@ final class Replacement {
         .noting(Condition.STANDING_BY, !vacant && standsBy(context, cluster));
   }
 
-  /** Of two spares that were added at once, one stays a learner, and is as good as a spare. */
+  /**
+   * Whether this node is an idle spare. If two spares were added at once, one stays a learner,
+   * which also counts as a spare.
+   */
   private static boolean standsBy(RuleContext context, ClusterReading cluster) {
     return (context.data().isAbsent() || context.etcd().running())
         && cluster.members().stream()
@@ -81,8 +85,9 @@ final class Replacement {
   }
 
   /**
-   * A group may replace the next dead machine only when this one is in service. A node that hears
-   * no survivor may merely be configured wrongly, and must hold a refresh up.
+   * Whether this empty node is waiting for more machines. A machine group may replace the next dead
+   * machine only when this one is in service. A node that reaches no survivor may just be
+   * misconfigured, and must block a refresh of the group.
    */
   private static boolean awaitsMoreMachines(RuleContext context) {
     return context.data().isAbsent()
@@ -92,7 +97,7 @@ final class Replacement {
         && context.clusterPeers().stream().noneMatch(p -> p.status() == NodeStatus.RUNNING);
   }
 
-  /** The leader's node does this. */
+  /** Removes a member whose machine is gone. Only the leader's node does this. */
   static Optional<Decision> removeGone(
       RuleContext context, ClusterReading cluster, NodeStatus status) {
     if (!FailureDetector.leads(context, cluster)
@@ -133,7 +138,8 @@ final class Replacement {
                 Tenures.spares(context).stream().map(NodeInfo::gossip),
                 Stream.of(context.self().gossip()).filter(any -> context.data().isAbsent()))
             .toList();
-    // A list of a few first peers has never named most members, and says nothing about them.
+    // A list of a few seed peers never included most members, so a member's absence from it proves
+    // nothing.
     boolean wasNamed = context.memory().turnover().named().contains(member.id());
     boolean replaced =
         spares.stream().anyMatch(spare -> wasNamed || isNamed(context, spare))
@@ -156,8 +162,8 @@ final class Replacement {
   }
 
   /**
-   * An answer that names no living member proves nothing. A dead machine may be named until its
-   * hook times out.
+   * Whether discovery has dropped the member. A result that lists no live member proves nothing. A
+   * dead machine may stay listed until its hook times out.
    */
   private static boolean isUnnamed(RuleContext context, ClusterReading cluster, Member member) {
     List<HostPort> named =
@@ -175,7 +181,7 @@ final class Replacement {
       return false;
     }
     List<HostPort> its = sightings(context, member).map(s -> s.info().gossip()).toList();
-    // The node of a member that was never heard may be at any address that is silent.
+    // If the member's node was never reachable, it may be at any address that does not answer.
     return its.isEmpty()
         ? named.stream()
             .allMatch(a ->
@@ -194,7 +200,8 @@ final class Replacement {
   }
 
   /**
-   * The spare that should take a free seat instead of this node, because its zone has fewer voters.
+   * Returns the spare that should fill a vacancy instead of this node, because its zone has fewer
+   * voters.
    */
   static Optional<String> betterSpare(RuleContext context, ClusterReading cluster) {
     if (context.hasHeld(Condition.VACANCY, PRECEDENCE)) {

@@ -12,11 +12,14 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
  * Keeps every rule from stopping etcd before this node has read the cluster. To a rule, a cluster
- * that was not asked yet looks like one without a quorum. That is the state of a new engine after a
- * bundle swap, and of a node whose process was suspended.
+ * that was not queried yet looks like one without a quorum. This happens in a new engine after a
+ * bundle swap, and on a node whose process was suspended.
  */
 final class StopGuard {
-  /** A failed reading is dated by its question, and stays until the next one has timed out too. */
+  /**
+   * How long a failed reading counts. It carries the time of its request, and remains until the
+   * next request has timed out too.
+   */
   private static final long FAILURE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private StopGuard() {}

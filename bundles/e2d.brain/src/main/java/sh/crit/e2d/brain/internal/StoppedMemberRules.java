@@ -105,7 +105,7 @@ final class StoppedMemberRules {
         .orElse(decision);
   }
 
-  /** Why intact data must not start without a running quorum. */
+  /** Returns a refusal if the intact data must not be started while no quorum is running. */
   static Optional<Decision> refusal(RuleContext context) {
     return Successors.refuse(context)
         .or(() -> ForeignData.refuse(context, context.data().members()))
@@ -116,8 +116,9 @@ final class StoppedMemberRules {
   }
 
   /**
-   * etcd also says so when another member runs at an address of this cluster. So it may try again
-   * after a while; a removed member ends again, and has no vote.
+   * Whether etcd recently exited because it was removed. etcd also reports that when another member
+   * runs at an address of this cluster, so it may be started again after a while. A member that
+   * really was removed exits again, and has no vote.
    */
   private static boolean wasJustRemoved(EtcdProcessState etcd, long nowNanos) {
     return etcd.lastExit().filter(e -> e.reason() == EtcdExit.Reason.REMOVED).isPresent()
@@ -185,15 +186,19 @@ final class StoppedMemberRules {
                 .orElseGet(() -> AddressChange.awaitOccupant(context, occupant)));
   }
 
-  /** A second member at that address can only come from a change that etcd has refused. */
+  /**
+   * Whether the data lists this node's member at this node's address. A second member at that
+   * address can then only come from a change that etcd has refused.
+   */
   private static boolean isListedHere(RuleContext context) {
     return context.data().members().stream()
         .anyMatch(m -> m.id() == context.data().memberId() && m.isAt(context.self().peerUrl()));
   }
 
   /**
-   * An etcd that was killed right after a recovery has removed the other members, but may not know
-   * that this is decided. It would wait for their votes, so the recovery is repeated.
+   * Starts the only member. An etcd that was killed right after a recovery has removed the other
+   * members, but may not know that the removal is committed. It would wait for their votes, so the
+   * recovery is repeated.
    */
   private static Decision single(RuleContext context, String cluster) {
     DataDescriptor data = context.data();

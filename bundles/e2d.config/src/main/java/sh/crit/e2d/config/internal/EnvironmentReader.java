@@ -25,7 +25,10 @@ import sh.crit.e2d.config.internal.schema.ValueShape;
 public final class EnvironmentReader {
   private static final String PREFIX = "E2D_";
 
-  /** Also accepts the discovery types of old releases, with their matches after a colon. */
+  /**
+   * This variable also accepts the discovery types of old releases, with their matches after a
+   * colon.
+   */
   private static final String PEER_DISCOVERY = "E2D_PEER_DISCOVERY";
 
   /**
@@ -49,7 +52,10 @@ public final class EnvironmentReader {
           "E2D_JAVA_OPTS",
           "E2D_LOG_LEVEL");
 
-  /** Flags that people set by etcd's own variables. Others of that name belong to containers. */
+  /**
+   * The flags that users commonly set with etcd's own variables. Other {@code ETCD_} variables
+   * belong to containers.
+   */
   private static final Set<String> FLAGS =
       Set.of(
           "quota-backend-bytes",
@@ -118,7 +124,10 @@ public final class EnvironmentReader {
     }
   }
 
-  /** Docker's files of variables keep the quotes around a value. All else belongs to a secret. */
+  /**
+   * Removes the quotes around a secret, which Docker's env files keep. All other characters are
+   * part of the secret.
+   */
   private static String secret(String text) {
     return QUOTED.matcher(text).replaceFirst("$2");
   }
@@ -142,7 +151,7 @@ public final class EnvironmentReader {
    */
   private Optional<GivenValue> pairs(String variable, String text, boolean lists) {
     List<GivenValue.Pair> pairs = new ArrayList<>();
-    // Flags are also written as on a command line.
+    // Flags may also be separated by spaces, as on a command line.
     for (GivenValue.Scalar item : items(variable, text.replaceAll("\\s+(?=--)", ","))) {
       boolean named = item.text().indexOf('=') >= 1;
       if (!named && (!lists || pairs.isEmpty())) {
@@ -201,7 +210,7 @@ public final class EnvironmentReader {
     }
   }
 
-  /** The variable of the key that this one is named after. */
+  /** Returns the correct variable of the key whose name the given variable resembles. */
   private static Optional<String> named(String variable) {
     String key = Spelling.plain(variable.substring(PREFIX.length()));
     return Keys.all().stream()

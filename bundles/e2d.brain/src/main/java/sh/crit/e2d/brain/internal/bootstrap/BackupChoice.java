@@ -65,7 +65,7 @@ public final class BackupChoice {
         .orElse("");
   }
 
-  /** The cluster that the backup replaces by the operator's operation; 0 for none. */
+  /** Returns the cluster that the backup replaces at the operator's request; 0 for none. */
   static long instead(RuleContext context) {
     return ordered(context).map(InPlaceRestoreRecord::clusterId).orElse(0L);
   }
@@ -143,11 +143,11 @@ public final class BackupChoice {
   }
 
   /**
-   * Why nothing is proposed yet: another node may know a better backup. This node waits for each as
-   * long as a member may be unreachable, and for one that reads its store as long as it says so,
-   * which it does while it makes progress. No empty cluster is bootstrapped while an initial
-   * member, or a node that had a backup before, has not announced its backups. A node that takes no
-   * part does not prevent that.
+   * Delays the proposal while another node may know a better backup. This node waits for each node
+   * as long as a member may be unreachable. It waits longer for a node that reports that it is
+   * reading its store, which a node does while it makes progress. No empty cluster is bootstrapped
+   * until every initial member, and every node that had a backup before, has announced its backups.
+   * A node that takes no part does not block the bootstrap.
    */
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {
@@ -183,8 +183,9 @@ public final class BackupChoice {
   }
 
   /**
-   * Why the backup is not proposed although it is known: where nodes do not send it to each other,
-   * a quorum has to read it, or those that can would begin with it and never be joined.
+   * Delays the proposal of a known backup until a quorum can read it, if nodes do not send backups
+   * to each other. Otherwise the nodes that can read it would start, and the others would never
+   * join them.
    */
   static Optional<Decision> untilReadable(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {

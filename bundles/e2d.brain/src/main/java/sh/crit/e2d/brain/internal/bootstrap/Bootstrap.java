@@ -30,22 +30,23 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
  * 13).
  *
  * <p>The candidate with the lowest peer URL proposes a {@link Ballot}. Each initial member saves
- * its promise to disk before it tells the others. A node that has seen the promises of all initial
+ * its promise to disk before it announces it. A node that has seen the promises of all initial
  * members saves that it is committed, and starts etcd. A committed node makes no other promise
- * until all initial members of its ballot are present without data. One that is not committed
- * promises another ballot only if that holds a majority of the initial members of every ballot that
- * it promised before.
+ * until all initial members of its ballot are present without data. A node that is not committed
+ * promises another ballot only if that ballot includes a majority of the initial members of every
+ * ballot that the node promised before.
  *
- * <p><b>Two lists never both get a quorum.</b> Let all initial members of L1, and later all initial
- * members of L2, have promised.
+ * <p><b>Two lists never both get a quorum.</b> Suppose that all initial members of L1 have
+ * promised, and later all initial members of L2.
  *
  * <ul>
- *   <li>If the lists share a node, that node made sure that L2 holds a majority of L1. Every node
- *       of this majority promised L2. So it had not started L1 before, and it does not start L1
- *       afterwards, because its last promise counts. At most a minority of L1 can ever start.
- *   <li>If they share no node, the nodes of one list are named by discovery and silent for the
- *       other. While such a node exists, {@link NoClusterRules} allows no proposal and no promise.
- *       {@link LeftOutNodes} covers nodes that take no part.
+ *   <li>If the lists share a node, that node made sure that L2 includes a majority of L1. Every
+ *       node of this majority promised L2. So it had not started L1 before, and it does not start
+ *       L1 afterwards, because only its last promise counts. At most a minority of L1 can ever
+ *       start.
+ *   <li>If they share no node, discovery lists the nodes of one list, but the nodes of the other
+ *       cannot reach them. While such a node exists, {@link NoClusterRules} allows no proposal and
+ *       no promise. {@link LeftOutNodes} covers nodes that take no part.
  * </ul>
  *
  * <p><b>A crash</b> at any moment leaves either the old promises or a cluster with a quorum, with
@@ -104,10 +105,10 @@ public final class Bootstrap {
   }
 
   /**
-   * Whether enough initial members are present to form a quorum with this node. One that is
-   * committed and has neither data nor a running etcd crashed in between and will not start any
-   * more. A start without it would only leave data that prevents a new bootstrap. An initial member
-   * that no longer takes part does not count either.
+   * Whether enough initial members are present to form a quorum with this node. A member that is
+   * committed but has neither data nor a running etcd crashed after its commitment, and will not
+   * start any more. Starting without it would only leave data that prevents a new bootstrap. An
+   * initial member that no longer takes part does not count either.
    */
   public static boolean majorityCanStart(RuleContext context, Ballot ballot) {
     long able =
@@ -119,8 +120,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Data whose log has no entry, vote or term has acknowledged nothing. etcd would hang on it
-   * forever, because the entries that name the members are missing.
+   * Whether the log has no entry, vote or term, so that the member has acknowledged nothing. etcd
+   * would hang on such data forever, because the entries that list the members are missing.
    */
   public static boolean neverTookPart(DataDescriptor data) {
     return data.index() == 0 && data.term() == 0 && data.members().isEmpty();
@@ -160,7 +161,10 @@ public final class Bootstrap {
     return all;
   }
 
-  /** If two candidates had the same name or address, the cluster would lack a member. */
+  /**
+   * Reports names and addresses that two candidates share, because the cluster would then lack a
+   * member.
+   */
   private static List<Awaited> claimedTwice(List<Ballot.InitialMember> all) {
     Set<String> seen = new TreeSet<>();
     List<Awaited> twice = new ArrayList<>();
@@ -180,8 +184,9 @@ public final class Bootstrap {
   }
 
   /**
-   * Other nodes may have seen a committed node starting. It is free again only when all initial
-   * members of that ballot are present and none has data.
+   * Whether this node may make a new promise. Other nodes may have seen a committed node starting,
+   * so it may promise again only when all initial members of its ballot are present and none has
+   * data.
    */
   private static boolean mayVote(RuleContext context) {
     BootstrapRecord own = context.state().bootstrap();
@@ -223,8 +228,8 @@ public final class Bootstrap {
     long own = context.state().bootstrap().current().map(Ballot::number).orElse(0L);
     return peers.stream()
         .filter(p -> p.founding().current().filter(b -> proposedBy(b, p)).isPresent())
-        // All initial members promised it before this node lost its state, so that cluster may have
-        // existed.
+        // Skip a committed proposer: all initial members promised its ballot before this node lost
+        // its state, so that cluster may have existed.
         .filter(p -> !p.founding().committed())
         .map(p -> p.founding().current().orElseThrow())
         .filter(b -> b.number() > own)
@@ -248,7 +253,10 @@ public final class Bootstrap {
                 >= ClusterSpec.quorum(v.founders().size()));
   }
 
-  /** An initial member that is gone starts nothing, like one that has promised another ballot. */
+  /**
+   * Whether an initial member is gone. Such a member will not start the ballot, just like one that
+   * has promised another ballot.
+   */
   private static boolean isGone(RuleContext context, Ballot.InitialMember initialMember) {
     return context.gone().stream().anyMatch(p -> p.name().equals(initialMember.name()))
         && context.present().stream().noneMatch(p -> p.name().equals(initialMember.name()));
@@ -313,15 +321,18 @@ public final class Bootstrap {
   }
 
   /**
-   * An operation to restore a backup in place ends all promises, so the ballot numbers start again.
-   * The order's ID keeps the tokens unique.
+   * Builds the ballot's token. An in-place restore discards all promises, so the ballot numbers
+   * start again. The ID of the restore request keeps the tokens unique.
    */
   private static String token(RuleContext context, long number) {
     String order = InPlaceRestore.decidedOrder(context).map(r -> "-" + r.mark()).orElse("");
     return BootstrapNames.PREFIX + "-" + context.self().instance() + "-" + number + order;
   }
 
-  /** The numbers also start again when a node gives up a lost cluster for its backup. */
+  /**
+   * Returns a suffix that keeps the token unique when a node gives up a lost cluster for its
+   * backup, because the ballot numbers start again then too.
+   */
   private static String afterLoss(RuleContext context, String backup) {
     boolean hadCluster =
         context.memory().hadData() || context.memory().restoreProgress().proven().isPresent();

@@ -21,10 +21,10 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
- * A cluster that starts with a backup (situations 3, 4 and 12). It is bootstrapped like an empty
- * one, by the promises of all initial members. The ballot also names the backup, and each initial
- * member prepares its data from it before it starts. So there are never two restored clusters, nor
- * a restored one beside an empty one.
+ * Bootstraps a cluster from a backup (situations 3, 4 and 12). As for an empty cluster, all initial
+ * members must promise a ballot. The ballot also specifies the backup, and each initial member
+ * prepares its data from it before it starts. So there are never two restored clusters, nor a
+ * restored one alongside an empty one.
  */
 public final class BootstrapFromBackup {
   private BootstrapFromBackup() {}
@@ -42,7 +42,7 @@ public final class BootstrapFromBackup {
     return alone ? Situation.SINGLE_FOUNDS : Situation.BOOTSTRAP_TOGETHER;
   }
 
-  /** Waits while the cluster whose backup would be restored without an operation may live. */
+  /** Delays an automatic restore while the cluster that wrote the backup may still be running. */
   public static Optional<Decision> awaitOwner(RuleContext context) {
     return BackupChoice.kind(context) == BackupState.Kind.HOLDS
             && BackupChoice.instead(context) == 0
@@ -76,8 +76,9 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Whether the backup was removed from the only store that had it, and nothing took its place. An
-   * emptied store does not count as empty, so only the operator can say that no backup is wanted.
+   * Whether the backup was removed from the only store that had it, and nothing took its place. A
+   * store whose backups were deleted is not treated as an empty store, so only the operator can
+   * decide to start without a backup.
    */
   private static boolean isGone(RuleContext context, Ballot ballot) {
     return failure(context, ballot).filter(ErrorCode.NOT_FOUND::equals).isPresent()
@@ -120,8 +121,8 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Once an initial member has begun, the cluster exists, and needs the others, unless another one
-   * has replaced it before it had a quorum.
+   * Delays the start until the store is claimed. Once an initial member has started, the cluster
+   * exists and needs the other members, unless another cluster replaced it before it had a quorum.
    */
   private static Optional<Decision> awaitClaim(RuleContext context, Ballot ballot) {
     if (!ballot.restores() || ballot.instead() != 0 || context.cluster().isPresent()) {
@@ -136,7 +137,7 @@ public final class BootstrapFromBackup {
                   ? StoreOwners.beforeStart(context)
                   : StoreOwners.claim(context));
     }
-    // Unless only other nodes can read the store, one of the initial members claims it first.
+    // One of the initial members claims the store first, unless only other nodes can read it.
     boolean received =
         KnownBackups.best(context).isPresent()
             && KnownBackups.withoutAccess(context, ballot.backup(), ballot.founders()).size()
@@ -146,7 +147,9 @@ public final class BootstrapFromBackup {
         : StoreOwners.beforeStart(context);
   }
 
-  /** Whether the owner has come back during the restore, and may have stored more. */
+  /**
+   * Whether the store's owner has come back during the restore, and may have written newer backups.
+   */
   private static boolean isOvertaken(RuleContext context, Ballot agreed) {
     if (agreed.instead() != 0
         || agreed.backup().startsWith(Ballot.FOLLOWED)
@@ -161,7 +164,7 @@ public final class BootstrapFromBackup {
                 .isPresent());
   }
 
-  /** Whether an initial member has data, or had some when last heard. */
+  /** Whether an initial member has data, or had data when it was last reachable. */
   private static boolean hasBegun(RuleContext context, Ballot agreed) {
     return Stream.concat(context.present().stream(), context.unreachable().stream())
         .filter(p -> p.etcdRunning() || !p.data().isAbsent())
@@ -169,8 +172,8 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Whether this initial member has failed to get the backup so often that its pauses have stopped
-   * growing.
+   * Whether this initial member has failed to get the backup so often that the backoff has reached
+   * its maximum.
    */
   public static boolean isOutOfReach(RuleContext context, Ballot agreed) {
     return agreed.restores()
@@ -179,7 +182,7 @@ public final class BootstrapFromBackup {
             || (failed(context, agreed) && EventMemory.isPersistent(context.memory())));
   }
 
-  /** Whether the last attempt to fetch its backup failed. */
+  /** Whether the last attempt to fetch the ballot's backup failed. */
   private static boolean failed(RuleContext context, Ballot ballot) {
     return failure(context, ballot).isPresent();
   }
@@ -213,7 +216,10 @@ public final class BootstrapFromBackup {
                     NodeStatus.RUNNING, markReason(context, b), new Step.MarkRestored(cluster, b)));
   }
 
-  /** Each later leader repeats the step, and must not announce the old restore as a new one. */
+  /**
+   * Returns the reason for the step. Each later leader repeats the step, and must not announce the
+   * old restore as a new one.
+   */
   private static String markReason(RuleContext context, Ballot ballot) {
     long age = context.nowNanos() - context.etcd().process().sinceNanos();
     return context.memory().bootstrappedHere() && age < TimeUnit.MINUTES.toNanos(1)

@@ -12,10 +12,11 @@ import sh.crit.e2d.internal.cluster.BackupState.Offer;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * States that only the operator may choose, such as the newest keys with previous users. A node
- * announces such a state like any other, and adds that it waits. If that is the best one, all nodes
- * wait, also for a state of the same backup that another node offers without doubts. The operator's
- * choice on any one node then outranks all offers.
+ * Handles backup states that only the operator may choose, such as the newest keys combined with
+ * older users. A node announces such a state like any other, and adds that it is waiting for a
+ * choice. If that state is the best one, all nodes wait, even if another node offers a state of the
+ * same backup without doubts. The operator's choice on any one node then takes precedence over all
+ * offers.
  */
 public final class DoubtedStates {
   private DoubtedStates() {}
@@ -31,7 +32,10 @@ public final class DoubtedStates {
         .toList();
   }
 
-  /** What the nodes wait for before they restore that state, in words; empty if they need not. */
+  /**
+   * Describes what the nodes wait for before they restore the given state; empty if they need not
+   * wait.
+   */
   public static Optional<Awaited> awaited(RuleContext context, Offer state) {
     if (!chosen(context).isEmpty()) {
       return Optional.empty();
@@ -58,7 +62,7 @@ public final class DoubtedStates {
                     .formatted(String.join(" or ", nodes), state.id())));
   }
 
-  /** The same for the best known state. */
+  /** Describes what the nodes wait for before they restore the best known state. */
   public static Optional<Awaited> awaited(RuleContext context) {
     return KnownBackups.best(context).flatMap(best -> awaited(context, best));
   }

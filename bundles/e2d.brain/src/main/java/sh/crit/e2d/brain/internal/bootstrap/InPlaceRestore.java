@@ -23,33 +23,34 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Restores a backup in place of a running cluster, by the operator's operation (situation 21).
+ * Restores a backup in place of a running cluster, at the operator's request (situation 21).
  *
- * <p>The node with the order offers it. Each other member saves the offer, stops its etcd, and then
- * waits. When all have done so, the node with the order decides. Now all data of the old cluster is
- * moved aside, and the nodes found a new cluster as after a loss. Before the decision nothing is
- * moved, and the old cluster continues when the offer is withdrawn.
+ * <p>The initiator, which is the node that received the request, offers it to the others. Each
+ * other member saves the offer, stops its etcd, and waits. When all have done so, the initiator
+ * decides. Then all data of the old cluster is moved aside, and the nodes bootstrap a new cluster
+ * as after a loss. Before the decision nothing is moved, and the old cluster continues if the offer
+ * is withdrawn.
  *
- * <p><b>Either the old cluster runs or the restored one, never both.</b> The record that decides is
- * {@link InPlaceRestoreRecord#decided} on the disk of the one node with the order. All etcds of the
- * old cluster have stopped before that is written, so the old cluster acknowledges nothing that the
- * decision would discard. After a crash or a partition each node can continue:
+ * <p><b>Either the old cluster runs or the restored one, never both.</b> The deciding record is
+ * {@link InPlaceRestoreRecord#decided} on the initiator's disk. All etcds of the old cluster have
+ * stopped before it is written, so the old cluster acknowledges nothing that the decision would
+ * discard. After a crash or a partition each node can continue:
  *
  * <ul>
  *   <li>A member that has not accepted: the offer is withdrawn after a minute.
  *   <li>A member that accepted, before the decision: it comes back with its acceptance on disk, or
  *       the offer is withdrawn.
- *   <li>The node with the order, before it decided: the others wait with their etcds stopped. It
- *       comes back with its offer, and continues or withdraws it.
- *   <li>The node with the order, after it decided: it finds the decision on its disk and moves its
- *       data aside. The others wait, and nothing is acknowledged meanwhile.
+ *   <li>The initiator, before it decided: the others wait with their etcds stopped. It comes back
+ *       with its offer, and continues or withdraws it.
+ *   <li>The initiator, after it decided: it finds the decision on its disk and moves its data
+ *       aside. The others wait, and nothing is acknowledged meanwhile.
  *   <li>A member that saved the decision: it moves its data aside when it is back.
- *   <li>The disk with the order is lost: {@code e2d resume} on the others withdraws their
- *       acceptance, unless a present node knows of a decision.
+ *   <li>The initiator's disk is lost: {@code e2d resume} on the others withdraws their acceptance,
+ *       unless a present node knows of a decision.
  * </ul>
  *
- * <p>With the decision the promises of earlier bootstraps end. The token of the new ballot contains
- * the ID of the order, because the ballot numbers start again.
+ * <p>The decision discards the promises of earlier bootstraps. The token of the new ballot contains
+ * the ID of the request, because the ballot numbers start again.
  */
 public final class InPlaceRestore {
   /** The time that the other members have to stop their etcds. */
@@ -57,7 +58,10 @@ public final class InPlaceRestore {
 
   private InPlaceRestore() {}
 
-  /** The memory with the time since when this node has offered its order. */
+  /**
+   * Returns the memory, updated with the time since which this node has offered its restore
+   * request.
+   */
   public static Memory update(RuleContext context) {
     RestoreProgress before = context.memory().restoreProgress();
     boolean offers = own(context).filter(r -> !r.decided() && isMine(context, r)).isPresent();
@@ -70,7 +74,10 @@ public final class InPlaceRestore {
         : context.memory().withRestoreProgress(before.withOffered(since));
   }
 
-  /** The next step for such an operation. Empty when there is none, or it is carried out. */
+  /**
+   * Returns the next step of an in-place restore. Empty if none is requested, or if it has been
+   * carried out.
+   */
   public static Optional<Decision> decide(RuleContext context) {
     Optional<InPlaceRestoreRecord> own = own(context);
     if (own.isEmpty()) {
@@ -86,7 +93,10 @@ public final class InPlaceRestore {
             : accepted(context, own.get(), builder));
   }
 
-  /** The decided order that nodes without data follow. A new node learns it from the others. */
+  /**
+   * Returns the decided restore request that nodes without data follow. A new node learns it from
+   * the others.
+   */
   static Optional<InPlaceRestoreRecord> decidedOrder(RuleContext context) {
     return Stream.concat(
             own(context).stream(),
@@ -95,14 +105,17 @@ public final class InPlaceRestore {
         .findFirst();
   }
 
-  /** Whether a node has data of the cluster of a decided order, but was no member any more. */
+  /**
+   * Whether a node has data of the cluster that a decided restore replaces, but had already been
+   * removed from that cluster.
+   */
   public static boolean wasRemovedBefore(RuleContext context, NodeInfo node) {
     return decidedOrder(context)
         .filter(r -> holds(node.data(), r) && !r.concerns(node.peerUrl()))
         .isPresent();
   }
 
-  /** Whether a decided order replaced this cluster by another one. */
+  /** Whether a decided in-place restore has replaced the given cluster. */
   static boolean isOver(RuleContext context, long clusterId) {
     return decidedOrder(context).filter(r -> r.clusterId() == clusterId).isPresent()
         || Stream.concat(
@@ -112,8 +125,8 @@ public final class InPlaceRestore {
   }
 
   /**
-   * Adds what the operator can do if the backup of a decided order cannot be read: the cluster is
-   * down, but has lost nothing.
+   * Adds advice for the operator if the backup of a decided restore cannot be read. The cluster is
+   * then down, but has lost nothing.
    */
   public static Decision withRecoveryAdvice(RuleContext context, Decision decision) {
     boolean stuck =
@@ -134,7 +147,10 @@ public final class InPlaceRestore {
     return inPlaceRestore.isBy(context.self().peerUrl());
   }
 
-  /** Only a member of that cluster, whose etcd runs on its data, has anything to accept. */
+  /**
+   * Accepts another node's offer. Only a member of that cluster whose etcd runs on its data needs
+   * to accept.
+   */
   private static Optional<Decision> reachable(RuleContext context) {
     return context.clusterPeers().stream()
         .filter(p -> p.rewind().filter(r -> r.isBy(p.peerUrl())).isPresent())
@@ -147,9 +163,9 @@ public final class InPlaceRestore {
   }
 
   /**
-   * Data of a member that was removed from the old cluster before the order. When all members have
-   * moved theirs aside, the old cluster can never run again, and this data would only prevent the
-   * bootstrap.
+   * Moves aside the data of a member that was removed from the old cluster before the request. Once
+   * all members have moved their data aside, the old cluster can never run again, and this data
+   * would only prevent the bootstrap.
    */
   private static Optional<Decision> removedMembersData(RuleContext context) {
     return decidedOrder(context)
@@ -273,7 +289,7 @@ public final class InPlaceRestore {
     return peer.founding().current().filter(b -> b.instead() == own.clusterId()).isPresent();
   }
 
-  /** Whether a node has decided the order, or has bootstrapped the new cluster. */
+  /** Whether a node has decided on the restore, or has bootstrapped the new cluster. */
   private static boolean isDecided(RuleContext context, InPlaceRestoreRecord own) {
     return context.clusterPeers().stream()
         .anyMatch(p ->

@@ -10,9 +10,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 /**
  * Chooses the initial members from as many zones as possible, and otherwise by their peer URLs.
  *
- * <p>Any two lists must have a node in common (see {@link LeftOutNodes}). Among fewer nodes than
- * two clusters need, they always do. Among more, zones count only if every node has announced one,
- * and a node that knows its zone accepts no other proposer than the first of all nodes.
+ * <p>Any two lists must have a node in common (see {@link LeftOutNodes}). That always holds if
+ * there are too few nodes for two clusters. With more nodes, zones count only if every node has
+ * announced one, and a node that knows its zone accepts only the first of all nodes as the
+ * proposer.
  */
 final class InitialMemberChoice {
   private InitialMemberChoice() {}
@@ -28,7 +29,7 @@ final class InitialMemberChoice {
     if (zones.known().isEmpty() || (couldBootstrapTwo(context) && !allTell)) {
       return all.subList(0, context.size());
     }
-    // Another list than the promised one might lack its majority.
+    // Keep the promised list if possible, because another list might not include a majority of it.
     return context
         .state()
         .bootstrap()
@@ -49,7 +50,7 @@ final class InitialMemberChoice {
     return all.stream().sorted(byRankInZone).limit(size).sorted(LeftOutNodes.ORDER).toList();
   }
 
-  /** Whether only the first of all nodes may propose, and that one takes no part. */
+  /** Whether only the first of all nodes may propose, and that node takes no part. */
   static boolean lacksProposer(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
     return couldBootstrapTwo(context)
         && hasZone(context)

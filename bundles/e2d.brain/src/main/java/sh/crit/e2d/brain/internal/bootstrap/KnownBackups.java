@@ -22,13 +22,13 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
  */
 public final class KnownBackups {
   /**
-   * A node that has not announced yet which backups it can read.
+   * A node that has not yet announced which backups it can read.
    *
-   * @param node its instance, so that this node waits again after a restart of that one
+   * @param node the node's instance, so that the wait begins again when that node restarts
    * @param initialMember the node as an initial member
    * @param holds whether it has announced a backup before
-   * @param reading whether it is reading its store, which has not failed
-   * @param line what this node waits for, in words
+   * @param reading whether it is reading its store, and has not failed so far
+   * @param line the message that says what this node waits for
    */
   record UnreachableNode(
       String node,
@@ -54,9 +54,9 @@ public final class KnownBackups {
   }
 
   /**
-   * The known backups that no node has rejected. A node that restores nothing does not know that a
-   * backup is damaged and still announces it, so the others announce which ones they rejected. Once
-   * the operator has chosen, only that counts.
+   * Returns the known backups that no node has rejected. A node that restores nothing does not know
+   * that a backup is damaged and still announces it, so the others announce which backups they
+   * rejected. Once the operator has chosen a backup, only that choice counts.
    */
   public static Stream<Offer> usable(RuleContext context) {
     List<Offer> chosen = DoubtedStates.chosen(context);
@@ -82,7 +82,7 @@ public final class KnownBackups {
     return peer.backup().flatMap(BackupState::newest);
   }
 
-  /** The best of them. All nodes that know the same backups make the same choice. */
+  /** Returns the best of the offers. All nodes that know the same backups make the same choice. */
   public static Optional<Offer> best(Stream<Offer> offers) {
     return offers
         .sorted(Comparator.comparing(Offer::id))
@@ -90,14 +90,14 @@ public final class KnownBackups {
   }
 
   /**
-   * The best known backup. If all are rejected, the best of those, so that no empty cluster is
-   * bootstrapped instead.
+   * Returns the best known backup. If all are rejected, returns the best rejected one, so that no
+   * empty cluster is bootstrapped instead.
    */
   public static Optional<Offer> best(RuleContext context) {
     return best(usable(context)).or(() -> best(all(context).stream()));
   }
 
-  /** The best backup that this node can read by itself. */
+  /** Returns the best backup that this node can read without the help of a peer. */
   static Optional<Offer> ownBest(RuleContext context) {
     return best(own(context).filter(o -> !isRejected(context, o)));
   }
@@ -141,8 +141,8 @@ public final class KnownBackups {
   }
 
   /**
-   * The nodes that may have a better backup than the best known one: those that have not announced
-   * theirs yet, and silent ones that announced a better backup before.
+   * Returns the nodes that may have a better backup than the best known one: those that have not
+   * announced their backups yet, and unreachable ones that announced a better backup before.
    */
   static List<UnreachableNode> untold(RuleContext context) {
     List<UnreachableNode> untold = new ArrayList<>();
@@ -198,7 +198,7 @@ public final class KnownBackups {
     return node.backup().filter(b -> b.kind() == BackupState.Kind.READING).isPresent();
   }
 
-  /** What a node has still to do, in words that follow its name. */
+  /** Describes what a node still has to do, as text to append to its name. */
   public static String announcement(NodeInfo node) {
     return isReading(node)
         ? BackupState.TO_FINISH_READING

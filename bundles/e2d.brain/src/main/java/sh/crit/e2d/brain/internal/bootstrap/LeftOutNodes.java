@@ -17,16 +17,16 @@ import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Nodes without data that take no part in a bootstrap: those that a cluster removed, which only
- * join, those that are paused or were ordered to leave, and those whose machines do not stay. They
- * promise nothing, so the others must not wait for them, in particular not for a proposal of
- * theirs.
+ * Handles nodes without data that take no part in a bootstrap: those that a cluster removed, which
+ * may only join; those that are paused or were asked to leave; and those whose machines are not
+ * staying. They promise nothing, so the others must not wait for them, in particular not for their
+ * proposal.
  *
- * <p>Nodes learn through gossip which of them take part, so two nodes may disagree about it for a
- * while. Initial members are the first of them by peer URL, and fewer nodes than a cluster has may
- * be skipped for them. So the lists of any two have a node in common: otherwise the one that ends
- * higher would have skipped all of the other. A common node is what the promises need to prevent
- * two clusters.
+ * <p>Nodes learn through gossip which nodes take part, so two nodes may disagree for a while. The
+ * initial members are the first participants by peer URL, and the number of skipped nodes must be
+ * below the cluster size. So any two lists have a node in common: otherwise the list that ends with
+ * the higher URL would have skipped the whole other list. The promises need such a common node to
+ * prevent a split brain.
  */
 public final class LeftOutNodes {
   /** The first nodes in this order are the initial members, and the very first one proposes. */
@@ -35,7 +35,10 @@ public final class LeftOutNodes {
 
   private LeftOutNodes() {}
 
-  /** Whether this peer takes part in a bootstrap. One that does not announce its state does. */
+  /**
+   * Whether this peer takes part in a bootstrap. A peer that does not announce its state takes
+   * part.
+   */
   static boolean takesPart(RuleContext context, NodeInfo peer) {
     return !isRemoved(context, peer.letGoBy())
         && !Tenures.of(peer).ends()
@@ -43,7 +46,10 @@ public final class LeftOutNodes {
         && peer.stance().filter(s -> s != Stance.ACTIVE).isEmpty();
   }
 
-  /** Whether a node that this cluster removed (0 for none) must not found another one. */
+  /**
+   * Whether a node that was removed by the given cluster (0 for none) must not bootstrap another
+   * cluster.
+   */
   public static boolean isRemoved(RuleContext context, long cluster) {
     return cluster != 0 && !InPlaceRestore.isOver(context, cluster);
   }

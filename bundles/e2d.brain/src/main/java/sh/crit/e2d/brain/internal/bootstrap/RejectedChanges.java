@@ -10,14 +10,14 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Changes after a backup that cannot be applied. Every other state lacks writes that were stored,
- * so the nodes restore none until one of them offers an earlier state of the same backup. A node
- * does that when the operator has ordered it, or when the backup itself may be what is damaged;
- * until then it announces its store as unknown.
+ * Handles incremental backups (changes) that cannot be applied. Every other state lacks writes that
+ * were backed up, so the nodes restore nothing until one of them offers an earlier state of the
+ * same backup. A node does that on the operator's command, or when the full backup itself may be
+ * the damaged part. Until then it announces its store as unknown.
  *
- * <p>Changes count as rejected if one does not fit the version or the creation revision of its key,
- * or if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has done
- * no work for five to ten minutes.
+ * <p>Changes count as rejected if one does not match the version or the creation revision of its
+ * key, or if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has
+ * made no progress for five to ten minutes.
  */
 public final class RejectedChanges {
   private RejectedChanges() {}
@@ -51,7 +51,10 @@ public final class RejectedChanges {
         .findFirst();
   }
 
-  /** A node goes on offering a state until it has read its store again. */
+  /**
+   * Whether the rejected state is still offered while a usable one exists. A node keeps offering a
+   * state until it has read its store again.
+   */
   private static boolean isPassedOver(RuleContext context, String state) {
     return KnownBackups.all(context).stream().anyMatch(o -> o.id().equals(state))
         && KnownBackups.usable(context).findAny().isPresent();
@@ -81,7 +84,7 @@ public final class RejectedChanges {
         && (isReplaced(context, state) || (!offers && !withoutOffer(context).isEmpty()));
   }
 
-  /** What the nodes wait for, in words; empty if they do not. */
+  /** Describes what the nodes wait for; empty if they are not waiting. */
   public static Optional<Awaited> awaited(RuleContext context) {
     return undecided(context).map(state -> awaited(context, state));
   }

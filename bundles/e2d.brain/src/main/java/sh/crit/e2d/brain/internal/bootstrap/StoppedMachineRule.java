@@ -13,11 +13,17 @@ import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
-/** Keeps empty nodes from restoring or bootstrapping a cluster beside {@link StoppedMachines}. */
+/**
+ * Keeps empty nodes from restoring or bootstrapping a cluster while there are {@link
+ * StoppedMachines}.
+ */
 public final class StoppedMachineRule {
   private static final String REASON = "a stopped machine may hold the cluster's data";
 
-  /** A platform that has never listed this machine may lack a permission, and never will. */
+  /**
+   * How long to wait for the first list of machines. If the platform has never listed this machine,
+   * a permission may be missing, and it never will.
+   */
   private static final Duration FIRST_LIST = Duration.ofSeconds(30);
 
   private StoppedMachineRule() {}
@@ -34,7 +40,10 @@ public final class StoppedMachineRule {
                 .wait(NodeStatus.WAITING, REASON, waits));
   }
 
-  /** Comes after the question to the store's owner, so that the two waits overlap. */
+  /**
+   * Waits for the platform's lookups of machines. This runs after the store's owner was asked, so
+   * that the two waits overlap.
+   */
   public static Optional<Decision> awaitLookups(RuleContext context) {
     return new StoppedMachines(context.spec(), context.seen(), context.nowNanos())
         .pending().stream()

@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Judges the measurements of all present nodes. Each gets one health problem at most: the one that
- * explains its others. It needs no quorum, because an unhealthy member may be the reason why there
- * is none.
+ * Evaluates the measurements of all present nodes. Each node gets at most one health problem: the
+ * one that explains its other problems. The evaluation needs no quorum, because an unhealthy member
+ * may be the reason why there is none.
  */
 public final class Checkup {
   private static final long HUNG_MILLIS = 10_000;
@@ -118,7 +118,7 @@ public final class Checkup {
         >= quorum();
   }
 
-  /** The voters whose databases stall, if the others are no quorum without them. */
+  /** Returns the voters whose databases are stalled, if the others have no quorum without them. */
   public List<MeasuredNode> neededForTheirVotes() {
     return nodes.stream().filter(MeasuredNode::votes).count() >= quorum()
         ? List.of()
@@ -131,14 +131,14 @@ public final class Checkup {
   }
 
   /**
-   * An etcd that waits for its disk, or for a quorum at its start, is silent and idle too, but a
-   * restart would not help it.
+   * Whether the node's etcd hangs. An etcd that waits for its disk, or for a quorum at its start,
+   * is also unresponsive and idle, but does not count, because a restart would not help it.
    */
   public boolean isHung(MeasuredNode node) {
     return !node.isStalled() && seemsHung(node);
   }
 
-  /** Whether its etcd shows all signs of a hang, whatever the state of its disk. */
+  /** Whether the node's etcd shows all signs of a hang, regardless of the state of its disk. */
   public boolean seemsHung(MeasuredNode node) {
     Measurements.Progress progress = node.measurements().progress();
     return node.running()

@@ -47,14 +47,17 @@ public final class ConfigurationConflicts {
     return "node " + peer.name() + " at " + peer.gossip();
   }
 
-  /** All conflicts with nodes heard lately. */
+  /** Returns all conflicts with the reachable nodes. */
   public static List<String> all(RuleContext context) {
     return context.present().stream()
         .flatMap(p -> between(context, p).or(p::versionConflict).stream())
         .toList();
   }
 
-  /** Whether a node of this cluster is too old to bootstrap, restore or recover with. */
+  /**
+   * Whether a node of this cluster runs a version that is too old for a joint bootstrap, restore or
+   * recovery.
+   */
   public static boolean hasOutdatedPeer(RuleContext context) {
     return context.clusterPeers().stream().anyMatch(p -> p.versionConflict().isPresent());
   }

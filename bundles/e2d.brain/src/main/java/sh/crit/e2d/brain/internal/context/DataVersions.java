@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Judges comparisons of the members' data. The right version is that of a quorum of the present
- * membership's voters. Members that have left since a comparison do not count.
+ * Evaluates comparisons of the members' data. The right version is the one that a quorum of the
+ * current voters holds. Members that have left since a comparison do not count.
  */
 public final class DataVersions {
   private final long clusterId;
@@ -24,7 +24,8 @@ public final class DataVersions {
   }
 
   private List<List<Member>> versions(MeasuredNode witness) {
-    // A node without an etcd compares no more, so it would never learn that a difference is gone.
+    // A node whose etcd is not running stops comparing, so it would never learn that a difference
+    // is gone.
     return witness.running() ? versions(witness.measurements().comparison()) : List.of();
   }
 
@@ -38,7 +39,7 @@ public final class DataVersions {
         .toList();
   }
 
-  /** The members with the right version, if the witness has found a difference. */
+  /** Returns the members with the right version, if the given node has found a difference. */
   public List<Member> majority(MeasuredNode witness) {
     return versions(witness).stream()
         .filter(version -> voters(version) >= ClusterSpec.quorum(voters(members)))
@@ -51,7 +52,8 @@ public final class DataVersions {
   }
 
   /**
-   * The health problem of a node that the majority contradicts, as one of the witnesses has found.
+   * Returns the health problem of a node whose data differs from the majority's, according to the
+   * comparison of any of the given nodes.
    */
   public Optional<HealthProblem> differing(MeasuredNode node, List<MeasuredNode> witnesses) {
     for (MeasuredNode witness : witnesses) {
@@ -83,13 +85,19 @@ public final class DataVersions {
         || (!finders.isEmpty() && finders.stream().noneMatch(w -> vouches(w, memberId, finders)));
   }
 
-  /** A node that has just moved is not yet listed at its address. */
+  /**
+   * Whether the node runs the member. The name counts too, because a node that has just moved is
+   * not yet listed at its address.
+   */
   private boolean isNodeOf(MeasuredNode node, long memberId) {
     return node.id() == memberId
         || members.stream().anyMatch(m -> m.id() == memberId && m.name().equals(node.name()));
   }
 
-  /** This holds until the node has compared again, also if its etcd ends meanwhile. */
+  /**
+   * Whether the node's last comparison found the member in a minority. This holds until the node
+   * compares again, even if its etcd exits meanwhile.
+   */
   private boolean doubts(MeasuredNode node, long memberId) {
     List<List<Member>> found = versions(node.measurements().comparison());
     return found.size() > 1
@@ -99,9 +107,9 @@ public final class DataVersions {
   }
 
   /**
-   * Whether the witness has found the member in a majority that still stands. Those who have been
-   * found to differ from the member since are no longer part of it, and neither are those whom its
-   * own node could not confirm since.
+   * Whether the given node has found the member in a majority that is still valid. The majority
+   * excludes members that a later comparison found to differ from the member, and those that the
+   * member's own node could not confirm later.
    */
   private boolean vouches(MeasuredNode witness, long memberId, List<MeasuredNode> finders) {
     List<Member> agreeing = new ArrayList<>(majority(witness));

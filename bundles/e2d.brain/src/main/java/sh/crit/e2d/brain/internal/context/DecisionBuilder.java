@@ -69,12 +69,12 @@ public final class DecisionBuilder {
         decision.memory());
   }
 
-  /** Refuses a problem that only the operator can solve. */
+  /** Builds a refusal for a problem that only the operator can solve. */
   public Decision refuse(String reason, List<String> refused) {
     return refuse(reason, refused, conflict());
   }
 
-  /** The same, with what the operator has to do. */
+  /** Builds a refusal that says what the operator has to do. */
   public Decision refuse(String reason, List<String> refused, Awaited waitingFor) {
     return refusal(NodeStatus.REFUSED, reason, refused, List.of(waitingFor));
   }

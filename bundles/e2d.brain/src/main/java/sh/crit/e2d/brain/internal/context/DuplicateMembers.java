@@ -10,9 +10,10 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * The data of one member on two present nodes (situation 19): a copied directory, or a machine that
- * was cloned. The one that ran last acknowledged writes that the other does not have, and both
- * would vote as the same member. The member's listed address does not show which one is right.
+ * Detects that two present nodes hold the data of one member (situation 19), because a directory
+ * was copied or a machine was cloned. The node that ran last acknowledged writes that the other
+ * does not have, and both would vote as the same member. The member's listed address does not show
+ * which node is right.
  */
 public final class DuplicateMembers {
   private DuplicateMembers() {}
@@ -30,9 +31,9 @@ public final class DuplicateMembers {
   }
 
   /**
-   * The nodes that hold the data of this node's member too, one line each with what to do. A silent
-   * node counts only if its data is fresher than the local data, which then lacks writes that the
-   * member has acknowledged.
+   * Returns one line, with the remedy, for each other node that holds the data of this node's
+   * member. An unreachable node counts only if its data is newer than the local data, which then
+   * lacks writes that the member has acknowledged.
    */
   public static List<String> lines(RuleContext context) {
     DataDescriptor own = context.data();
@@ -51,7 +52,8 @@ public final class DuplicateMembers {
   }
 
   /**
-   * Also works for the index that a running etcd reports, because a member's index never goes back.
+   * Whether the other data has a higher index. This also works for the index that a running etcd
+   * reports, because a member's index never decreases.
    */
   private static boolean isFurther(DataDescriptor other, DataDescriptor own) {
     return other.index() > own.index();
@@ -68,7 +70,7 @@ public final class DuplicateMembers {
         : holders.stream().map(p -> p.name() + " at " + p.gossip()).toList();
   }
 
-  /** Those of the nodes that report the member's data as theirs. */
+  /** Returns the given nodes that report the member's data as their own. */
   public static Stream<NodeInfo> holders(List<NodeInfo> nodes, long clusterId, long memberId) {
     return nodes.stream().filter(p -> p.data().isOf(clusterId, memberId));
   }

@@ -26,7 +26,8 @@ public final class EventMemory {
   private static final long MAX_REFUSAL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * Grows by a twentieth each time, so that a join, which takes some seconds, is not slowed down.
+   * The delay after a refusal grows by only a twentieth each time, so that a join, which takes some
+   * seconds, is not slowed down.
    */
   private static final long REFUSAL_GROWTH = 20;
 
@@ -35,7 +36,7 @@ public final class EventMemory {
 
   private static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Failures that repeating with the same data and the same key cannot solve. */
+  /** Failures that a retry with the same data and the same key cannot fix. */
   private static final List<ErrorCode> UNUSABLE =
       List.of(ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.SNAPSHOT_UNSUPPORTED, ErrorCode.NOT_FOUND);
 
@@ -107,7 +108,8 @@ public final class EventMemory {
     Memory next =
         m.withPast(
             !bootstrapped && (!moved || removed) && m.hadData(),
-            // There was data to move aside, so this bootstrapping did happen.
+            // A step that moved data aside resets this, because the data shows that the bootstrap
+            // did happen.
             bootstrapped || (m.bootstrappedHere() && !moved && !(step instanceof Step.Uncommit)));
     if (step instanceof Step.Recover) {
       // The new etcd needs time to start before a loss can be detected again.
@@ -177,7 +179,7 @@ public final class EventMemory {
     return data.isIntact() || data.state() == DataDescriptor.State.CORRUPT;
   }
 
-  /** Whether there were so many consecutive failures that the pauses have stopped growing. */
+  /** Whether there were so many consecutive failures that the backoff has reached its maximum. */
   public static boolean isPersistent(Memory m) {
     return backOff(m.retries().failures()) == DELAYS.max().toNanos();
   }

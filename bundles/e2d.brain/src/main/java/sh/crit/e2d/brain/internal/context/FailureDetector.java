@@ -10,14 +10,17 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Records since when members have been absent. Every node does this, so that a new leader does not
- * count from zero. A member is absent when gossip has not heard its node lately and its etcd has
- * not answered either.
+ * count from zero. A member is absent when no gossip has arrived from its node recently and its
+ * etcd has not answered either.
  */
 public final class FailureDetector {
-  /** Members are asked every few seconds, one after the other, and may answer slowly. */
+  /**
+   * How long an answer counts. Members are polled every few seconds, one at a time, and may answer
+   * slowly.
+   */
   private static final long ANSWER_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /** A gap in the readings that is not longer than this is only a change of the leader. */
+  /** A gap in the readings of at most this length is treated as a leader election. */
   private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private FailureDetector() {}
@@ -80,7 +83,9 @@ public final class FailureDetector {
         .anyMatch(p -> !moved || !p.data().isAbsent() || p.etcdRunning());
   }
 
-  /** Whether the member was neither heard nor answered. That alone is no reason to act. */
+  /**
+   * Whether both the member's node and its etcd are unreachable. That alone is no reason to act.
+   */
   public static boolean isAbsent(RuleContext context, Member member) {
     return isUnreachable(context, member, ANSWER_COUNTS_NANOS);
   }

@@ -13,11 +13,12 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.Placement;
 
 /**
- * Tells which nodes and members never return, because their machines are gone.
+ * Determines which nodes and members will never return, because their machines are gone.
  *
- * <p>That alone does not show that their cluster has ended: it may have moved on to other machines
- * while this node was cut off. So without a quorum the proof counts only if the platform lists this
- * node's machine, and a node is reachable on every machine that it lists, in whatever state.
+ * <p>That alone does not show that their cluster is gone: it may have moved to other machines while
+ * this node was cut off. So without a quorum, the platform's proof counts only if the platform
+ * lists this node's machine, and a node is reachable on every listed machine, whatever the
+ * machine's state.
  */
 public final class GoneMachines {
   private static final long LIST_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -30,7 +31,7 @@ public final class GoneMachines {
     this.placements = new Placements(context.spec(), context.seen(), context.nowNanos());
   }
 
-  /** Whether all machines on which a member was ever heard are gone. */
+  /** Whether all machines on which the member was ever seen are gone. */
   public boolean has(Member member) {
     List<Placement> its = placements.all().filter(p -> p.memberId() == member.id()).toList();
     return !its.isEmpty()
@@ -39,7 +40,7 @@ public final class GoneMachines {
         && context.present().stream().noneMatch(p -> p.data().memberId() == member.id());
   }
 
-  /** Whether nothing has to wait for an unreachable node. */
+  /** Whether an unreachable node is gone, so that no rule has to wait for it. */
   boolean has(NodeInfo node) {
     return placements
         .all()
@@ -56,7 +57,9 @@ public final class GoneMachines {
         && context.withoutQuorumNanos() <= context.spec().healthTimeout().toNanos();
   }
 
-  /** Whether the local data is the kept volume of a machine that is gone, and so is no copy. */
+  /**
+   * Whether the local data is the retained volume of a machine that is gone, and so is not a clone.
+   */
   public boolean hasLeftVolumeHere() {
     if (!context.spec().keepsVolume()) {
       return false;
@@ -70,7 +73,10 @@ public final class GoneMachines {
     return !previous.isEmpty() && previous.stream().allMatch(placements::isGone);
   }
 
-  /** What keeps the proof from counting without a quorum; empty if nothing is proven anyway. */
+  /**
+   * Returns why the proof that machines are gone does not count without a quorum; empty if no
+   * machine is proven gone anyway.
+   */
   public List<Awaited> doubts() {
     if (placements.all().noneMatch(p -> !p.machine().isEmpty() && placements.isGone(p))) {
       return List.of();

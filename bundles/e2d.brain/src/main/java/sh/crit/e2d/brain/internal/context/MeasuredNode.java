@@ -77,13 +77,16 @@ public record MeasuredNode(
     return measurements.timers().heartbeatMillis();
   }
 
-  /** Whether its etcd runs and is not known to be silent. */
+  /** Whether the node's etcd runs and is not known to be unresponsive. */
   public boolean answers() {
     return running
         && measurements.progress().silentMillis() <= measurements.timers().electionMillis();
   }
 
-  /** Whether its etcd is busy with its start. One that waits for its peers does no work. */
+  /**
+   * Whether the node's etcd is busy starting up. An etcd that only waits for its peers is idle, and
+   * does not count.
+   */
   public boolean isLoading() {
     Measurements.Progress progress = measurements.progress();
     return !progress.served()
@@ -96,7 +99,10 @@ public record MeasuredNode(
         >= STALLED_AFTER_ELECTIONS * measurements.timers().electionMillis();
   }
 
-  /** A learner, and an etcd that still loads its database, are expected to be behind. */
+  /**
+   * Whether this voter lags behind. A learner, and an etcd that still loads its database, are
+   * expected to lag and do not count.
+   */
   public boolean isBehind() {
     return running
         && isVoter()
@@ -105,7 +111,9 @@ public record MeasuredNode(
             >= BEHIND_MILLIS;
   }
 
-  /** Whether its database is stalled, while Raft goes on voting and writing its log. */
+  /**
+   * Whether the member's database is stalled, while Raft continues to vote and to write its log.
+   */
   public boolean onlyVotes() {
     return running
         && isVoter()
@@ -119,9 +127,9 @@ public record MeasuredNode(
     return measurements.crashes().count() >= LOOP_CRASHES;
   }
 
-  /** Whether a quorum can rely on it, even if it is slow. */
+  /** Whether a quorum can rely on this member, even if it is slow. */
   public boolean votes() {
-    // A node that measures has no figures of a process in its first moments.
+    // A node that takes measurements has none yet for an etcd that has just started.
     boolean starting = !measurements.equals(Measurements.NONE) && !measurements.progress().served();
     return isVoter()
         && answers()

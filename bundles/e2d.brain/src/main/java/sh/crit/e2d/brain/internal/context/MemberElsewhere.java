@@ -25,7 +25,10 @@ public final class MemberElsewhere {
         .or(() -> nodeWithSameName(context, listed));
   }
 
-  /** Includes unreachable nodes, because unreachable does not mean dead. */
+  /**
+   * Looks for another node that holds the member's data. Unreachable nodes count too, because they
+   * may not be dead.
+   */
   private static Optional<Awaited> holding(
       RuleContext context, ClusterReading cluster, Member listed) {
     Stream<Awaited> present =

@@ -12,11 +12,11 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
- * Judges ports and clocks. A broken link or a difference of clocks has two ends, and is blamed on
- * the member that has more of them.
+ * Evaluates ports and clocks. A broken link or a clock difference involves two members, and is
+ * blamed on the member that is involved in more of them.
  */
 public final class Reachability {
-  /** etcd itself warns from this difference on. */
+  /** The clock difference at which etcd itself starts to warn. */
   private static final long SKEW_MILLIS = 1000;
 
   private final List<MeasuredNode> members;
@@ -71,7 +71,10 @@ public final class Reachability {
     return fails(one, other, port) || fails(other, one, port);
   }
 
-  /** The ports of an etcd that does not even answer its own node say nothing about the network. */
+  /**
+   * Whether one node cannot reach a port of another. An etcd that does not even answer its own node
+   * is ignored, because its ports say nothing about the network.
+   */
   private static boolean fails(MeasuredNode from, MeasuredNode to, Measurements.Port port) {
     return (port == Measurements.Port.GOSSIP || to.answers())
         && from.linkTo(to).filter(link -> link.unreachable().contains(port)).isPresent();

@@ -89,14 +89,14 @@ public final class RuleContext {
     return true;
   }
 
-  /** Also chooses between two instances that were heard at the same time. */
+  /** Whether one sighting is later than the other. The instance breaks a tie. */
   private static boolean isLater(PeerSighting one, PeerSighting than) {
     return one.lastSeenNanos() > than.lastSeenNanos()
         || (one.lastSeenNanos() == than.lastSeenNanos()
             && one.info().instance().compareTo(than.info().instance()) > 0);
   }
 
-  /** Sorted, so that every node names and orders its peers in the same way. */
+  /** Returns the matching peers, sorted so that every node lists its peers in the same order. */
   private List<NodeInfo> peers(Predicate<PeerSighting> which) {
     List<NodeInfo> peers = new ArrayList<>();
     for (PeerSighting sighting : seen.peers().sightings()) {
@@ -108,13 +108,13 @@ public final class RuleContext {
     return Collections.unmodifiableList(peers);
   }
 
-  /** Whether this node sent it, also before a restart. */
+  /** Whether this node sent the message, possibly before a restart. */
   private boolean isFromSelf(NodeInfo word) {
     return word.instance().equals(self().instance())
         || (word.name().equals(self().name()) && word.gossip().equals(self().gossip()));
   }
 
-  /** A node that is reachable at the same address replaces the silent one. */
+  /** Whether an unreachable node still counts. A reachable node at the same address replaces it. */
   private boolean isNotReplaced(NodeInfo unreachable) {
     return present.stream().noneMatch(p -> p.gossip().equals(unreachable.gossip()))
         && !unreachable.gossip().equals(self().gossip());
@@ -158,20 +158,25 @@ public final class RuleContext {
     return spec.requiredClusterSize();
   }
 
-  /** Every other node heard lately, including those with a conflicting configuration. */
+  /**
+   * All other nodes that were reachable recently, including those with a conflicting configuration.
+   */
   public List<NodeInfo> present() {
     return present;
   }
 
   /**
-   * Nodes that were heard once and not lately, unless they are gone or another node is reachable at
-   * their address.
+   * The nodes that were reachable once but not recently, unless they are gone or another node is
+   * reachable at their address.
    */
   public List<NodeInfo> unreachable() {
     return unreachable;
   }
 
-  /** Nodes that were heard once and never return. They count like nodes that are back empty. */
+  /**
+   * The nodes that were reachable once and will never return. They count like nodes that came back
+   * without data.
+   */
   public List<NodeInfo> gone() {
     return gone;
   }
@@ -190,7 +195,7 @@ public final class RuleContext {
     return since != null && nowNanos - since >= time.toNanos();
   }
 
-  /** The same observation with a memory of whether a condition holds now. */
+  /** Returns a copy whose memory records whether the condition currently holds. */
   public RuleContext noting(Turnover.Condition condition, boolean holds) {
     return holds == memory.turnover().holds(condition)
         ? this
@@ -263,7 +268,7 @@ public final class RuleContext {
     return Math.min(withoutQuorumNanos(), nowNanos - etcd().process().sinceNanos());
   }
 
-  /** Whose the backup store is. */
+  /** Which cluster owns the backup store. */
   public Fact<StoreStanding> store() {
     return seen.peers().signs().store();
   }

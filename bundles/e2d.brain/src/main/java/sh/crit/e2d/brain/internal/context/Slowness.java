@@ -10,13 +10,13 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
- * Judges disks, CPUs and round trips. A member is slow if its figure matters beside etcd's
- * heartbeat interval, and another voter's is much better.
+ * Evaluates disks, CPUs and round trips. A member is slow if its measurement is significant
+ * compared with etcd's heartbeat interval, and another voter's is much better.
  */
 public final class Slowness {
   private static final long FACTOR = 5;
 
-  /** The figures of two slow members vary widely, so they must be further apart. */
+  /** The measurements of two slow members vary widely, so they must differ by a larger factor. */
   private static final long FACTOR_AMONG_SLOW = 20;
 
   private static final long WAIT_PERCENT = 50;
@@ -33,7 +33,10 @@ public final class Slowness {
     this.quorum = quorum;
   }
 
-  /** Whether a node is known to be much better than an unhealthy one, in what that one lacks. */
+  /**
+   * Whether a node is known to be much better than an unhealthy one with respect to the given
+   * cause.
+   */
   public boolean isMuchBetter(MeasuredNode node, MeasuredNode unhealthy, Cause cause) {
     return switch (cause) {
       case DISK_FAILS, DISK_STALLED, SLOW_DISK ->
@@ -129,7 +132,7 @@ public final class Slowness {
                 "run e2d doctor to see each round trip"));
   }
 
-  /** What all voters have alike. No action helps against it. */
+  /** Returns the health problems that all voters share. No action of e2d can fix them. */
   List<HealthProblem> ofAll() {
     List<HealthProblem> found = new ArrayList<>();
     if (all(Slowness::missesHeartbeats)) {
@@ -167,7 +170,10 @@ public final class Slowness {
     return node.measurements().disk().syncMillis();
   }
 
-  /** A write that is still waiting is not in the median yet. */
+  /**
+   * Returns the sync time or the age of a pending write, whichever is longer. A pending write is
+   * not part of the median yet.
+   */
   private static long diskDelay(MeasuredNode node) {
     return Math.max(sync(node), node.measurements().disk().stalledMillis());
   }
@@ -180,13 +186,13 @@ public final class Slowness {
     return node.measurements().processor().waitPercent() >= WAIT_PERCENT;
   }
 
-  /** Whether it lacks CPU time even without a comparison. */
+  /** Whether the node lacks CPU time, even without a comparison with other nodes. */
   private static boolean isStarved(MeasuredNode node) {
     Measurements.Cpu cpu = node.measurements().processor();
     return waitsForCpu(node) && (cpu.throttled() || cpu.slowdown() >= FACTOR_AMONG_SLOW);
   }
 
-  /** How long it would wait as the leader for the nearest voters that make a quorum. */
+  /** How long the node, as the leader, would wait for the nearest voters that form a quorum. */
   private long roundTrip(MeasuredNode node) {
     if (quorum < 2 || node.measurements().links().isEmpty()) {
       return Measurements.UNKNOWN;

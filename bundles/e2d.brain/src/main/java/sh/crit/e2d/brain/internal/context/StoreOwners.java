@@ -20,9 +20,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
 import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 
 /**
- * Keeps a node from restoring or starting a cluster beside the one that owns the backup store
- * (situation 29). A node asks early, but claims the store only right before its etcd starts, so
- * that an owner that returns in the meantime keeps it.
+ * Keeps a node from restoring or starting a cluster alongside the one that owns the backup store
+ * (situation 29). A node asks for the owner early, but claims the store only right before its etcd
+ * starts, so that an owner that returns in the meantime keeps the store.
  */
 public final class StoreOwners {
   private static final String COPY =
@@ -32,8 +32,8 @@ public final class StoreOwners {
   private StoreOwners() {}
 
   /**
-   * Holds back the promise to restore. A node that cannot read the store gets the backup from
-   * another, and leaves the question to that one.
+   * Delays the promise to restore. A node that cannot read the store gets the backup from another
+   * node, and leaves the ownership check to that node.
    */
   public static Optional<Decision> beforePromise(RuleContext context) {
     if (context.store().value().isPresent()) {
@@ -96,7 +96,10 @@ public final class StoreOwners {
             : replacedBy(context, owner(context)));
   }
 
-  /** Refuses if another member knows of a successor, and this node's store has nothing to say. */
+  /**
+   * Refuses if another member knows of a cluster that has replaced this one, and this node's store
+   * shows no owner.
+   */
   public static Optional<Decision> refuseForMember(RuleContext context) {
     if (!context.hasStore()
         || (context.store().value().isPresent() && !is(context, Verdict.VACANT))
@@ -163,7 +166,7 @@ public final class StoreOwners {
             WaitingState.STORE_TAKEN.of(COPY, end)));
   }
 
-  /** Whether the store names this node's cluster. */
+  /** Whether the store records this node's cluster as its owner. */
   public static boolean isOwner(RuleContext context) {
     return is(context, Verdict.OWNER);
   }
@@ -177,12 +180,15 @@ public final class StoreOwners {
         || (isOwner(context) && context.store().value().orElseThrow().replaced().contains(cluster));
   }
 
-  /** Whether the owner may have stored more since the initial members chose their backup. */
+  /**
+   * Whether the store's owner was asked, and so may have written more backups since the initial
+   * members chose theirs.
+   */
   public static boolean wasAsked(RuleContext context) {
     return context.store().value().filter(StoreStanding::asked).isPresent();
   }
 
-  /** Waits for a store that has not answered, or that refuses the question. */
+  /** Waits for a store that has not answered, or that rejects the ownership check. */
   public static Decision awaitStore(RuleContext context) {
     String owner = "the backup store to report its owner: " + context.store().problem();
     return wait(

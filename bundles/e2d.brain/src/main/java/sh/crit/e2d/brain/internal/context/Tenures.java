@@ -15,7 +15,10 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
-/** Tells which nodes stay and which go, and how many seats there are for them. */
+/**
+ * Determines which nodes are staying and which are leaving, and how many voters the cluster may
+ * have.
+ */
 public final class Tenures {
   private Tenures() {}
 
@@ -23,12 +26,12 @@ public final class Tenures {
     return context.platform().tenure(context.self().gossip());
   }
 
-  /** A node that tells nothing of its machine stays. */
+  /** Returns a node's tenure. A node that reports nothing about its machine counts as staying. */
   public static Tenure of(NodeInfo node) {
     return node.machine().map(MachineInfo::tenure).orElse(Tenure.STAYING);
   }
 
-  /** Whether a node is on its way out, which the platform may know before it does. */
+  /** Whether a node is leaving. The platform may know that before the node does. */
   public static boolean goes(RuleContext context, NodeInfo node) {
     return of(node).ends()
         || node.stance().filter(Stance.LEFT::equals).isPresent()
@@ -41,7 +44,7 @@ public final class Tenures {
         : context.nodeOf(member).filter(node -> goes(context, node)).isPresent();
   }
 
-  /** The other nodes that would take a free seat. */
+  /** Returns the other nodes that would join if the cluster needed another voter. */
   public static List<NodeInfo> spares(RuleContext context) {
     return context.clusterPeers().stream()
         .filter(p -> p.data().isAbsent() && !p.etcdRunning() && wantsMembership(context, p))
@@ -56,8 +59,8 @@ public final class Tenures {
   }
 
   /**
-   * How many voters the cluster may have now. A cluster of one has to take its next member in
-   * before the present one can leave.
+   * How many voters the cluster may have at the moment. A cluster of one must add its next member
+   * before the current one can leave.
    */
   public static long memberships(RuleContext context, ClusterReading cluster) {
     boolean handsOver =
@@ -83,7 +86,7 @@ public final class Tenures {
         || (stance == Stance.ACTIVE && tenure.ends() && !context.spec().keepsVolume());
   }
 
-  /** Keeps a node from joining and bootstrap until its platform counts it among the machines. */
+  /** Keeps a node from joining or bootstrapping a cluster until the platform lists its machine. */
   public static Optional<Decision> awaitListing(RuleContext context) {
     DecisionBuilder builder = new DecisionBuilder(context, Situation.WAITS_FOR_NODES);
     return switch (own(context)) {
@@ -102,7 +105,10 @@ public final class Tenures {
     };
   }
 
-  /** A listed machine without a node may be this one, under another of its addresses. */
+  /**
+   * Returns a hint about listed machines without a node. One of them may be this machine, under
+   * another of its addresses.
+   */
   private static String unclaimed(RuleContext context) {
     String hosts =
         context.platform().existing().stream()

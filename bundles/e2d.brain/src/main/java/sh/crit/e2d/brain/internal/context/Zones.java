@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 /**
  * The zones of the nodes. Nodes whose zone is not known count as one zone without a name.
  *
- * <p>Zones decide only who gets a seat that is free anyway. Moving a healthy voter would lower the
- * redundancy unasked.
+ * <p>Zones only decide which node fills an existing vacancy. Moving a healthy voter would lower the
+ * redundancy without the operator's consent.
  */
 public final class Zones {
   private final RuleContext context;
@@ -58,7 +58,7 @@ public final class Zones {
     return byPeerUrl.keySet().stream().filter(member::isAt).map(this::at).findFirst().orElse("");
   }
 
-  /** How many voters are in a zone, without those that go. */
+  /** How many voters are in a zone, not counting those that are leaving. */
   public long voters(ClusterReading cluster, String zone) {
     return cluster.members().stream()
         .filter(m -> !m.learner() && of(m).equals(zone) && !Tenures.goes(context, m))

@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.cluster.Member;
  * The rules for a removed member then move the data aside and join again. Only this node's own
  * comparison counts, because membership never changes on gossip alone.
  *
- * <p>The member stays for as long as the quorum needs it, or another node is joining. If a spare
- * waits, that joins instead.
+ * <p>The member stays for as long as the quorum needs it, or another node is joining. If a spare is
+ * waiting, the spare joins instead.
  */
 final class DifferingMember {
   private DifferingMember() {}

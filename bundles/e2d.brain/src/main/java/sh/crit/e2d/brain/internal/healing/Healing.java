@@ -30,7 +30,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  * rules.
  */
 public final class Healing {
-  /** In these situations nobody can be sure which member is which. */
+  /** In these situations the identity of the members is uncertain. */
   private static final List<Situation> DISPUTED =
       List.of(
           Situation.TWO_CLUSTERS,
@@ -39,7 +39,10 @@ public final class Healing {
           Situation.REMOVED,
           Situation.MAJORITY_LOST);
 
-  /** A new voter has a copy of the leader's data, and could make a majority of a wrong version. */
+  /**
+   * What a join waits for. A new voter has a copy of the leader's data, and could give a wrong
+   * version the majority.
+   */
   public static final String UNDISPUTED_LEADER = "a leader that has the majority's data";
 
   private Healing() {}
@@ -104,8 +107,8 @@ public final class Healing {
   }
 
   /**
-   * Holds back a change of the membership while the quorum needs a member that only votes. etcd
-   * takes no further part in Raft until it has applied such a change.
+   * Delays a membership change while the quorum needs a member that only votes. That member's etcd
+   * would take no further part in Raft until it has applied the change.
    */
   public static Decision keepQuorum(RuleContext context, Decision decision) {
     Optional<Step> change =
@@ -143,7 +146,7 @@ public final class Healing {
     }
     // etcd adds no member while a voter is disconnected, so such a voter cannot wait for a join.
     boolean connected = node.answers() && !Reachability.isCut(leader, node, Measurements.Port.PEER);
-    // In a full cluster, a learner is promoted only after a voter has gone.
+    // In a full cluster, a learner is promoted only after a voter has left.
     boolean joining =
         cluster.voters() < context.size()
             && (cluster.members().stream().anyMatch(Member::learner)

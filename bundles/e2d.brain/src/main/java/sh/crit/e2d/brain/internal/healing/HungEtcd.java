@@ -20,26 +20,32 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  * restart may cost the quorum. If all members hang, they have a common cause that e2d does not
  * know.
  *
- * <p>While the quorum needs its vote, etcd is restarted only if waiting does not help: nobody has
- * been served for 10 seconds, it could not give up the leadership, or it has hung for the timeout
- * while a node waits to join. Nobody can join while the quorum rests on a hung member. Several hung
- * members are restarted one after the other.
+ * <p>While the quorum needs its vote, etcd is restarted only if waiting does not help: no client
+ * has been served for 10 seconds, etcd could not give up the leadership, or it has hung for the
+ * timeout while a node waits to join. No node can join while the quorum depends on a hung member.
+ * Several hung members are restarted one at a time.
  *
- * <p>An etcd that has closed its client port is not restarted, nor is one that hung before its
- * start was complete and still answers its peers. If etcd had reached its limit of open files
- * before e2d started, a hang is found only while clients write, and too late for short leases.
+ * <p>An etcd that has closed its client port is not restarted, nor is one that hung during its
+ * startup and still answers its peers. If etcd had reached its limit of open files before e2d
+ * started, a hang is detected only while clients write, and too late for short leases.
  *
- * <p>The restart of a large database takes minutes, in which nobody would be served. An etcd on a
- * stalled disk is not killed, because it could not start again, and Raft elects another leader
+ * <p>The restart of a large database takes minutes, in which no client would be served. An etcd on
+ * a stalled disk is not killed, because it could not start again, and Raft elects another leader
  * anyway.
  */
 final class HungEtcd {
   private static final long HANG_TIMEOUT_MILLIS = 30_000;
 
-  /** How long a node waits for each hung member before it, whose node may never act. */
+  /**
+   * How long a node waits for each hung member that is ahead of it in the restart order. That
+   * member's node may never act.
+   */
   private static final long TURN_MILLIS = 15_000;
 
-  /** One reading that fails does not show that nobody is served. */
+  /**
+   * How long there must be no quorum before clients count as not served. One failed reading does
+   * not show that.
+   */
   private static final long UNSERVED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Comparator<MeasuredNode> TURNS =
@@ -90,7 +96,10 @@ final class HungEtcd {
         : "";
   }
 
-  /** A hung leader that could not hand over lets all leases run out, so waiting serves nobody. */
+  /**
+   * Whether the hung etcd is still the leader. A hung leader that could not hand over lets all
+   * leases expire, so waiting does not help.
+   */
   private static boolean stillLeads(RuleContext context) {
     MeasuredNode self = context.checkup().self();
     return self.onlyVotes()
@@ -99,8 +108,8 @@ final class HungEtcd {
   }
 
   /**
-   * Whether clients are served now, and would not be during a restart. Of two that hang, the first
-   * relies on the vote of the second, and the second waits until the first serves again.
+   * Whether clients are being served, and would not be during a restart. If two members hang, the
+   * first relies on the vote of the second, and the second waits until the first serves again.
    */
   private static boolean isNeeded(RuleContext context) {
     Checkup checkup = context.checkup();
@@ -121,8 +130,9 @@ final class HungEtcd {
   }
 
   /**
-   * Nobody can join before this member applies its log again. So waiting does not help once the
-   * missing voter counts as lost, and another node is ready to take its place.
+   * Whether the hang blocks a join. No node can join before this member applies its log again. So
+   * waiting does not help once the missing voter counts as lost, and another node is ready to take
+   * its place.
    */
   private static boolean holdsUpAJoin(RuleContext context) {
     Checkup checkup = context.checkup();

@@ -18,13 +18,14 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Gives up the leadership of the local etcd while its database is stalled or is far behind
- * (situation 23). Such a leader renews no lease, and revokes each one when its time is up. So this
- * cannot wait until the cause is known, or until gossip has told a successor.
+ * (situation 23). Such a leader renews no lease, and revokes each one when it expires. So this
+ * cannot wait until the cause is known, or until gossip has informed a successor.
  *
- * <p>Leases of 15 seconds outlast the hand-over if they are renewed through another member.
+ * <p>Leases of 15 seconds survive the handover if they are renewed through another member.
  *
- * <p>With passwords, etcd looks the caller up in that database, so it cannot be asked and is
- * suspended instead. Killing it would also end a defragmentation that makes progress.
+ * <p>With password authentication, etcd looks up the caller in the stalled database, so it cannot
+ * be asked to hand over and is suspended instead. Killing it would also abort a defragmentation
+ * that is making progress.
  */
 final class StuckLeader {
   private static final long UNREACHABLE_ELECTIONS = 4;
@@ -65,12 +66,18 @@ final class StuckLeader {
         new Healing.Treatment(Situation.SICK_LEADER, healthProblem, step, obstacle(context)));
   }
 
-  /** A silent etcd cannot tell that it has won or lost an election since. */
+  /**
+   * Returns the leader, preferably from the cluster reading, because an unresponsive etcd cannot
+   * report that it has won or lost an election.
+   */
   private static long leaderId(RuleContext context) {
     return context.cluster().map(ClusterReading::leaderId).orElse(context.etcd().leaderId());
   }
 
-  /** Those that are well come first, but any that serves is better than this one. */
+  /**
+   * Returns the possible successors. Healthy voters come first, but any voter that serves is better
+   * than this one.
+   */
   private static List<Member> successors(Checkup checkup) {
     return checkup.nodes().stream()
         .filter(n -> n.votes() && n.stance() != Stance.LEFT)

@@ -19,13 +19,13 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 
 /**
  * Takes the leadership from an unhealthy leader (situation 23). The successor's node decides,
- * because the leader's may be too unhealthy for that. It needs no reading of the cluster, which a
- * slow leader may not deliver in time. Raft itself keeps a hand-over safe.
+ * because the leader's node may be too unhealthy for that. It needs no reading of the cluster,
+ * which a slow leader may not deliver in time. Raft itself keeps a handover safe.
  *
- * <p>Writes that are under way during a hand-over may time out, so there are as few as possible.
- * There is none when the other voters are not a quorum by themselves, and the leadership does not
+ * <p>Writes that are in flight during a handover may time out, so handovers are kept to a minimum.
+ * There is none if the other voters have no quorum without the leader, and the leadership does not
  * move back when the previous leader recovers. The probation grows from 2 minutes to eight and a
- * half hours, and a quiet day or a restart of e2d resets it.
+ * half hours, and a day without problems or a restart of e2d resets it.
  */
 final class UnhealthyLeader {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -33,10 +33,10 @@ final class UnhealthyLeader {
   /** Every node must have probed a link again before one of its ends is blamed. */
   private static final long LINK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** How long a successor waits for each one before it, which may be on probation. */
+  /** How long a successor waits for each successor ahead of it, which may be on probation. */
   static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** A leader drops writes during each attempt, also during one that fails. */
+  /** The pause between attempts. A leader drops writes during each attempt, even a failed one. */
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -94,8 +94,8 @@ final class UnhealthyLeader {
   }
 
   /**
-   * Grows with the time of health problem, so that a bad moment does not keep an unhealthy leader
-   * in office.
+   * Returns the probation of a follower. It grows with the duration of the health problem, so that
+   * a brief problem does not keep the follower from replacing an unhealthy leader.
    */
   private static long followersProbation(RuleContext context, HealthHistory.Probation before) {
     long now = context.nowNanos();
@@ -130,7 +130,10 @@ final class UnhealthyLeader {
             Situation.SICK_LEADER, healthProblem, step, obstacle(context, leader, due)));
   }
 
-  /** The obstacle if another voter is paused, because its operator may rely on who leads. */
+  /**
+   * Returns an obstacle if another voter is paused, because its operator may rely on the leader
+   * staying the same.
+   */
   static String pausedVoter(Checkup checkup) {
     return checkup.nodes().stream()
         .filter(n -> n.isVoter() && n.stance() == Stance.PAUSED && !n.is(checkup.self()))
@@ -139,7 +142,10 @@ final class UnhealthyLeader {
         .orElse("");
   }
 
-  /** Whether the last step was such an attempt, lately. One that was never sent does not count. */
+  /**
+   * Whether the last step was a recent attempt of the given kind. An attempt that was never sent
+   * does not count.
+   */
   static boolean hasTried(RuleContext context, Predicate<Step> attempt, long withinNanos) {
     return context
         .seen()

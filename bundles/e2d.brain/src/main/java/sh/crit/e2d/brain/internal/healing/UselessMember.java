@@ -19,23 +19,26 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Makes space for a spare by removing a voter that is present but serves nobody (situation 25).
- * Only the leader's node does this.
+ * Frees a place for a spare by removing a voter that is present but serves no clients (situation
+ * 25). Only the leader's node does this.
  *
- * <p>A voter is removed only if a healthy spare waits and a read through the voter fails. One that
- * is behind for no known cause may be receiving a snapshot, so it gets the bootstrap timeout
- * instead of the timeout of the health check.
+ * <p>A voter is removed only if a healthy spare is waiting and a read through the voter fails. A
+ * voter that is behind for no known cause may be receiving a snapshot, so it gets the bootstrap
+ * timeout instead of the health check timeout.
  */
 public final class UselessMember {
-  /** A restart gets its chance first. */
+  /** The minimum wait for a hung member, so that a restart is tried first. */
   private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** For so long after it was unhealthy, a node leaves a free place to a spare. */
+  /** How long a node that was unhealthy leaves a vacancy to a spare. */
   private static final long YIELD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private UselessMember() {}
 
-  /** An etcd that runs after its crashes may be fixed, and be loading or serving. */
+  /**
+   * Whether the member serves no clients. A crash loop counts only while etcd is down, because a
+   * running etcd may have been fixed, and be loading or serving.
+   */
   private static boolean isUseless(Checkup checkup, MeasuredNode node) {
     return node.isStalled()
         || node.isBehind()
@@ -44,7 +47,10 @@ public final class UselessMember {
         || (!node.answers() && !node.measurements().disk().failure().isEmpty());
   }
 
-  /** A restart does not end the count, unless the member serves after it. */
+  /**
+   * Returns since when each voter has served no clients. A restart does not reset the time, unless
+   * the member serves afterwards.
+   */
   static Map<Long, Long> since(RuleContext context, Map<Long, Long> before) {
     if (context.cluster().filter(c -> FailureDetector.leads(context, c)).isEmpty()) {
       return Map.of();
@@ -96,7 +102,7 @@ public final class UselessMember {
         > Math.max(least, context.spec().healthTimeout().toNanos());
   }
 
-  /** The name of another node that is well and waits for a place. */
+  /** Returns the name of another node that is healthy and waiting to join. */
   private static Optional<String> spare(RuleContext context) {
     Checkup checkup = context.checkup();
     List<String> waiting =

@@ -40,8 +40,8 @@ public final class AbandonedCopies {
   }
 
   /**
-   * Whether this node has once heard of a recovery without its data, whose result may still exist.
-   * The copies that were given up can be a majority, and would elect a leader of their own.
+   * Whether this node knows of a recovery without its data, whose resulting cluster may still
+   * exist. The copies that were given up can be a majority, and would elect a leader of their own.
    */
   static boolean isRemembered(RuleContext context) {
     return context.state().recoveries().stream()
@@ -49,7 +49,7 @@ public final class AbandonedCopies {
             r -> r.gaveUp(context.data()) && !r.isBehind(context.data()) && !isLost(context, r));
   }
 
-  /** Whether all nodes are reachable, and none has other data than what the recovery gave up. */
+  /** Whether all nodes are reachable, and they hold only data that the recovery gave up. */
   private static boolean isLost(RuleContext context, RecoveryRecord recovery) {
     return areAllKnown(context)
         && context.clusterPeers().stream()

@@ -22,14 +22,14 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Nodes whose addresses have changed since their cluster listed them (situation 22).
+ * Handles nodes whose addresses have changed since their cluster listed them (situation 22).
  *
  * <p>A member with a new address connects to the others, and they use that connection. So it takes
- * part if the leader is where the list says, and then has its own entry updated. If no such member
- * can be elected, the cluster must be recovered.
+ * part if the leader is at its listed address, and then has its own entry updated. If no such
+ * leader can be elected, the cluster must be recovered.
  *
- * <p>An etcd must not start at an address that is listed for another member. It would refuse the
- * messages for that one, and their sender would take that for its own removal, and end.
+ * <p>An etcd must not start at an address that is listed for another member. It would reject the
+ * messages for that member, and their sender would conclude that it was itself removed, and exit.
  */
 public final class AddressChange {
   private static final long SLOW_START_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -37,8 +37,8 @@ public final class AddressChange {
   private AddressChange() {}
 
   /**
-   * Has the cluster list this node's present address, if it lists its member elsewhere. The etcd
-   * here may not be connected yet: two members that both have new addresses need that.
+   * Updates this member's address in the cluster, if the cluster lists it elsewhere. The local etcd
+   * need not be connected yet, which matters when two members both have new addresses.
    */
   public static Optional<Decision> announce(
       RuleContext context, ClusterReading cluster, Member own) {
@@ -63,8 +63,8 @@ public final class AddressChange {
   }
 
   /**
-   * A member that is listed elsewhere has a new address, or this machine is a copy of another one.
-   * That one would have been heard by now.
+   * Delays the start of a member that is listed at another address. Either its address has changed,
+   * or this machine is a clone, in which case the original shows up in gossip during the wait.
    */
   public static Optional<Decision> unlessCopied(RuleContext context, List<Member> members) {
     return members.stream()
@@ -84,8 +84,9 @@ public final class AddressChange {
   }
 
   /**
-   * A copy may be older than its original, and would vote without what that has acknowledged. Where
-   * a cluster has a quorum, it has all data, so such a node joins again.
+   * Removes the member if the data is a clone from another machine. A clone may be older than its
+   * original, and would vote without the writes that the original has acknowledged. A cluster with
+   * a quorum has all data, so the node joins again.
    */
   public static Optional<Decision> ofAnotherMachine(RuleContext context, ClusterReading cluster) {
     return cluster
@@ -113,7 +114,7 @@ public final class AddressChange {
   }
 
   /**
-   * What to do beside a running cluster that lists another member at this node's address. If each
+   * Decides what to do when a running cluster lists another member at this node's address. If each
    * of several nodes has the address of the next one, one of them joins again as a new member.
    */
   public static Optional<Decision> whileOccupied(RuleContext context, ClusterReading cluster) {
@@ -144,8 +145,8 @@ public final class AddressChange {
   }
 
   /**
-   * A learner with a new address joins again. etcd may take an updated learner for a voter, and its
-   * data is a copy.
+   * Makes a learner with a new address join again. etcd may treat an updated learner as a voter,
+   * and a learner's data is only a copy.
    */
   public static Optional<Decision> ofLearner(RuleContext context, ClusterReading cluster) {
     DecisionBuilder builder = new DecisionBuilder(context, Situation.ADDRESS_CHANGED);
@@ -164,8 +165,8 @@ public final class AddressChange {
   }
 
   /**
-   * Stops such a learner if it does not catch up: when its leader has moved too, they never find
-   * each other.
+   * Stops a learner with a new address if it does not catch up. If its leader has moved too, they
+   * never find each other.
    */
   public static Optional<Decision> haltLearner(RuleContext context, Member own) {
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
@@ -181,9 +182,9 @@ public final class AddressChange {
   }
 
   /**
-   * Stops an etcd that has found no quorum since its start, because only then its data can be read.
-   * It shows whether members with new addresses are what prevents the quorum. Where all nodes are
-   * here and none can show its data, that is likely.
+   * Stops an etcd that has found no quorum since its start, because its data can be read only while
+   * it is stopped. The data shows whether changed addresses prevent the quorum. That is likely if
+   * all nodes are present and none can report its data.
    */
   public static Optional<Decision> inspectData(RuleContext context) {
     long timeout = Math.max(SLOW_START_NANOS, context.spec().healthTimeout().toNanos());
@@ -206,8 +207,8 @@ public final class AddressChange {
   }
 
   /**
-   * The etcds that this one would not find, nor they it, and whose data is not known. Empty while
-   * any member is where this node's data lists it.
+   * Lists the running etcds whose data is unknown, and that neither would find the local etcd nor
+   * be found by it. Empty while any member is at the address that this node's data lists.
    */
   public static List<Awaited> unknownEtcds(RuleContext context) {
     List<Member> members = context.data().members();
@@ -242,8 +243,9 @@ public final class AddressChange {
   }
 
   /**
-   * Whether this node has listened for as long as a member may be unreachable, and has heard nobody
-   * in that time who may have the member's data. So a member that only restarts is not gone.
+   * Whether this node has listened for as long as a member may be unreachable, and has heard from
+   * no node that may have the member's data. So a member that is only restarting does not count as
+   * gone.
    */
   public static boolean isGone(RuleContext context, ClusterReading cluster, Member member) {
     long timeout = context.spec().healthTimeout().toNanos();
@@ -299,10 +301,10 @@ public final class AddressChange {
   }
 
   /**
-   * Whether none of these voters can be elected, because some are not where others look for them.
-   * Two members are connected if one of them finds the other.
+   * Whether none of these voters can be elected, because some are not at the addresses where others
+   * look for them. Two members are connected if one of them finds the other.
    *
-   * @param triedInVain whether their etcds have run, and elected nobody
+   * @param triedInVain whether their etcds have run without electing a leader
    */
   static boolean separates(
       List<QuorumLossDetector.Survivor> holders, List<Member> voters, boolean triedInVain) {

@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * Two continuations of one cluster (situation 15). A recovery keeps the cluster's ID, so when the
- * abandoned data comes back, only the members distinguish the two. Each may hold acknowledged
- * writes, so nothing is started and nothing moved aside.
+ * Detects two diverged copies of one cluster (situation 15). A recovery keeps the cluster's ID, so
+ * when the abandoned data comes back, only the member lists distinguish the two. Each may hold
+ * acknowledged writes, so nothing is started and nothing is moved aside.
  */
 public final class DivergedClusters {
   private static final String NO_COMMON_MEMBER =
@@ -33,11 +33,11 @@ public final class DivergedClusters {
   private DivergedClusters() {}
 
   /**
-   * Beside a cluster with a quorum, which may list this member or not: whether they have no other
-   * member in common. A member that was away knows at least one of those that continued without it,
-   * unless all of them have been replaced since; then the operator must decide. A learner of this
-   * cluster never continued by itself, whatever members it knows: it may only have read the start
-   * of a long log.
+   * Refuses if the local data and a cluster with a quorum have no other member in common, whether
+   * or not the cluster lists this member. A member that was away knows at least one of the members
+   * that continued without it, unless all of them have been replaced since; then the operator must
+   * decide. A learner of this cluster never continued on its own, whatever members it knows: it may
+   * only have read the start of a long log.
    */
   public static Optional<Decision> beside(RuleContext context, ClusterReading cluster) {
     Optional<RecoveryRecord> without = AbandonedCopies.byOthers(context);
@@ -64,9 +64,9 @@ public final class DivergedClusters {
   }
 
   /**
-   * Without a quorum: whether a node holds another continuation that runs, or is fresher than the
-   * local data. An abandoned continuation does not run and is not fresher; a fresher one continued
-   * without this node.
+   * Checks, without a quorum, whether a node holds a diverged copy that is running or is newer than
+   * the local data. An abandoned copy does not run and is not newer; a newer copy continued without
+   * this node.
    */
   public static Optional<Decision> among(RuleContext context) {
     return leftBehind(context)
@@ -118,14 +118,17 @@ public final class DivergedClusters {
         : Optional.empty();
   }
 
-  /** The member that has just handed over to this one cannot have gone on without it. */
+  /**
+   * Whether the other copy needs this member's vote for a quorum. A member that has just handed
+   * over to this one cannot have continued without it.
+   */
   private static boolean needsThisVote(RuleContext context, DataDescriptor copy) {
     List<Member> voters = copy.members().stream().filter(m -> !m.learner()).toList();
     return others(context, voters).size() < ClusterSpec.quorum(voters.size())
         && !isFresher(copy, context.data());
   }
 
-  /** Whether a copy's member list and the local one belong to different continuations. */
+  /** Whether a copy's member list and the local one show that the two have diverged. */
   static boolean isApart(RuleContext context, DataDescriptor copy) {
     DataDescriptor own = context.data();
     boolean known =
@@ -133,7 +136,9 @@ public final class DivergedClusters {
     return !known && others(context, own.members()).stream().noneMatch(m -> lists(copy, m.id()));
   }
 
-  /** Before the only voter of its copy starts, the other nodes get time to be heard. */
+  /**
+   * Gives the other nodes time to become reachable before the only voter in the local data starts.
+   */
   public static Optional<Decision> beforeSoleVoter(RuleContext context) {
     boolean early =
         context.nowNanos() - context.memory().startedNanos() <= context.spec().presence().toNanos();
@@ -145,7 +150,10 @@ public final class DivergedClusters {
                 .wait(NodeStatus.WAITING, "this node is the only member in its data", unseen));
   }
 
-  /** Nodes that run the same cluster without this member, as this one runs it without theirs. */
+  /**
+   * Lists the nodes that run the same cluster without this member, while this node runs it without
+   * their members.
+   */
   public static List<String> runningApart(RuleContext context, ClusterReading cluster) {
     return sameCluster(context)
         .filter(NodeInfo::etcdRunning)
@@ -181,8 +189,8 @@ public final class DivergedClusters {
   }
 
   /**
-   * Two cluster IDs where there must be one. A majority of the voters of one does not choose
-   * between them: it may be the abandoned cluster, whose disks have come back.
+   * Refuses because there are two cluster IDs. Having a majority of its voters does not make a
+   * cluster the right one: it may be the abandoned cluster, whose disks have come back.
    */
   public static Decision refuseOther(RuleContext context, long here, long there) {
     return refuseOther(context, here, there, "");

@@ -16,11 +16,12 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Data of a member that belongs to another node: a copy, or two directories that were mixed up. If
- * it were started here, two nodes would vote as one member.
+ * Detects data of a member that belongs to another node, because a directory was copied or two were
+ * mixed up. If it were started here, two nodes would vote as one member.
  *
- * <p>A node whose own address was changed looks similar: its member is listed at the previous
- * address. But it keeps its name, and a node that has taken over that address is another one.
+ * <p>A node whose own address was changed looks similar, because its member is listed at the
+ * previous address. But that node keeps its name, and any node that has taken over the address has
+ * a different one.
  */
 public final class ForeignData {
   private ForeignData() {}
@@ -52,8 +53,8 @@ public final class ForeignData {
   }
 
   /**
-   * All members may have new addresses, and tell that when they are back. Nothing starts until
-   * then.
+   * Handles data that may belong to another node. All members may have new addresses, which they
+   * report when they are back. Nothing starts until then.
    */
   private static Optional<Decision> doubt(
       RuleContext context, Member member, List<Member> members) {
@@ -86,7 +87,10 @@ public final class ForeignData {
         .or(() -> configured(context, member));
   }
 
-  /** Includes a node with this node's name, because a copied directory contains the name. */
+  /**
+   * Looks for a node at the member's peer URL. This includes a node with this node's name, because
+   * a copied directory contains the name.
+   */
   private static Optional<Reason> owner(RuleContext context, Member member) {
     return context.present().stream()
         .filter(p -> p.clusterToken().equals(context.spec().clusterToken()))
@@ -98,7 +102,10 @@ public final class ForeignData {
                 isMisplaced(member, p.data()) ? misplaced(member) : copied(member)));
   }
 
-  /** In doubt it is a copy: nobody may put one in the place of the original. */
+  /**
+   * Whether the data was moved here, not copied. In doubt it counts as a copy, because a copy must
+   * never replace the original.
+   */
   private static boolean isMisplaced(Member member, DataDescriptor owners) {
     return owners.isAbsent() || (owners.isIntact() && owners.memberId() != member.id());
   }
@@ -134,7 +141,10 @@ public final class ForeignData {
             .noneMatch(p -> p.data().state() == DataDescriptor.State.UNKNOWN);
   }
 
-  /** An etcd that has found no quorum since its start does not show its data, only its name. */
+  /**
+   * Whether a present node has the member's data. An etcd that has found no quorum since its start
+   * does not report its data, so it is matched by name.
+   */
   private static boolean isElsewhere(RuleContext context, Member member) {
     return context.present().stream()
         .anyMatch(p ->
@@ -144,7 +154,7 @@ public final class ForeignData {
                     && p.name().equals(member.name())));
   }
 
-  /** Whether another node has got the address that the member had before. */
+  /** Whether another node has taken over the member's previous address. */
   private static boolean isSuccessor(RuleContext context, Member member, NodeInfo node) {
     return hasName(context, member)
         && !node.name().equals(context.self().name())
@@ -172,8 +182,8 @@ public final class ForeignData {
   }
 
   /**
-   * Counts only if discovery names this node as well. Otherwise discovery may know this node by its
-   * previous address.
+   * Looks for a discovered node at the member's host. This counts only if discovery lists this node
+   * as well, because otherwise discovery may know this node by its previous address.
    */
   private static Optional<Reason> configured(RuleContext context, Member member) {
     HostPort own = context.self().gossip();

@@ -33,13 +33,14 @@ final class FresherBackup {
             .filter(offer -> isAhead(offer, freshest)));
   }
 
-  /** Whether this node has verified it. */
+  /** Whether this node has verified the backup. */
   static boolean isVerified(RuleContext context, Offer backup) {
     return context.memory().restoreProgress().proven().filter(backup::equals).isPresent();
   }
 
   /**
-   * The store or node that may still have such a backup and has not answered; empty when all have.
+   * Returns the store or node that may still have a fresher backup and has not answered; empty when
+   * all have answered.
    */
   static Optional<Awaited> unknown(RuleContext context, QuorumLossDetector.Survivor freshest) {
     boolean proven = context.memory().restoreProgress().proven().isPresent();

@@ -11,9 +11,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
  * Recognizes a bootstrap in which a majority crashed before etcd's first write. No volume can come
  * back then, so the {@link Recovery} need not wait for one.
  *
- * <p>The survivor alone cannot tell: the others may have served without it. But a node whose volume
- * is missing has lost its vote too, and a node that has lost only etcd's files remembers that it
- * had data. Either keeps the timeout, and a recovery needs the promises of all nodes.
+ * <p>The survivor alone cannot determine this, because the others may have served without it. But a
+ * node whose volume is missing has lost its vote too, and a node that has lost only etcd's files
+ * remembers that it had data. In both cases that node waits for the timeout, and a recovery needs
+ * the promises of all nodes.
  */
 final class InterruptedBootstrap {
   private InterruptedBootstrap() {}

@@ -67,8 +67,9 @@ public final class NoClusterRules {
   }
 
   /**
-   * The cluster removed this node and continued. Its silence does not show that it ended, however
-   * many nodes without data are present, because they need not have been its members.
+   * Waits for the cluster that removed this node and continued. It may still exist although it is
+   * unreachable, however many nodes without data are present, because they need not have been its
+   * members.
    */
   private static Decision waitForRemovingCluster(RuleContext context) {
     String cluster = HexId.format(context.state().removedBy());
@@ -96,7 +97,10 @@ public final class NoClusterRules {
     return awaitSize(context).orElseGet(() -> unlessUnknown(context));
   }
 
-  /** The default size would make one of several nodes a cluster without any redundancy. */
+  /**
+   * Waits for a configured size if there are other nodes, because the default size would create a
+   * single-member cluster without any redundancy.
+   */
   private static Optional<Decision> awaitSize(RuleContext context) {
     long others =
         Stream.concat(
@@ -142,8 +146,9 @@ public final class NoClusterRules {
   }
 
   /**
-   * A single node needs nobody's promise, so only the platform keeps it from starting a cluster
-   * beside one that still runs. A list without its own machine may lack that cluster's too.
+   * Waits for a complete list of machines. A single node needs no promises, so only the platform
+   * keeps it from starting a cluster alongside one that still runs. A list that lacks this node's
+   * machine may lack that cluster's machine too.
    */
   private static Optional<Decision> awaitFullList(RuleContext context) {
     if (context.size() > 1 || context.platform().equals(PlatformReport.NONE)) {
@@ -158,7 +163,7 @@ public final class NoClusterRules {
   private static Optional<Awaited> gapInList(RuleContext context) {
     PlatformReport platform = context.platform();
     if (platform.machines().value().isEmpty()) {
-      // It may fail for good while discovery works, for lack of a right.
+      // Limit the wait: without a permission, the list may fail permanently while discovery works.
       return Optional.of(
               WaitingState.DISCOVERY.of(
                   "the platform's list of machines: " + platform.machines().problem()))
@@ -200,7 +205,7 @@ public final class NoClusterRules {
         : Optional.empty();
   }
 
-  /** The nodes that have data, or had some when they were last heard. */
+  /** Lists the nodes that have data, or had data when they were last reachable. */
   private static List<Awaited> survivors(RuleContext context) {
     boolean overdue = context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos();
     List<Awaited> found = new ArrayList<>();
@@ -272,7 +277,7 @@ public final class NoClusterRules {
     return found;
   }
 
-  /** Nodes that discovery names but that were never heard. */
+  /** Lists the discovered nodes that are not reachable. */
   static List<Awaited> unseen(RuleContext context) {
     List<Awaited> found = new ArrayList<>();
     if (context.seen().peers().discovered().value().isEmpty()) {
@@ -290,8 +295,8 @@ public final class NoClusterRules {
   }
 
   /**
-   * Nodes that tell others a name, and that discovery does not name by it. Discovery may name them
-   * by an address to which that name does not resolve here.
+   * Returns a hint about nodes that advertise a host name that discovery does not list. Discovery
+   * may list them by an address to which that name does not resolve here.
    */
   private static String underNames(RuleContext context) {
     List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());
@@ -304,7 +309,10 @@ public final class NoClusterRules {
         .collect(Collectors.joining());
   }
 
-  /** The awaited node may be running already, with another address of its machine. */
+  /**
+   * Returns a hint that the awaited node may already be running, under another address of its
+   * machine.
+   */
   private static String unnamed(RuleContext context) {
     List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());
     Stream<String> own =

@@ -19,25 +19,26 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Detects that a cluster has lost the majority of its data for good (situation 11).
+ * Detects that a cluster has permanently lost the majority of its data (situation 11).
  *
  * <p>That is certain when all nodes that the cluster needs are present and their data is known, the
- * intact data is of one cluster and on less than a majority, and every other voter is lost, because
- * a node without its data runs at its address, or {@linkplain GoneMachines its machine is gone}. A
- * voter that is only silent may run behind a partition, with a quorum: then nothing is certain.
+ * intact data is of one cluster and on less than a majority, and every other voter is lost. A voter
+ * is lost if a node without its data runs at its address, or if {@linkplain GoneMachines its
+ * machine is gone}. A voter that is only unreachable may run behind a partition, with a quorum, so
+ * nothing is certain then.
  *
- * <p>Nothing is lost, but no quorum is possible either, if a majority is here with its data and the
- * members have changed their addresses so that they cannot find each other. The freshest of these
- * copies has all that was acknowledged, whatever became of the other members.
+ * <p>Nothing is lost, but no quorum is possible either, if a majority is present with its data and
+ * the members have changed their addresses so that they cannot find each other. The freshest of
+ * these copies has all acknowledged writes, whatever became of the other members.
  *
- * <p>A learner's copy cannot be continued: started alone on it, etcd removes the last voter and
- * stops.
+ * <p>The cluster cannot continue from a learner's copy: started alone on it, etcd removes the last
+ * voter and stops.
  *
- * @param clusterId the cluster; meaningful when it is certain
- * @param survivors the voters that hold its data, freshest first; this node among them if it does
+ * @param clusterId the cluster; meaningful when the loss is certain
+ * @param survivors the voters that hold its data, freshest first; including this node if it does
  * @param separated whether a majority holds its data, at addresses that the members do not know
- * @param awaited what must be known before it can be certain
- * @param doubts what else speaks against it
+ * @param awaited what must be known before the loss can be certain
+ * @param doubts other evidence against a loss
  */
 public record QuorumLossDetector(
     long clusterId,
@@ -54,7 +55,10 @@ public record QuorumLossDetector(
    * @param running whether its etcd runs, so that its log may still change
    */
   record Survivor(String name, String peerUrl, DataDescriptor data, boolean running) {
-    /** Raft elects nobody whose log ends earlier. The end of a log is known once etcd has ended. */
+    /**
+     * Whether this member may vote for the candidate. Raft rejects a candidate whose log is older
+     * than the voter's, but the end of a log is known only after etcd has stopped.
+     */
     boolean mayElect(Survivor candidate) {
       return running || candidate.running || FRESHEST.compare(candidate, this) <= 0;
     }
@@ -169,7 +173,9 @@ public record QuorumLossDetector(
     return awaited;
   }
 
-  /** The data directories that are being read, as after each end of etcd. */
+  /**
+   * Lists the data directories that are still being read, which happens after each exit of etcd.
+   */
   static List<Awaited> unread(RuleContext context) {
     List<Awaited> unread = new ArrayList<>();
     if (context.data().state() == DataDescriptor.State.UNKNOWN) {
@@ -182,7 +188,10 @@ public record QuorumLossDetector(
     return unread;
   }
 
-  /** A new cluster may begin instead, unless a majority of this one has its data. */
+  /**
+   * Lists the pending bootstraps. They may start a new cluster instead, unless a majority of this
+   * one has its data.
+   */
   private static Stream<String> bootstraps(RuleContext context) {
     return Stream.concat(
             Stream.of(context.state().bootstrap())
@@ -248,7 +257,7 @@ public record QuorumLossDetector(
                 + ": one of the copies to be moved away");
   }
 
-  /** Uses the list in the freshest copy that names members at all. */
+  /** Returns the member list of the freshest copy that has one. */
   private static List<Member> members(List<Survivor> survivors) {
     return survivors.stream()
         .map(s -> s.data().members())

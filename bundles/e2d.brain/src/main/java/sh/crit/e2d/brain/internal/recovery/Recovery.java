@@ -28,28 +28,28 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
 /**
  * Recovers a cluster whose majority is lost from the freshest remaining data (situation 11).
  *
- * <p>When the loss has been certain for {@code healthCheckTimeout}, or for some seconds if all
- * acknowledged writes are here (see {@link QuorumLossDetector}) or the volumes of the majority
- * cannot come back, the survivors stop their etcds, which serve no client without a quorum, so that
- * all of each log can be read. The log whose last entry has the highest term, then the highest
- * index, is the freshest: raft compares logs in the same way. Its node proposes itself in a {@link
+ * <p>The loss must have been certain for {@code healthCheckTimeout}. A few seconds are enough if
+ * all acknowledged writes are here (see {@link QuorumLossDetector}) or the volumes of the majority
+ * cannot come back. Then the survivors stop their etcds, which serve no client without a quorum, so
+ * that each log can be read completely. As in Raft, the freshest log is the one whose last entry
+ * has the highest term, then the highest index. Its node proposes itself in a {@link
  * RecoveryBallot}. It acts when this ballot is the last promise of every present node, itself
- * included, and its data is still as the ballot says.
+ * included, and its data still matches the ballot.
  *
  * <p><b>Two candidates never both act.</b> Each needs the promise of the other. Let A act on ballot
  * n and B on ballot m, with n below m. For m, B needs A's promise.
  *
  * <ul>
  *   <li>If A promised m before it acted, its last promise was no longer n, so it did not act on n.
- *   <li>If A acted first, from then on its log is ahead of B's and it has a quorum by itself, so it
- *       never promises m.
+ *   <li>If A acted first, from then on its log is ahead of B's and it has a quorum on its own, so
+ *       it never promises m.
  * </ul>
  *
- * <p>A node that restarts forgets its promises. But each ballot names the instance that proposed
- * it, so an old promise does not count for a new ballot. After a change of addresses it remembers
- * to whom it has promised, see {@link #awaitCandidate}.
+ * <p>A node that restarts forgets its promises. But each ballot identifies the instance that
+ * proposed it, so an old promise does not count for a new ballot. After a change of addresses, a
+ * node remembers which candidate got its promise, see {@link #awaitCandidate}.
  *
- * <p>The freshest data is taken whatever the comparisons of the members have said.
+ * <p>The freshest data is used regardless of what comparisons of the members' data have found.
  */
 public final class Recovery {
   private static final List<ErrorCode> OUT_OF_REACH =
@@ -103,7 +103,10 @@ public final class Recovery {
         .orElse(memory);
   }
 
-  /** Proposes nothing where the operator decides, so no node promises anything either. */
+  /**
+   * Whether the recovery is due. It never is if the operator decides, so that no node proposes or
+   * promises anything.
+   */
   private static boolean isDue(RuleContext context, QuorumLossDetector loss, long since) {
     Duration timeout =
         skipsTimeout(context, loss)
@@ -144,8 +147,9 @@ public final class Recovery {
   }
 
   /**
-   * The time in which volumes may come back counts from the end of their machines. The replacements
-   * have started later, and rely on the survivor that proposes a recovery.
+   * Whether the machines have been gone for so long that their volumes will not come back. The time
+   * counts from their termination. Their replacements started later, and so rely on the survivor
+   * that proposes a recovery.
    */
   private static boolean areLongGone(RuleContext context, QuorumLossDetector loss) {
     return context.hasHeld(Turnover.Condition.MAJORITY_GONE, context.spec().healthTimeout())
@@ -187,8 +191,9 @@ public final class Recovery {
   }
 
   /**
-   * Tells the node with the freshest data that etcd has run here in vain. It may have started
-   * later, and cannot know that. Its own ballot has a higher number.
+   * Returns a ballot that informs the node with the freshest data that etcd has run here without
+   * finding a quorum. That node may have started later, and cannot know this. Its own ballot has a
+   * higher number.
    */
   private static Optional<RecoveryBallot> invitation(QuorumLossDetector loss) {
     QuorumLossDetector.Survivor best = loss.freshest();
@@ -206,7 +211,10 @@ public final class Recovery {
         : Optional.empty();
   }
 
-  /** No backup has more than the majority of the cluster. */
+  /**
+   * Returns a backup that is fresher than the survivors' data. There is none if a majority still
+   * has its data.
+   */
   private static Optional<BackupState.Offer> fresherBackup(
       RuleContext context, QuorumLossDetector loss) {
     return loss.separated() ? Optional.empty() : FresherBackup.than(context, loss.freshest());
@@ -266,8 +274,8 @@ public final class Recovery {
   }
 
   /**
-   * Keeps a member from starting while the node that got its promise is silent. That node may have
-   * recovered the cluster without having been able to tell anybody.
+   * Keeps a member from starting while the node that got its promise is unreachable. That node may
+   * have recovered the cluster without being able to announce it.
    */
   public static Optional<Decision> awaitCandidate(RuleContext context) {
     String candidate = context.state().promisedTo();
@@ -285,8 +293,8 @@ public final class Recovery {
   }
 
   /**
-   * Whether an etcd would be stopped again at once. The outdated list of a member that has just
-   * left may still show a majority.
+   * Whether a recovery is due because machines are gone, so that a started etcd would be stopped
+   * again at once. The outdated list of a member that has just left may still show a majority.
    */
   public static boolean isDueForGoneMachines(RuleContext context) {
     OptionalLong since = context.memory().quorumLoss().sinceNanos();

@@ -29,12 +29,13 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * While a cluster was switched off, its backup may have been restored at other addresses. Its own
- * members cannot tell, so before they start without a running quorum, they listen to the nodes that
- * discovery names now.
+ * Detects clusters that have replaced this one. While a cluster was switched off, its backup may
+ * have been restored at other addresses. Its own members cannot know that, so before they start
+ * without a running quorum, they listen for the nodes that discovery currently lists.
  *
- * <p>A node that does not answer may be gone for good, and discovery may depend on this very
- * cluster. So silence alone delays a start only briefly. A longer wait needs a sign of a successor.
+ * <p>A node that does not answer may be permanently gone, and discovery may depend on this very
+ * cluster. So unreachable nodes alone delay a start only briefly. A longer wait needs evidence of a
+ * successor.
  */
 public final class Successors {
   /** A node that runs is reachable well within this time. */
@@ -45,7 +46,7 @@ public final class Successors {
   /** Long enough to start the bundles for backups on a busy machine, and to ask the store. */
   private static final Duration FOR_STORE = Duration.ofSeconds(30);
 
-  /** A restore raises the revision by at least this. */
+  /** A restore raises the revision by at least this amount. */
   private static final long RESTORED_REVISION = 1_000_000_000L;
 
   private Successors() {}
@@ -61,8 +62,9 @@ public final class Successors {
   }
 
   /**
-   * Takes the launcher's start back if a restored cluster is reachable that an ordinary start would
-   * have found. A successor with another store leaves no trace in this cluster's.
+   * Stops an etcd that the launcher has started if a restored cluster is reachable that an ordinary
+   * start would have found. A successor that uses another store leaves no trace in this cluster's
+   * store.
    */
   public static Optional<Decision> stopEarlyStart(RuleContext context) {
     if (!context.seen().peers().signs().startedFirst()
@@ -87,8 +89,8 @@ public final class Successors {
   }
 
   /**
-   * A lower revision may also be that of the right cluster, so it counts only against stopped nodes
-   * that could not start their cluster.
+   * Whether the node only holds leftover data. The right cluster may also have a lower revision, so
+   * a lower revision counts only against stopped nodes that could not start their cluster.
    */
   private static boolean isLeftover(RuleContext context, NodeInfo node) {
     DataDescriptor other = node.data();
@@ -103,7 +105,10 @@ public final class Successors {
         && (StoreOwners.isOwner(context) || DataMembers.of(context).majorityHere());
   }
 
-  /** Helps the operator to choose. It proves nothing, because both may have taken writes since. */
+  /**
+   * Returns a hint that helps the operator to choose. It proves nothing, because both clusters may
+   * have accepted writes since.
+   */
   private static String later(DataDescriptor here, DataDescriptor there) {
     if (Math.abs(here.revision() - there.revision()) < RESTORED_REVISION) {
       return "";
@@ -113,8 +118,9 @@ public final class Successors {
   }
 
   /**
-   * A node with another size or with this node's name may be a successor, or a machine that was
-   * never configured and has bootstrapped a cluster for itself. The revision tells them apart.
+   * Whether the other data may be a restored successor. A node with another size or with this
+   * node's name may be a successor, or a machine that was never configured and has bootstrapped its
+   * own cluster. The revision distinguishes the two.
    */
   private static boolean mayBeRestored(RuleContext context, DataDescriptor other) {
     return wasOff(context)
@@ -144,7 +150,10 @@ public final class Successors {
                 .wait(NodeStatus.WAITING, SuccessorSigns.AWAITED, waits));
   }
 
-  /** Initial members that have agreed go on whatever they hear, and have data only at the end. */
+  /**
+   * Lists the nodes that are restoring a cluster without this node. Initial members that have
+   * agreed continue regardless of gossip, and have data only at the end.
+   */
   private static List<Awaited> restoring(RuleContext context) {
     return sameToken(context)
         .filter(p -> p.status() == NodeStatus.RESTORING && !p.data().isIntact())
@@ -182,7 +191,7 @@ public final class Successors {
               : Optional.of(""))
           .ifPresent(limit -> waits.add(WaitingState.RESTORED_SUCCESSOR.of(nodes(unseen) + limit)));
     }
-    // A store that fails may be starting, because it has lost its power too.
+    // Wait for a store that fails, because it may be starting after the same power outage.
     limit(context, FOR_STORE)
         .filter(any -> store.value().isEmpty())
         .ifPresent(limit ->
@@ -209,7 +218,10 @@ public final class Successors {
         .map(limit -> WaitingState.SILENT_SUCCESSOR.of(nodes(possible) + limit));
   }
 
-  /** A node that was heard with an etcd may still have it, also if it is silent now. */
+  /**
+   * Returns what runs at an address. A node that once reported a running etcd may still run it,
+   * even if the node is unreachable.
+   */
   private static Occupant occupant(RuleContext context, HostPort address) {
     boolean reachable =
         context.seen().peers().sightings().stream()
@@ -219,15 +231,16 @@ public final class Successors {
   }
 
   /**
-   * A restore needs as many nodes as the cluster has, and what it made runs with a majority of
-   * them. The only member of a larger cluster has waited for the other nodes already.
+   * Whether these nodes are enough to run a successor. A restore needs as many nodes as the cluster
+   * has, and the restored cluster runs with a majority of them. The only member of a larger cluster
+   * has already waited for the other nodes.
    */
   private static boolean canRunCluster(RuleContext context, List<HostPort> nodes) {
     boolean alone = context.data().members().size() == 1;
     return nodes.size() >= (alone ? context.size() : ClusterSpec.quorum(context.size()));
   }
 
-  /** The words for the limit of a wait; empty when it has passed. */
+  /** Returns the text that states the time limit of a wait; empty when the limit has passed. */
   private static Optional<String> limit(RuleContext context, Duration timeout) {
     long since =
         Math.max(context.memory().startedNanos(), context.seen().peers().signs().sinceNanos());
@@ -242,7 +255,10 @@ public final class Successors {
         .collect(Collectors.joining(", ", "the nodes at ", ""));
   }
 
-  /** An etcd that does not tell its cluster yet counts only at the address of a member. */
+  /**
+   * Whether the node at this address is known. An etcd that does not report its cluster yet counts
+   * as known only at the address of a member.
+   */
   private static boolean isKnown(RuleContext context, HostPort address) {
     return address.equals(context.self().gossip())
         || context.present().stream()

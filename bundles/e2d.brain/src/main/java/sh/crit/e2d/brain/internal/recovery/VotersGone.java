@@ -28,7 +28,7 @@ public final class VotersGone {
 
   private VotersGone() {}
 
-  /** Notes since when a majority of the machines, or all others, are gone. */
+  /** Records since when the machines of a majority, or of all other nodes, have been gone. */
   public static RuleContext update(RuleContext context) {
     boolean down = context.cluster().isEmpty();
     return context
@@ -90,7 +90,10 @@ public final class VotersGone {
         : Optional.empty();
   }
 
-  /** The proof may have been moved aside with the data. */
+  /**
+   * Whether this node has just moved its data aside because the voters are gone. The proof of that
+   * may have been moved aside with the data.
+   */
   private static boolean hasJustMadeWay(RuleContext context) {
     return context.data().isAbsent()
         && context
@@ -100,7 +103,10 @@ public final class VotersGone {
             .isPresent();
   }
 
-  /** Such an etcd tells nothing about its data, and a recovery waits until all data is known. */
+  /**
+   * Whether etcd is stuck in its startup because a majority of the machines is gone. Such an etcd
+   * reports nothing about its data, and a recovery waits until all data is known.
+   */
   private static boolean startsInVain(RuleContext context) {
     return context.etcd().running()
         && context.data().state() == DataDescriptor.State.UNKNOWN

@@ -49,7 +49,7 @@ record ChangeEffects(
             && after.atRestart().configuration().requiredClusterSize() > 1);
   }
 
-  /** The keys and entries whose values have changed, although the command does not name them. */
+  /** The keys and entries whose values have changed, although the command does not specify them. */
   List<ChangeReport.Result> besides(List<SettingChange> named) {
     if (before.isEmpty()) {
       return List.of();
@@ -62,7 +62,10 @@ record ChangeEffects(
         .toList();
   }
 
-  /** The new value of a whole map does not show which entries it has lost. */
+  /**
+   * Whether the report of a specified change already shows this part. The new value of a whole map
+   * does not show which entries were removed.
+   */
   private boolean shows(SettingChange named, SettingChange part) {
     return named.overlaps(part)
         && (!named.entry().isEmpty()

@@ -8,10 +8,10 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
 /**
- * The answer of {@code config set} and {@code config unset}.
+ * The result of {@code config set} and {@code config unset}.
  *
  * @param written whether the file had to be changed
- * @param changes the keys that the command names
+ * @param changes the keys that the command specifies
  * @param alsoChanged the other keys whose effective values have changed
  * @param risks the ways in which more data can be lost than before
  */
@@ -39,7 +39,7 @@ record ChangeReport(
   }
 
   /**
-   * What has become of one key.
+   * The result for one key.
    *
    * @param effect a {@link When} in lower case
    * @param sameOnAllNodes whether all nodes of a cluster need the same value

@@ -26,7 +26,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Shows and changes settings. The operator's file stays the one truth, so each change goes there.
+ * Shows and changes settings. The operator's file remains the single source of truth, so each
+ * change is written there.
  */
 @Component
 @CommandSpec(

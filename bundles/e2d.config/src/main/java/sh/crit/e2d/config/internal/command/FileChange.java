@@ -99,8 +99,8 @@ record FileChange(Settings settings, List<SettingChange> changes) {
   }
 
   /**
-   * The file overrides a variable, but only as a whole: it can neither remove its value, nor change
-   * one of its entries.
+   * Refuses to unset a key that comes from an environment variable, or to change one of its
+   * entries. The file can override a variable only as a whole.
    */
   private void requireNotOfEnvironment(SettingChange change, Draft written) throws E2dException {
     if (written.has(change.key()) || (change.text().isPresent() && change.entry().isEmpty())) {
@@ -115,7 +115,10 @@ record FileChange(Settings settings, List<SettingChange> changes) {
     }
   }
 
-  /** A problem with a new value is told without its line, which the file has not got. */
+  /**
+   * Returns the first problem. A problem with a new value is reported without a line number,
+   * because the file does not have that line.
+   */
   private String first(List<ConfigurationProblem> problems) {
     for (ConfigurationProblem problem : problems) {
       if (problem.isAbout(SettingChange.keys(changes))) {

@@ -131,7 +131,7 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     return value.isEmpty() ? "-" : value;
   }
 
-  /** A value within a sentence. */
+  /** Formats a value for use in a sentence. */
   static String word(String value) {
     return value.isEmpty() ? "nothing" : value;
   }

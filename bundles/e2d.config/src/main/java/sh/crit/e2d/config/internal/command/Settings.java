@@ -23,7 +23,7 @@ public interface Settings {
 
   ConfigurationSource source();
 
-  /** The variables of the node. */
+  /** The node's environment variables. */
   Map<String, String> environment();
 
   PluginSettings plugins();
@@ -38,12 +38,13 @@ public interface Settings {
    */
   State state() throws E2dException;
 
-  /** Checks a content that the file would have after these changes. */
+  /** Checks the content that the file would have after these changes. */
   LoadResult check(ConfigurationSource.Edited content, List<SettingChange> changes)
       throws E2dException;
 
   /**
-   * Reads the file, which has these changes now, and returns when the bundles have got them.
+   * Reloads the file, which already contains these changes, and returns when the bundles have
+   * received them.
    *
    * @throws E2dException if the node refuses the file
    */

@@ -94,7 +94,8 @@ public final class DocumentEditor {
     } catch (YAMLException | IndexOutOfBoundsException | NoSuchElementException e) {
       return Optional.empty();
     }
-    // A running node takes an empty file for one that is being replaced.
+    // Never leave the file empty, because a running node assumes that an empty file is being
+    // replaced.
     boolean emptied = edited.isEmpty() && !text.isEmpty();
     return Optional.of(emptied ? "apiVersion: " + version.apiVersion() + "\n" : edited);
   }
@@ -111,7 +112,7 @@ public final class DocumentEditor {
                     .equals(wanted.value(key).map(GivenValue::content)));
   }
 
-  /** Without their lines, which an edit moves. */
+  /** Returns the errors without their line numbers, which an edit changes. */
   private static List<String> mistakes(Reading reading) {
     return reading.problems().errors().stream()
         .map(each -> each.origin().key() + each.message())

@@ -6,15 +6,15 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Changes that have been checked, and that the user's program is asked to write.
+ * Changes that have been checked, and that the user's command is asked to write.
  *
- * @param digest that of the content against which they were checked
+ * @param digest the digest of the content against which they were checked
  */
 public record EditRequest(Path file, String digest, List<SettingChange> changes) {
   private static final String SET = "set";
   private static final int WORDS = 3;
 
-  /** The form in which a node sends it. */
+  /** Returns the request in the form in which a node sends it. */
   public List<String> words() {
     List<String> words = new ArrayList<>(List.of(file.toString(), digest));
     for (SettingChange change : changes) {

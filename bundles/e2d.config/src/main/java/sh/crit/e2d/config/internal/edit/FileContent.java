@@ -72,7 +72,7 @@ public final class FileContent {
   }
 
   /**
-   * Replaces the content. The encoding, the owner, the rights and a link to the file stay.
+   * Replaces the content. Keeps the encoding, the owner, the permissions and any link to the file.
    *
    * @return false if the file has changed since it was read, and so was left alone
    * @throws IOException if this user cannot replace it, or cannot keep its owner
@@ -97,7 +97,8 @@ public final class FileContent {
                   StandardOpenOption.WRITE,
                   LinkOption.NOFOLLOW_LINKS);
           FileLock others = old.lock()) {
-        // Opening the file a second time would end the lock.
+        // Read through the locked channel, because opening the file a second time would release the
+        // lock.
         byte[] now = Channels.newInputStream(old).readNBytes(bytes.length + 1);
         if (!Arrays.equals(now, bytes) || !identity.equals(identity(file))) {
           return false;
@@ -117,7 +118,10 @@ public final class FileContent {
     return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
   }
 
-  /** A copy also has the access control list and the security label of its original. */
+  /**
+   * Writes the content to a copy of the file, because a copy keeps the access control list and the
+   * security label.
+   */
   private static void prepare(Path real, Path next, byte[] content) throws IOException {
     Files.copy(real, next, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
     try (FileChannel channel =
@@ -134,7 +138,7 @@ public final class FileContent {
     }
   }
 
-  /** Removes the copies of commands that were killed, which may hold secrets. */
+  /** Removes the temporary copies that killed commands have left behind, which may hold secrets. */
   private static void removeLeftovers(Path directory, String prefix) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       for (Path each : all.toList()) {

@@ -14,7 +14,10 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 
-/** Tells where to make a change that cannot be made in the configuration's file. */
+/**
+ * Builds the errors that explain where to make a change that cannot be made in the configuration
+ * file.
+ */
 public final class Refusals {
   private static final Map<Key<?>, String> IN_CHART =
       Map.of(

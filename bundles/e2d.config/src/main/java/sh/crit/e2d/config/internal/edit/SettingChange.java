@@ -35,9 +35,9 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
           "(?s)\\[(?![\\p{XDigit}:.]*:[\\p{XDigit}.]*:[\\p{XDigit}:.]*])(.*)]|\\{(.*)}");
 
   /**
-   * Reads the words of {@code config set} or {@code config unset}.
+   * Parses the arguments of {@code config set} or {@code config unset}.
    *
-   * @param pairs keys and their values in turn
+   * @param pairs alternating keys and values
    * @throws E2dException BAD_USAGE with one line
    */
   public static List<SettingChange> parse(List<String> pairs, List<String> removed)
@@ -48,7 +48,7 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     }
     for (int i = 0; i < pairs.size(); i += 2) {
       if (i + 1 == pairs.size()) {
-        // The word is not repeated, because it may be a part of a secret.
+        // The message does not repeat the argument, because it may be part of a secret.
         throw wrong(
             "each key needs one value; put a value with spaces in quotes, and write a list as a,b,c");
       }
@@ -66,7 +66,7 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
   /**
    * Finds a key by its name in any version.
    *
-   * @throws E2dException BAD_USAGE with what would be right
+   * @throws E2dException BAD_USAGE with a suggestion
    */
   public static SettingChange of(String name, Optional<String> text) throws E2dException {
     for (Key<?> key : Keys.all()) {
@@ -118,7 +118,7 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return changes.stream().<Key<?>>map(SettingChange::key).toList();
   }
 
-  /** The name by which a command addresses it. */
+  /** The name by which a command refers to the key or entry. */
   public String name() {
     return entry.isEmpty() ? key.fullName() : key + "." + entry;
   }
@@ -148,7 +148,7 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return Optional.of(value);
   }
 
-  /** Makes the change in a draft, as if its source had it at that place. */
+  /** Applies the change to a draft, as if the value had been set at the given origin. */
   public void applyTo(Draft draft, ValueOrigin origin) {
     if (!entry.isEmpty()) {
       List<GivenValue.Pair> pairs =
@@ -177,7 +177,10 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return TypedText.values(inner());
   }
 
-  /** A comma that no name follows belongs to the value, as in etcd's {@code cipher-suites}. */
+  /**
+   * Parses the pairs. A comma that is not followed by a name is part of the value, as in etcd's
+   * {@code cipher-suites}.
+   */
   private GivenValue pairs(ValueOrigin origin) {
     Map<String, GivenValue.Pair> pairs = new LinkedHashMap<>();
     for (String part : inner().split(",\\s*(?=[^=,]+=)", -1)) {
@@ -188,7 +191,7 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return new GivenValue.Pairs(List.copyOf(pairs.values()), origin);
   }
 
-  /** Gogo passes its own lists and maps with brackets. */
+  /** Returns the text without enclosing brackets, which Gogo adds to its own lists and maps. */
   private String inner() {
     Matcher around = BRACKETS.matcher(text.orElseThrow().strip());
     return around.matches() ? around.replaceFirst("$1$2") : text.orElseThrow();

@@ -31,10 +31,10 @@ final class YamlEditor {
   private YamlText yaml;
 
   /**
-   * How far a path exists.
+   * The longest part of a path that exists in the document.
    *
-   * @param pair the last pair on the way, in the mapping {@code parent}
-   * @param depth how many names of the path lead there
+   * @param pair the last pair on the path, in the mapping {@code parent}
+   * @param depth how many names of the path lead to that pair
    */
   private record Place(MappingNode parent, NodeTuple pair, int depth) {
     Node value() {
@@ -43,7 +43,7 @@ final class YamlEditor {
   }
 
   /**
-   * @param name that of the key in the version of the text
+   * @param name the key's name in the schema version of the text
    */
   YamlEditor(String text, Key<?> key, String name) {
     this.key = key;
@@ -88,7 +88,7 @@ final class YamlEditor {
     before.keySet().stream().filter(n -> !wanted.containsKey(n)).forEach(n -> remove(path(n)));
   }
 
-  /** The settings of a plugin may stand below its name. */
+  /** Returns the path of an entry. The settings of a plugin may be nested below its name. */
   private List<String> path(String entry) {
     Stream<String> names =
         key.shape() == ValueShape.SETTINGS ? Stream.of(entry.split("\\.", -1)) : Stream.of(entry);
@@ -106,7 +106,7 @@ final class YamlEditor {
     edit(yaml.replace(place.get().pair(), YamlScalars.write(value, key.shape(), inline, old)));
   }
 
-  /** Items that stay keep their places, and so their comments. */
+  /** Sets the items of a list. Items that remain keep their positions, and so their comments. */
   private void setItems(List<String> wanted) {
     Optional<Place> place = exact(sections);
     if (place.isEmpty()
@@ -177,7 +177,9 @@ final class YamlEditor {
     }
   }
 
-  /** The keys that are written for the rest of a path. That of an entry is one key. */
+  /**
+   * Returns the keys to write for the rest of a path. The name of an entry is written as one key.
+   */
   private List<String> names(List<String> path, int depth) {
     int entry = Math.max(depth, sections.size());
     List<String> names = new ArrayList<>(path.subList(depth, entry));

@@ -17,8 +17,8 @@ final class YamlScalars {
   /**
    * Returns the value, with quotes if it needs them.
    *
-   * @param inline whether it stands in brackets, where some parsers refuse a colon
-   * @param style that of the value which it replaces
+   * @param inline whether the value is inside brackets, where some parsers reject a colon
+   * @param style the style of the value that it replaces
    */
   static String write(String value, ValueShape shape, boolean inline, ScalarStyle style) {
     boolean textual =

@@ -15,8 +15,8 @@ import sh.crit.e2d.config.internal.model.TypedText;
 import sh.crit.e2d.config.internal.yaml.YamlReader;
 
 /**
- * The text of a YAML document with the places of its nodes. An edit returns a new text, in which
- * all other characters and all comments are as before.
+ * The text of a YAML document with the positions of its nodes. An edit returns a new text, in which
+ * all other characters and all comments are unchanged.
  */
 final class YamlText {
   private static final Pattern LINE_END = Pattern.compile("\r\n?|\n");
@@ -27,7 +27,7 @@ final class YamlText {
   private final String lineEnd;
   private final Node root;
 
-  /** For each character that the parser has seen, its place in the text. */
+  /** For each character that the parser has seen, its offset in the text. */
   private final int[] places;
 
   /** Parses what {@link YamlReader} accepts. */
@@ -62,7 +62,10 @@ final class YamlText {
     return places[node.getStartMark().getIndex()];
   }
 
-  /** The parser lets a block end only at the next token, after any comments. */
+  /**
+   * Returns the end of a node's own text. The parser ends a block only at the next token, after any
+   * comments.
+   */
   private int end(Node node) {
     if (node instanceof MappingNode mapping && !isFlow(node)) {
       return end(mapping.getValue().get(mapping.getValue().size() - 1));
@@ -80,7 +83,10 @@ final class YamlText {
     return isAlias(pair) ? aliasEnd(pair) : end(pair.getValueNode());
   }
 
-  /** The node of an alias is that of its anchor, which stands earlier. */
+  /**
+   * Whether the value is an alias. The parser then returns the anchor's node, which comes earlier
+   * in the text.
+   */
   boolean isAlias(NodeTuple pair) {
     return start(pair.getValueNode()) < end(pair.getKeyNode());
   }
@@ -123,7 +129,10 @@ final class YamlText {
         : splice(end, end, "," + lineEnd + lead + element);
   }
 
-  /** Adds lines to a block, with its indentation. Those of the whole document go to its end. */
+  /**
+   * Adds lines to a block, with its indentation. Lines for the root block go to the end of the
+   * document.
+   */
   String appendLines(CollectionNode<?> to, List<String> lines) {
     int at = lineEnd(end(to));
     if (to.equals(root)) {

@@ -40,7 +40,10 @@ final class EtcdManifest {
             + " has no container with etcd's flag --listen-client-urls; set companion.endpoints instead");
   }
 
-  /** The kubelet replaces {@code $(NAME)} in the command with the container's variables. */
+  /**
+   * Returns the container's etcd flags. Like the kubelet, replaces {@code $(NAME)} in the command
+   * with the container's variables.
+   */
   private static Map<String, String> flags(Object container) {
     Map<String, String> environment = new HashMap<>();
     for (Object variable : items(container, "env")) {

@@ -105,7 +105,10 @@ final class EtcdServiceFlags {
     }
   }
 
-  /** With etcd's defaults for an unrelated file, the companion could back up the wrong etcd. */
+  /**
+   * Rejects a file without etcd settings. With etcd's defaults for an unrelated file, the companion
+   * could back up the wrong etcd.
+   */
   private static void requireSettings(Path file, Map<String, String> flags) {
     if (Stream.of(ExternalEtcd.DATA_DIR, ExternalEtcd.LISTEN, ExternalEtcd.ADVERTISE)
         .noneMatch(flags::containsKey)) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param source the file that they were read from
  * @param endpoints the client URLs for this machine
  * @param flags etcd's flags, without their dashes
- * @param mounts the paths on the machine, by those that etcd sees
+ * @param mounts the paths on the host, keyed by the paths that etcd sees
  */
 public record ExternalEtcd(
     Path source, List<String> endpoints, Map<String, String> flags, Map<Path, Path> mounts) {
@@ -62,14 +62,14 @@ public record ExternalEtcd(
         .flatMap(path -> onHost(mounts, Path.of(path)));
   }
 
-  /** Returns these settings with the data and WAL directories of others. */
+  /** Returns these settings with the data and WAL directories of {@code other}. */
   ExternalEtcd withDirectoriesOf(ExternalEtcd other) {
     Map<String, String> merged = new HashMap<>(flags);
     Stream.of(DATA_DIR, WAL_DIR).forEach(name -> merged.put(name, other.flag(name).orElse("")));
     return new ExternalEtcd(source, endpoints, merged, mounts);
   }
 
-  /** Where the file that a flag names is on the machine; empty if that is unknown. */
+  /** Returns the host path of the file that a flag specifies; empty if it is unknown. */
   public Optional<Path> hostPath(String flag) {
     return flag(flag).flatMap(path -> onHost(mounts, Path.of(path)));
   }

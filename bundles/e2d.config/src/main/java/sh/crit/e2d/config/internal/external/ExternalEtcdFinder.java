@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds and reads the files that a value of {@code companion.of} stands for. For one search. */
+/**
+ * Finds and reads the files that a value of {@code companion.of} stands for. Use one instance per
+ * search.
+ */
 public final class ExternalEtcdFinder {
   private static final Path MANIFEST = Path.of("/etc/kubernetes/manifests/etcd.yaml");
 
@@ -72,7 +75,10 @@ public final class ExternalEtcdFinder {
         .orElseGet(() -> completed(EtcdServiceFlags.ofFile(files, file, text)));
   }
 
-  /** If etcd.service reads the file, its flags and working directory also say where the data is. */
+  /**
+   * Takes the directories from etcd.service if that unit reads the file, because its flags and
+   * working directory also determine where the data is.
+   */
   private ExternalEtcd completed(ExternalEtcd etcd) {
     ExternalEtcdFinder service = new ExternalEtcdFinder(root);
     try {

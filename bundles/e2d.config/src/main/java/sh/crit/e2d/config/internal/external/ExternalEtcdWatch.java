@@ -23,7 +23,10 @@ public final class ExternalEtcdWatch {
     search();
   }
 
-  /** A missing file is no change, because a restore moves the manifest away. */
+  /**
+   * Checks the files once. A missing file does not count as a change, because a restore moves the
+   * manifest away.
+   */
   public void poll() {
     List<String> now = stamps();
     boolean settled = now.equals(last);

@@ -25,7 +25,7 @@ import sh.crit.e2d.config.internal.yaml.YamlReader;
 
 /**
  * Reads the files that configure an external etcd, and remembers which ones it looked for. A
- * failure is an IllegalArgumentException that names the file.
+ * failure is an IllegalArgumentException that includes the file's name.
  */
 final class ExternalFiles {
   private final Path root;

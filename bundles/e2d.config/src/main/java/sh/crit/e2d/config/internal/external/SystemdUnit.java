@@ -55,7 +55,10 @@ final class SystemdUnit {
     return byName.values();
   }
 
-  /** Comments may stand between continued lines. An empty value resets a list. */
+  /**
+   * Parses a unit file or drop-in. Comments may appear between continued lines. An empty value
+   * resets a list.
+   */
   private void parse(String text) {
     String section = "";
     String joined = text.replaceAll("(?m)^\\h*[#;].*\\R?", "").replaceAll("\\\\\\R", " ");
@@ -101,7 +104,10 @@ final class SystemdUnit {
         values("WorkingDirectory").reduce("/", (first, last) -> last).replaceFirst("^-", ""));
   }
 
-  /** Environment files override {@code Environment=}, wherever they stand in the unit. */
+  /**
+   * Returns the unit's variables. Environment files override {@code Environment=}, wherever they
+   * appear in the unit.
+   */
   Map<String, String> environment() {
     Map<String, String> variables = assignments(values("Environment").flatMap(SystemdUnit::words));
     values("EnvironmentFile")

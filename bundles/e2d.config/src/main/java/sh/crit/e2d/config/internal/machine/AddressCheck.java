@@ -35,7 +35,10 @@ public final class AddressCheck {
     this.problems = problems;
   }
 
-  /** Warns if the advertised address does not belong to this machine; it may be translated. */
+  /**
+   * Warns if the advertised address does not belong to this machine. That is not an error, because
+   * NAT may be in use.
+   */
   public void own(String host, ValueOrigin origin) {
     Optional<InetAddress> address = hosts.resolve(host);
     if (address.isEmpty()) {
@@ -71,7 +74,7 @@ public final class AddressCheck {
     }
   }
 
-  /** Warns of peers whose names mean nothing here. */
+  /** Warns about peers whose names do not resolve here. */
   public void peers(List<HostPort> peers, ValueOrigin origin) {
     List<String> names = peers.stream().map(HostPort::host).toList();
     Set<String> known = hosts.resolveSoon(names).keySet();
@@ -112,7 +115,7 @@ public final class AddressCheck {
       Supplier<Stream<ProcessHandle>> own) {
     HostPort shown = new HostPort(listener.bindHost(), listener.port());
     try (ServerSocket socket = new ServerSocket()) {
-      // Connections of an ended process may linger, but they do not block the address.
+      // Connections of a process that has exited may linger, but they do not block the address.
       socket.setReuseAddress(true);
       socket.bind(address, 1);
     } catch (BindException e) {

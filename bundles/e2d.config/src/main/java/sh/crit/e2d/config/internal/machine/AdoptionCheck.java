@@ -11,8 +11,9 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Compares the etcd that would start with data that e2d has never run. A start does not need this
- * check, because the node then waits for the operator and reports the same.
+ * Compares the version of the etcd that would start with that of data that e2d has never run. A
+ * start does not need this check, because the node then waits for the operator and reports the same
+ * problem.
  */
 record AdoptionCheck(LoadResult.Loaded loaded, EtcdBinaryCheck binaries, Problems problems) {
   void check(NodeFiles files) {

@@ -16,17 +16,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A way from a certificate to a CA, checked like etcd does it, a Go program. Does not check the
+ * A chain from a certificate to a CA, checked the way that etcd does it in Go. Does not check the
  * first certificate's names, usages and dates.
  *
- * @param certificates the first one, then each that has signed the one before
+ * @param certificates the first certificate, each followed by its signer
  */
 record CertificateChain(List<X509Certificate> certificates) {
   private static final int MAX_LENGTH = 8;
   private static final int SIGN_CERTIFICATES = 5;
 
   /**
-   * All ways from the first certificate to a CA; empty if none has signed it.
+   * Returns all chains from the first certificate to a CA; empty if no CA has signed it.
    *
    * @param others may contain intermediate CAs
    */
@@ -66,7 +66,10 @@ record CertificateChain(List<X509Certificate> certificates) {
     }
   }
 
-  /** Why etcd would not accept this way, to continue a message after the file; empty if it does. */
+  /**
+   * Returns why etcd would reject this chain, as text to append to the file name; empty if etcd
+   * accepts it.
+   */
   Optional<String> objection(Instant now) {
     return Stream.iterate(1, below -> below + 1)
         .limit(certificates.size() - 1L)
@@ -74,7 +77,10 @@ record CertificateChain(List<X509Certificate> certificates) {
         .findFirst();
   }
 
-  /** Why a certificate is not one of a CA for nodes, to continue a message; else empty. */
+  /**
+   * Returns why a certificate cannot be a CA for nodes, as text to append to a message; empty if it
+   * can.
+   */
   static Optional<String> whyCannotSign(X509Certificate signer) {
     boolean[] usage = signer.getKeyUsage();
     boolean ca = signer.getVersion() < 3 || signer.getBasicConstraints() >= 0;

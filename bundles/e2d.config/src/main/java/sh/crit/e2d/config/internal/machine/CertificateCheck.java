@@ -51,7 +51,7 @@ public final class CertificateCheck {
     this.problems = problems;
   }
 
-  /** Reports files that do not fit. */
+  /** Reports files that are unusable or do not belong together. */
   public void check() {
     Certificates files = loaded.configuration().certificates();
     List<X509Certificate> cas = read(Keys.CA_CERT, files.caCert());
@@ -79,7 +79,10 @@ public final class CertificateCheck {
     }
   }
 
-  /** A store that cannot be used must not keep a cluster from starting. */
+  /**
+   * Checks the store's CA file. This only warns, because an unusable store must not keep a cluster
+   * from starting.
+   */
   private void store(Path cas) {
     try {
       PemFile.read(cas).certificates();
@@ -88,7 +91,10 @@ public final class CertificateCheck {
     }
   }
 
-  /** Nobody would trust what the node issues. */
+  /**
+   * Reports a CA that may not sign, because nobody would trust the certificates that the node
+   * issues.
+   */
   private void issuer(Path file, List<X509Certificate> cas) {
     List<Optional<String>> objections = cas.stream().map(CertificateChain::whyCannotSign).toList();
     if (!objections.contains(Optional.<String>empty())) {
@@ -112,7 +118,10 @@ public final class CertificateCheck {
     }
   }
 
-  /** Problems of the file itself are reported with its certificate. */
+  /**
+   * Whether the key is not an RSA key. Problems with the file itself are reported with its
+   * certificate.
+   */
   private static boolean isOtherThanRsa(Path caKey) {
     try {
       return !PemFile.read(caKey).privateKey().getAlgorithm().equals("RSA");
@@ -174,7 +183,9 @@ public final class CertificateCheck {
     }
   }
 
-  /** Whoever connects compares the address with the certificate. */
+  /**
+   * Checks that the certificate covers the advertised host, because clients and peers verify that.
+   */
   private void names(Key<?> certKey, Path file, X509Certificate certificate) {
     Configuration configuration = loaded.configuration();
     boolean peer = certKey.equals(Keys.PEER_CERT);
@@ -197,7 +208,7 @@ public final class CertificateCheck {
                 + host
                 + "; issue it for that too, or set "
                 + problems.nameOf(Keys.HOST);
-    // A single node's peer certificate is shown to nobody, and Java still accepts a common name.
+    // A single node never presents its peer certificate, and Java still accepts a common name.
     boolean common = names.names().isEmpty() && !CertificateNames.isAddress(host);
     if (configuration.requiredClusterSize() == 1 && (peer || common)) {
       problems.warn(origin(certKey), message);
@@ -206,7 +217,10 @@ public final class CertificateCheck {
     }
   }
 
-  /** A static list is known at the start, but other types of discovery may replace the guess. */
+  /**
+   * Whether the certificate covers an address that discovery may still select. A static list is
+   * known at the start, but other discovery types may replace the guessed address.
+   */
   private boolean mayCoverDiscovered(CertificateNames names, String host) {
     Configuration configuration = loaded.configuration();
     return host.equals(configuration.host())
@@ -268,7 +282,7 @@ public final class CertificateCheck {
                 + "; use a certificate and a key that belong together");
       }
     } catch (NoSuchAlgorithmException e) {
-      // etcd may support it.
+      // Only warn, because etcd may support this key type.
       problems.warn(
           origin(keyKey),
           file + " has a type that cannot be compared with " + problems.nameOf(certKey) + " here");
@@ -277,7 +291,10 @@ public final class CertificateCheck {
     }
   }
 
-  /** With the key of a CA, anyone can issue certificates for any name. */
+  /**
+   * Reports a private key that every user can read. With the key of a CA, anyone can issue
+   * certificates for any name.
+   */
   private void secrecy(Key<?> key, Path file) {
     if (isReadableByAll(file)) {
       unlessEtcdRuns(key, file + " can be read by every user of this machine; chmod 600 it");

@@ -23,7 +23,7 @@ record CertificateNames(List<String> names) {
                   .map(name -> name.get(1).toString())
                   .toList());
     } catch (CertificateParsingException e) {
-      // Whoever connects cannot read them either.
+      // Clients cannot parse the names either.
       return new CertificateNames(List.of());
     }
   }
@@ -45,7 +45,7 @@ record CertificateNames(List<String> names) {
     }
   }
 
-  /** A wildcard stands for the first part of a name. */
+  /** Whether a name matches the host. A wildcard matches only the first label. */
   private static boolean fits(String name, String host) {
     String wanted = host.toLowerCase(Locale.ROOT);
     String pattern = name.toLowerCase(Locale.ROOT);

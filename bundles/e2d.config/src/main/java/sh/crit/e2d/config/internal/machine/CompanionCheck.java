@@ -20,8 +20,8 @@ import sh.crit.e2d.transport.tls.PrivateKeys;
 /**
  * Checks the files with which a companion reaches etcd. Only etcd knows whether it accepts them.
  *
- * @param starts whether the node is about to start. It does so with an expired certificate too,
- *     because it then sends alerts, and takes up the renewed file
+ * @param starts whether the node is about to start. It starts even with an expired certificate,
+ *     because it can then send alerts and pick up the renewed file
  */
 public record CompanionCheck(
     LoadResult.Loaded loaded, Instant now, boolean starts, Problems problems) {
@@ -35,7 +35,7 @@ public record CompanionCheck(
     Key<Optional<Path>> key = Keys.COMPANION_CA_CERT;
     try {
       if (read.get(key).isPresent()) {
-        // While a CA is being replaced, the file has both.
+        // While a CA is being replaced, the file contains both the old and the new one.
         checkDates(key, Collections.max(PemFile.read(read.get(key).get()).chain(), BY_END));
       }
       key = Keys.COMPANION_CERT;

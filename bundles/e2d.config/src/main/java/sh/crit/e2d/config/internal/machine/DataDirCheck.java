@@ -35,7 +35,7 @@ public final class DataDirCheck {
     this.problems = problems;
   }
 
-  /** Reports what prevents its use. */
+  /** Reports what prevents the use of the data directory. */
   public void check(Path dataDir, ValueOrigin origin) {
     if (Files.isDirectory(dataDir)
         && !Files.exists(new NodeFiles(dataDir).home())
@@ -51,7 +51,10 @@ public final class DataDirCheck {
     }
   }
 
-  /** etcd starts in a directory that others can read, and logs the same warning. */
+  /**
+   * Checks an existing directory. One that others can read is only a warning, because etcd starts
+   * in it and logs the same warning.
+   */
   private void existing(Path dataDir, ValueOrigin origin) {
     if (!Files.isWritable(dataDir) || !Files.isReadable(dataDir) || !Files.isExecutable(dataDir)) {
       refuse(
@@ -134,7 +137,7 @@ public final class DataDirCheck {
     }
   }
 
-  /** Virtual file systems of the kernel, which store nothing. */
+  /** Whether the directory is on one of the kernel's virtual file systems, which store nothing. */
   static boolean holdsNoFiles(Path directory) {
     try {
       return VIRTUAL.contains(Files.getFileStore(directory).type());

@@ -10,8 +10,8 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The size at which etcd accepts no more writes, compared with the database that exists already.
- * etcd starts with any quota, and refuses the next write.
+ * Compares etcd's quota with the size of the existing database. etcd starts with any quota, but
+ * refuses the next write if the database exceeds it.
  */
 public final class DatabaseQuota {
   private DatabaseQuota() {}

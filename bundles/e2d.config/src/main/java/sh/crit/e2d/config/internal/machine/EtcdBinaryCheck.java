@@ -39,7 +39,7 @@ public final class EtcdBinaryCheck {
     this.environment = environment;
   }
 
-  /** Reports a problem if there is none. */
+  /** Reports a problem if there is no usable etcd binary. */
   public void check(Optional<Path> configured, ValueOrigin origin, Problems problems) {
     if (configured.isEmpty()) {
       if (found().isEmpty()) {
@@ -85,7 +85,7 @@ public final class EtcdBinaryCheck {
     }
   }
 
-  /** Returns an empty string if the binary does not tell its version. */
+  /** Returns an empty string if the binary does not report its version. */
   static String version(Path binary) {
     try {
       Matcher found = VERSION.matcher(askVersion(binary).text());

@@ -19,7 +19,10 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Lets the etcd that this node would run check {@code etcd.flags}. */
 public final class FlagCheck {
-  /** The lines of {@link NodeFiles#etcdLaunch} with etcd.binary, the program, and its version. */
+  /**
+   * The indexes of the lines in {@link NodeFiles#etcdLaunch} that hold etcd.binary, the binary that
+   * ran, and its version.
+   */
   private static final int CONFIGURED = 1;
 
   private static final int PROGRAM = 2;
@@ -39,14 +42,20 @@ public final class FlagCheck {
     this.problems = problems;
   }
 
-  /** A node that has run etcd is never kept from starting, because it has flags to go on with. */
+  /**
+   * Checks the flags only before the first start. A node that has run etcd is never kept from
+   * starting, because it can fall back to its previous flags.
+   */
   public void beforeStart() {
     if (!Files.exists(files.etcdFlags()) && !Files.exists(files.etcdLaunch())) {
       check(false);
     }
   }
 
-  /** If it is still open which etcd will run, one must accept the flags, and the others warn. */
+  /**
+   * Checks the flags with every etcd that may run. At least one must accept them, and a refusal by
+   * another is only a warning.
+   */
   public void validate() {
     check(true);
   }
@@ -97,7 +106,10 @@ public final class FlagCheck {
     }
   }
 
-  /** Nobody runs a program only because another user has written its name. */
+  /**
+   * Whether the recorded binary may be run. It must not be run merely because another user has
+   * written its path.
+   */
   private boolean mayRun(Path program) throws IOException {
     return binaries.found().contains(program)
         || (EtcdBinaryCheck.usable(program)
@@ -108,7 +120,7 @@ public final class FlagCheck {
   private Optional<String> refusal(Path binary) {
     List<String> flags =
         configuration.get(Keys.ETCD_FLAGS).entrySet().stream()
-            // A trial would bind the ports of the etcd that a companion must leave alone.
+            // A trial run would bind the ports of the etcd that a companion must leave alone.
             .filter(flag -> !configuration.isCompanion() || !flag.getKey().startsWith("listen-"))
             .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
             .toList();

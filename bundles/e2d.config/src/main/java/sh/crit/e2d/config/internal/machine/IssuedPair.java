@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 
-/** A certificate and its key that the node may issue and renew by itself. */
+/** A certificate and its key that the node may issue and renew automatically. */
 final class IssuedPair {
   private IssuedPair() {}
 

@@ -58,7 +58,10 @@ record ListenerCheck(
     }
   }
 
-  /** A node also serves without its metrics and its status page. */
+  /**
+   * Checks a web address. It is required only if a command sets it, because a node also serves
+   * without its metrics and status page.
+   */
   private void web(Key<?> key, HostPort at, Supplier<Stream<ProcessHandle>> holders) {
     free(key, new Listener(at.host(), at, false), holders, occasion.sets(key));
   }
@@ -74,7 +77,10 @@ record ListenerCheck(
     optional.errors().forEach(each -> problems.warn(each.origin(), each.message()));
   }
 
-  /** Such a port is not probed, because the node may be about to reopen it. */
+  /**
+   * Whether the running node keeps this port unchanged. Such a port is not probed, because the node
+   * may be about to reopen it.
+   */
   private boolean isKeptByRunningNode(Key<?> key) {
     boolean unchanged =
         occasion

@@ -23,7 +23,7 @@ final class ListeningSockets {
 
   private ListeningSockets() {}
 
-  /** Whether the address is in use now, but will be free when these processes have ended. */
+  /** Whether the address is in use, but will be free when these processes have exited. */
   static boolean heldOnlyBy(List<ProcessHandle> processes, InetSocketAddress address) {
     if (processes.isEmpty()) {
       return false;

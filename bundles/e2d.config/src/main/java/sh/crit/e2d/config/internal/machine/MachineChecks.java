@@ -95,8 +95,8 @@ public record MachineChecks(
   }
 
   /**
-   * The path through which another user decides what root would run to check a configuration. Flags
-   * count too, because etcd writes to the files that they name.
+   * Returns the path through which another user could control what root runs to check a
+   * configuration. Flags count too, because etcd writes to the files that they specify.
    */
   private Optional<Path> chosenByOthers() {
     Configuration configuration = loaded.configuration();
@@ -119,7 +119,10 @@ public record MachineChecks(
         .ifPresent(problem -> problems.add(lowered, loaded.origin(Keys.ETCD_FLAGS), problem));
   }
 
-  /** A change of other keys does not touch the folder, because its file server may hang. */
+  /**
+   * Checks the backup folder. A change of other keys skips this, because the folder's file server
+   * may hang.
+   */
   private void backupFolder() {
     boolean set = occasion.sets(Keys.SNAPSHOT_FILE);
     boolean unchanged =

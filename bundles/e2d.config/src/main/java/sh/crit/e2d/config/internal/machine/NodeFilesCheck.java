@@ -23,7 +23,8 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
     ValueOrigin origin = loaded.origin(Keys.DATA_DIR);
     socket(files).ifPresent(why -> problems.error(ErrorCode.STORAGE_UNUSABLE, origin, why));
     owner(files).ifPresent(why -> problems.add(!isValidatedForOwner(files), origin, why));
-    // e2d starts with the following problems, and its status reports that etcd does not.
+    // e2d starts despite the following problems, and its status then reports that etcd does not
+    // start.
     boolean refused = !(occasion instanceof Occasion.Start);
     Stream.of(files.home(), files.e2dLock(), files.member(), files.database())
         .filter(file -> Files.exists(file) && !Files.isWritable(file))
@@ -94,8 +95,8 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
   }
 
   /**
-   * Root must not start a node in another user's data directory, because it would create files that
-   * this user cannot read. The file system stops other users.
+   * Returns a problem if root starts a node in another user's data directory, because root would
+   * create files that this user cannot read. For other users, the file system prevents that.
    */
   public static Optional<String> owner(NodeFiles files) {
     if (!isOwnedByRoot(Path.of("/proc/self")).orElse(false)

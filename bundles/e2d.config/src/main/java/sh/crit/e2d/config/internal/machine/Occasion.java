@@ -5,7 +5,10 @@ import java.util.Optional;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 
-/** Why a configuration is checked. No occasion accepts a value that a start refuses. */
+/**
+ * The reason why a configuration is checked. A value that a start refuses is refused on every
+ * occasion.
+ */
 public sealed interface Occasion {
   /**
    * Whether a command sets or removes this key. Its value must then work, even if a node could

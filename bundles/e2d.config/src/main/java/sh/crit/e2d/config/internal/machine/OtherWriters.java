@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds out whether a file that root relies on is in the hands of another user. */
+/** Finds out whether another user can change a file that root relies on. */
 public final class OtherWriters {
   private static final int GROUP_WRITE = 0020;
   private static final int OTHERS_WRITE = 0002;
@@ -17,8 +17,9 @@ public final class OtherWriters {
   private OtherWriters() {}
 
   /**
-   * Returns the file, or a directory or link on the way to it, that another user than root can
-   * change. Empty if there is none, if the file does not exist, or if this process is not root's.
+   * Returns the file, or a directory or link on the path to it, that a user other than root can
+   * change. Empty if there is none, if the file does not exist, or if this process does not run as
+   * root.
    */
   public static Optional<Path> of(Path file) {
     if (!System.getProperty("user.name").equals("root") || !Files.isRegularFile(file)) {
@@ -34,12 +35,15 @@ public final class OtherWriters {
       }
       return Optional.empty();
     } catch (IOException e) {
-      // It is being changed right now.
+      // The path is being changed right now.
       return Optional.of(file);
     }
   }
 
-  /** In a sticky directory, such as /tmp, nobody can replace the files of others. */
+  /**
+   * Whether a user other than root can change this path. In a sticky directory, such as /tmp,
+   * nobody can replace the files of others.
+   */
   private static boolean isOpen(Path part) throws IOException {
     Map<String, Object> is =
         Files.readAttributes(part, "unix:uid,gid,mode", LinkOption.NOFOLLOW_LINKS);

@@ -11,7 +11,7 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
-/** The running processes that the pid files of a data directory name. */
+/** The running processes that the pid files of a data directory refer to. */
 record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> etcd) {
   static final RecordedProcesses NONE = new RecordedProcesses(Optional.empty(), Optional.empty());
 
@@ -22,8 +22,8 @@ record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> et
   }
 
   /**
-   * Includes their present children: an etcd that was just restarted, or one behind a wrapper
-   * script.
+   * Returns the processes and their current descendants, such as an etcd that was just restarted or
+   * that runs behind a wrapper script.
    */
   Stream<ProcessHandle> all() {
     return Stream.concat(e2d.stream(), etcd.stream())
@@ -31,7 +31,8 @@ record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> et
   }
 
   /**
-   * The recorded process. A copy of a data directory has the records of its original.
+   * Returns the recorded process, unless it belongs to another data directory: a copied directory
+   * has the pid files of its original.
    *
    * @param open a file that the process has open
    */

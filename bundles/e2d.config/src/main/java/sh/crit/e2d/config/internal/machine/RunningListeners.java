@@ -52,7 +52,10 @@ public final class RunningListeners {
     return new Configuration(values, configured.undecided());
   }
 
-  /** The temporary etcd of an interrupted recovery or upgrade has no launch record. */
+  /**
+   * Whether this etcd has a launch record. The temporary etcd of an interrupted recovery or upgrade
+   * has none.
+   */
   private static boolean isLaunched(NodeFiles files, ProcessHandle etcd) {
     try {
       return Files.readString(files.etcdLaunch()).startsWith(etcd.pid() + " ");

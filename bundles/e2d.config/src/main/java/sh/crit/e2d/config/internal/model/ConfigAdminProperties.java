@@ -24,7 +24,7 @@ import sh.crit.e2d.transport.tls.TlsClient;
 /**
  * Converts the configuration to properties for Config Admin. Every property is always present, and
  * "" means not set. The defaults in the annotations of components only serve other writers, which
- * have always been allowed to leave properties out. A new property needs none.
+ * have always been allowed to leave properties out. A new property needs no such default.
  */
 public final class ConfigAdminProperties {
   /** PIDs that exist only if a key is set. */
@@ -66,10 +66,12 @@ public final class ConfigAdminProperties {
     put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());
     put(Pid.VITALS, "electionMillis", timers.electionMillis());
     put(Pid.ETCD, "certificatesIssued", from.certificates().issued());
-    // The endpoint is only for the service of snapshot.file: a copy may go to the other one.
+    // The endpoint applies only to the service of snapshot.file (S3 or Spaces), because a copy may
+    // go to the other service.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
-    // Nothing reads it. Another endpoint is another store, so backups must begin again.
+    // Nothing reads this property. A change of it makes backups begin again, because another
+    // endpoint is another store.
     put(Pid.SNAPSHOT, "storeEndpoint", from.get(Keys.S3_ENDPOINT));
     if (from.isCompanion()) {
       putCompanion(from);
@@ -106,7 +108,8 @@ public final class ConfigAdminProperties {
     put(Pid.ETCD, "caCert", from.get(Keys.COMPANION_CA_CERT));
     put(Pid.ETCD, "serverCert", from.get(Keys.COMPANION_CERT));
     put(Pid.ETCD, "serverKey", from.get(Keys.COMPANION_KEY));
-    // The node has no etcd of its own, and must not take another one at these addresses for that.
+    // The node has no etcd of its own, and must not mistake another etcd at these addresses for its
+    // own.
     put(Pid.ETCD, "advertiseClientUrl", "");
     put(Pid.SNAPSHOT, "clientUrl", "");
     put(Pid.CERTIFICATES, "clientUrl", "");

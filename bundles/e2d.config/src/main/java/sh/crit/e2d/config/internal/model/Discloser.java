@@ -22,7 +22,10 @@ import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
-/** Decides what strangers may see of a configuration. Text is withheld unless it is listed here. */
+/**
+ * Decides which parts of a configuration may be shown to outsiders. Text is withheld unless it is
+ * listed here.
+ */
 public final class Discloser {
   private static final List<Class<?>> OPEN_TYPES =
       List.of(
@@ -61,7 +64,10 @@ public final class Discloser {
 
   private Discloser() {}
 
-  /** Divides the values in force, which differ from the loaded ones until a restart. */
+  /**
+   * Divides the values in force into shown and withheld ones. They differ from the loaded values
+   * until a restart.
+   */
   public static Disclosure disclose(LoadResult.Loaded loaded, Configuration inForce) {
     Iterator<Setting> settings = Setting.of(loaded.with(inForce)).iterator();
     Discloser all = new Discloser();
@@ -91,7 +97,10 @@ public final class Discloser {
     }
   }
 
-  /** Whether a flag of etcd is a switch, an amount or a choice, and so names no file or secret. */
+  /**
+   * Whether a flag of etcd is a switch, an amount or a choice, and so contains no file name or
+   * secret.
+   */
   public static boolean isPlainFlag(String name, String value) {
     return OPEN_FLAG.matcher(name + "=" + value).matches();
   }

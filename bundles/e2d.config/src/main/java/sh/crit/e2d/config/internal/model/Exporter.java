@@ -42,9 +42,9 @@ public final class Exporter {
   private Exporter() {}
 
   /**
-   * Exports what was set. Certificates that the node has issued to itself are left out.
+   * Exports the keys that were set. Certificates that the node has issued to itself are left out.
    *
-   * @param inForce has the files in use, which differ from the loaded ones until a restart
+   * @param inForce provides the files in use, which differ from the loaded ones until a restart
    */
   public static EffectiveConfiguration.Export export(
       LoadResult.Loaded loaded, Configuration inForce) {
@@ -77,7 +77,8 @@ public final class Exporter {
       draft.set(Keys.DISCOVERY_MATCHES, pairs(inForce.get(Keys.DISCOVERY_MATCHES)));
     }
     if (inForce.certificates().caKey().isPresent() && !inForce.certificates().issued()) {
-      // A cluster that was bootstrapped without TLS would get it with new data, unlike its clients.
+      // Disable issuing. Otherwise a cluster that was bootstrapped without TLS would use TLS with
+      // new data, while its clients would not.
       draft.set(Keys.CERT_LIFE, text("0"));
     }
     return new EffectiveConfiguration.Export(new DocumentWriter().write(draft), files);

@@ -11,7 +11,7 @@ public sealed interface GivenValue {
   /** Where it was written. */
   ValueOrigin origin();
 
-  /** What was written, without its place, for comparisons. */
+  /** The written value without its origin, for comparisons. */
   default Object content() {
     if (this instanceof Items list) {
       return list.items().stream().map(Scalar::text).toList();

@@ -135,7 +135,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         && running.plaintext() == fresh.plaintext();
   }
 
-  /** Gives another address to a listener that has none of its own. */
+  /** Replaces the advertised host of a listener, unless the listener has its own. */
   private static Listener withHost(Listener listener, String from, String to) {
     return listener.advertised().host().equals(from)
         ? new Listener(listener.bindHost(), new HostPort(to, listener.port()), listener.tls())

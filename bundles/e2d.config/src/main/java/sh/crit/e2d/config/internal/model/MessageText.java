@@ -1,6 +1,6 @@
 package sh.crit.e2d.config.internal.model;
 
-/** Prepares text of users for messages of one line. */
+/** Prepares user input for one-line messages. */
 public final class MessageText {
   private static final int MAX_LENGTH = 120;
 

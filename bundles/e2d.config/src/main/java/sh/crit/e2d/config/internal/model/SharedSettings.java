@@ -11,7 +11,7 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.Setting;
 
-/** The settings that all nodes of a cluster must have alike. */
+/** The settings that must be the same on all nodes of a cluster. */
 public final class SharedSettings {
   /** Nodes compare these by asking each other. */
   private static final List<Key<?>> COMPARED =
@@ -25,14 +25,17 @@ public final class SharedSettings {
 
   private SharedSettings() {}
 
-  /** Nodes find a different size or token in their gossip. */
+  /** Whether the key must be the same on all nodes. Size and token are compared through gossip. */
   public static boolean isShared(Key<?> key) {
     return COMPARED.contains(key)
         || key.equals(Keys.CLUSTER_SIZE)
         || key.equals(Keys.CLUSTER_TOKEN);
   }
 
-  /** What a node tells others, by the names of the keys. Only the digest of a URL is told. */
+  /**
+   * Returns the values that a node reports to others, by key name. Of a URL, only the digest is
+   * reported.
+   */
   public static Map<String, String> of(Configuration configuration) {
     Map<String, String> told = new TreeMap<>();
     Optional<String> store = configuration.get(Keys.SNAPSHOT_FILE);

@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Text of values as people type, paste and template it: with quotes within quotes, with the quotes
- * and spaces of a word CPU, and with several values in one text. No value of a configuration begins
- * or ends with a quote.
+ * Cleans up values as people type, paste and template them: with nested quotes, with the quotes and
+ * spaces of a word processor, and with several values in one text. No configuration value begins or
+ * ends with a quote.
  */
 public final class TypedText {
   private static final String QUOTES =
       "\"'`\u2018\u2019\u201a\u201b\u201c\u201d\u201e\u201f\u00ab\u00bb";
 
-  /** Spaces that look like others; those without a width are left out instead. */
+  /**
+   * Characters that look like an ordinary space and are replaced by one. Zero-width spaces are
+   * removed instead.
+   */
   private static final String SPACES = "\u00a0\u2007\u2009\u202f\u3000";
 
   private static final String NOTHING = "\u200b\u2060\ufeff";
@@ -29,7 +32,7 @@ public final class TypedText {
 
   private TypedText() {}
 
-  /** The text with usual spaces. */
+  /** Returns the text with special spaces replaced by ordinary ones. */
   public static String spaced(String text) {
     if (text.chars().allMatch(c -> c < 0x80)) {
       return text;

@@ -44,7 +44,7 @@ final class ActiveConfiguration {
   private static final String PLUGIN =
       "; if a plugin provides it, copy that to plugins/, and the file is checked again";
 
-  /** How long the status tells of a change that was taken back. */
+  /** How long the status reports a change that was reverted. */
   private static final long TOLD_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Map<String, String> environment;
@@ -110,7 +110,7 @@ final class ActiveConfiguration {
     inForce = changed;
   }
 
-  /** Any thread. */
+  /** Returns the configuration in force. Any thread may call this. */
   Optional<Configuration> inForce() {
     return Optional.ofNullable(inForce);
   }
@@ -129,7 +129,7 @@ final class ActiveConfiguration {
     return problems;
   }
 
-  /** Any thread. */
+  /** Returns the warnings about the file. Any thread may call this. */
   List<String> notices() {
     return ofFile;
   }
@@ -149,8 +149,9 @@ final class ActiveConfiguration {
   }
 
   /**
-   * At the start the launcher has checked the configuration already. A plugin that fails to install
-   * must not take the configuration away from a node that has data.
+   * Returns the loader, which checks the available providers only after the start. At the start the
+   * launcher has already checked the configuration, and a plugin that fails to install must not
+   * leave a node that has data without a configuration.
    */
   private ConfigurationLoader loader() {
     return inForce == null
@@ -161,7 +162,7 @@ final class ActiveConfiguration {
             PLUGIN);
   }
 
-  /** Checks a content of the file, as if these changes had been made in it. */
+  /** Checks the given file content, in which these changes have been made. */
   LoadResult check(ConfigurationSource content, List<SettingChange> changes) {
     LoadResult result = loader().load(content, environment);
     return result instanceof LoadResult.Loaded file
@@ -190,7 +191,10 @@ final class ActiveConfiguration {
     return unedited ? result : result.with(checkMachine(loaded, List.of()).problems(), List.of());
   }
 
-  /** Reads the file. It decides the values of these changes, and all that it has changed itself. */
+  /**
+   * Reloads the file. The file overrides the direct changes of the {@code decided} keys, and of all
+   * keys that were edited in it.
+   */
   void reload(ConfigurationSource source, List<SettingChange> decided) {
     Optional<byte[]> content = content(source);
     LoadResult result = loader().load(source, environment);
@@ -240,7 +244,7 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Accepts what somebody has written to a PID, or writes the previous values back.
+   * Accepts another party's write to a PID, or restores the previous values.
    *
    * @param factoryPid null for an ordinary configuration
    */
@@ -250,7 +254,7 @@ final class ActiveConfiguration {
     }
     String base = (factoryPid == null ? pid : factoryPid).split("\\|", 2)[0];
     if (!base.equals(pid) && Pid.of(base).isPresent() && writer.delete(pid)) {
-      // Components would use it instead of the checked one, or beside it.
+      // Components would use this configuration instead of the checked one, or alongside it.
       takeBack(pid, "e2d supports neither targeted nor factory configurations");
       return;
     }
@@ -310,7 +314,11 @@ final class ActiveConfiguration {
         : loader().change(file, changes.all(), ValueOrigin.CONFIG_ADMIN, environment);
   }
 
-  /** A wrong value of a plugin that is in force already must not block other keys. */
+  /**
+   * Checks the plugin settings, and that the node does not switch to or from being a companion. An
+   * invalid plugin value that is already in force is only a warning, so that it does not block
+   * other keys.
+   */
   private LoadResult judged(LoadResult result) {
     if (!(result instanceof LoadResult.Loaded loaded)) {
       return result;
@@ -426,7 +434,9 @@ final class ActiveConfiguration {
     unsaved = warning;
   }
 
-  /** Returns a latch that opens when the bundles have got all that was published so far. */
+  /**
+   * Returns a latch that opens when the bundles have received everything that was published so far.
+   */
   CountDownLatch delivery() throws IOException {
     return successor.afterDelivery(inForce, direct);
   }

@@ -87,7 +87,10 @@ final class AddressFollower implements NodeAddress {
     throw failure(ErrorCode.REFUSED_FOR_NOW, "has changed to " + host.get());
   }
 
-  /** A full disk must not make discovery fail. */
+  /**
+   * Selects the address. A failure to save it is only logged, because a full disk must not make
+   * discovery fail.
+   */
   private static Optional<String> select(LoadResult.Loaded loaded, List<HostPort> peers) {
     try {
       return new DiscoveredAddress(loaded).select(peers);
@@ -108,7 +111,10 @@ final class AddressFollower implements NodeAddress {
     }
   }
 
-  /** The check at the start did not know which address the operator's certificates must cover. */
+  /**
+   * Checks that the operator's certificates cover the selected address, which the check at the
+   * start did not know yet.
+   */
   private void checkCertificates(LoadResult.Loaded loaded) {
     boolean supplied =
         loaded.given().containsKey(Keys.SERVER_CERT) || loaded.given().containsKey(Keys.PEER_CERT);

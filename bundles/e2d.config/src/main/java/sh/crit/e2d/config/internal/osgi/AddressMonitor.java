@@ -18,12 +18,13 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.config.internal.values.Address;
 
 /**
- * Detects that this machine's address was replaced, as by another lease of DHCP.
+ * Detects that this machine's address was replaced, for example by a new DHCP lease.
  *
- * <p>Where a machine had only loopback, its first network counts. A new address of the same
- * interface counts at once. One that was there before may be about to move to another machine, and
- * one of another interface may belong to another network. So these count only when the old one has
- * been away for a while, and never if they are floating or inside of this machine.
+ * <p>If a machine had only loopback, its first network counts as the replacement. A new address on
+ * the same interface counts at once. An address that was there before may be about to move to
+ * another machine, and one on another interface may belong to another network. So these count only
+ * when the old address has been gone for a while, and never if they are floating or internal to
+ * this machine.
  */
 final class AddressMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
@@ -34,7 +35,7 @@ final class AddressMonitor {
   private InetAddress address;
   private String device = "";
 
-  /** What was there when the address was last seen. */
+  /** The addresses that this machine had when the monitored address was last seen. */
   private Set<InetAddress> known = Set.of();
 
   private long seenNanos;
@@ -49,13 +50,17 @@ final class AddressMonitor {
     this.nanos = nanos;
   }
 
-  /** Follows another address; null for none. Names and addresses of others are not followed. */
+  /**
+   * Monitors the given address; null for none. Host names and the addresses of other machines are
+   * not monitored.
+   */
   synchronized void follow(String host) {
     try {
       InetAddress literal =
           host == null || !Address.isLiteral(host) ? null : InetAddress.getByName(host);
       if (literal != null && literal.equals(address)) {
-        // It may be gone already, and then its interface cannot be found any more.
+        // Keep the current state: the address may be gone already, and its interface could then not
+        // be found again.
         return;
       }
       address = null;
@@ -64,7 +69,7 @@ final class AddressMonitor {
       if (own != null) {
         address = literal;
         device = own.getName();
-        // The network may have come up since it was searched for.
+        // The network may have come up since loopback was chosen, so treat every address as new.
         known = own.isLoopback() ? Set.of() : addresses().keySet();
         seenNanos = nanos.getAsLong();
       }
@@ -81,7 +86,7 @@ final class AddressMonitor {
     }
   }
 
-  /** Tells that the address is gone. */
+  /** Returns a warning if the address is gone. */
   synchronized Optional<String> warning() {
     return warning;
   }
@@ -102,7 +107,8 @@ final class AddressMonitor {
         device = now.get(address).device();
         seenNanos = nanos.getAsLong();
         warning = Optional.empty();
-        // A machine whose network came late may have had nothing better.
+        // If the network came up late, this address may have been chosen only for lack of a better
+        // one.
         return !now.get(address).lasting() && hasNewNetwork(now, before);
       }
       boolean away = nanos.getAsLong() - seenNanos > AWAY_NANOS;
@@ -136,9 +142,9 @@ final class AddressMonitor {
   }
 
   /**
-   * Where an address is.
+   * The interface of an address.
    *
-   * @param lasting whether it has a network of its own, to which other machines belong
+   * @param lasting whether the address has a network of its own, to which other machines belong
    */
   private record Place(String device, boolean lasting) {}
 

@@ -26,10 +26,10 @@ import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 
 /**
- * Writes the differences between the configuration and Config Admin. A PID whose settings are as
- * they were last published is left alone until its {@link #changes} were read, because it may hold
- * another thread's change that still waits for its review. Of two simultaneous writes to one PID,
- * Config Admin itself keeps only the later.
+ * Writes the differences between the configuration and Config Admin. A PID whose settings have not
+ * changed since they were last published is left alone until its {@link #changes} were read,
+ * because it may hold another thread's change that has not been reviewed yet. Of two simultaneous
+ * writes to one PID, Config Admin itself keeps only the later.
  */
 final class ConfigAdminWriter {
   /** Set by Config Admin itself. */
@@ -123,8 +123,8 @@ final class ConfigAdminWriter {
   }
 
   /**
-   * Returns what somebody else has changed in a PID. The next writing restores what is not
-   * accepted.
+   * Returns the changes that another party has made in a PID. The next write reverts those that are
+   * not accepted.
    *
    * @throws IllegalArgumentException with the reason why no key can express a change
    */
@@ -153,7 +153,10 @@ final class ConfigAdminWriter {
     return PropertyChanges.of(pid, actual, expected, plugins);
   }
 
-  /** Asks for the list, because getting a configuration by its PID would create it. */
+  /**
+   * Reads the properties of a PID. This lists configurations, because getting one by its PID would
+   * create it.
+   */
   private Optional<Map<String, Object>> read(String pid) throws IOException {
     try {
       String filter =
@@ -170,7 +173,10 @@ final class ConfigAdminWriter {
     }
   }
 
-  /** Leaves one without properties alone, because somebody may be about to fill it. */
+  /**
+   * Deletes a configuration. One without properties is left alone, because its creator may be about
+   * to fill it.
+   */
   boolean delete(String pid) throws IOException {
     boolean there = read(pid).isPresent();
     if (there) {

@@ -38,8 +38,8 @@ final class ConfigFilePoller {
   }
 
   /**
-   * Why the file has no usable content at present, as of the last check; empty if it has. Any
-   * thread.
+   * Returns why the file had no usable content at the last check; empty if it had. Any thread may
+   * call this.
    */
   Optional<String> problem() {
     return problem;
@@ -51,8 +51,8 @@ final class ConfigFilePoller {
   }
 
   /**
-   * Reports the next settled content even if it is the one that was reported last, because somebody
-   * has applied another one since. Any thread.
+   * Reports the next stable content even if it equals the last reported one, because another
+   * content has been applied since. Any thread may call this.
    */
   void reportAgain() {
     again = true;

@@ -130,7 +130,7 @@ public final class ConfigurationPublisher
 
   private ConfigurationLoader loader() {
     ConfigurationLoader loader = new ConfigurationLoader(knownTypes(context), scheme -> true);
-    // A running node keeps its memory while another dataDir waits for a restart.
+    // A running node keeps its remembered settings while a change of dataDir waits for a restart.
     return NodeMemory.ofNode(context::getProperty)
         .map(own -> loader.remembering(configured -> own))
         .orElse(loader);
@@ -143,14 +143,15 @@ public final class ConfigurationPublisher
     }
   }
 
-  /** A loader keeps what it has found out about this machine, so a new one is needed. */
+  /** Reloads with a new loader, because a loader caches this machine's addresses. */
   private synchronized void readdress() {
     active.use(loader());
     recheck();
   }
 
   /**
-   * Empty while another dataDir is pending, because a reload reads the saved address from there.
+   * Returns the configuration in force. Empty while a change of dataDir is pending, because a
+   * reload reads the saved address from there.
    */
   private synchronized Optional<LoadResult.Loaded> inForce() {
     return active
@@ -173,15 +174,16 @@ public final class ConfigurationPublisher
       readdress();
       delivered = active.delivery();
     }
-    // After a timeout, the node could bootstrap or join with a mix of both addresses.
+    // Wait without a timeout, because the node could otherwise bootstrap or join with a mix of both
+    // addresses.
     while (!deactivated && !delivered.await(DELIVERY.toSeconds(), TimeUnit.SECONDS)) {
       LOG.warn("a bundle is still applying the address {}", host);
     }
   }
 
   /**
-   * Reads the file for another reason than a change of it. An emptied file must not bring the
-   * defaults into force, and the watch corrects a half-written one.
+   * Reloads the file although it has not changed. An emptied file is skipped, because it must not
+   * bring the defaults into force. If the file is half-written, the poller reloads it later.
    */
   private void recheck() {
     if (watch.filter(ConfigFilePoller::isGone).isEmpty()) {
@@ -201,7 +203,10 @@ public final class ConfigurationPublisher
     }
   }
 
-  /** The settings in force also reach a new plugin while the file has a mistake or is gone. */
+  /**
+   * Publishes the settings in force, so that a new plugin gets them even while the file is invalid
+   * or missing.
+   */
   private synchronized void republish() {
     try {
       active.republish();
@@ -210,7 +215,10 @@ public final class ConfigurationPublisher
     }
   }
 
-  /** This bundle's own writes arrive here too, while it holds its lock. */
+  /**
+   * Reviews a write to Config Admin. This bundle's own writes arrive here too, and are recognized
+   * by the lock that the thread holds.
+   */
   private void written(ConfigurationEvent event) {
     if (Thread.holdsLock(this) || event.getType() == ConfigurationEvent.CM_LOCATION_CHANGED) {
       return;
@@ -224,7 +232,10 @@ public final class ConfigurationPublisher
     }
   }
 
-  /** A rejected configuration may refer to a plugin that was missing. */
+  /**
+   * Checks a rejected configuration again when a bundle changes, because it may refer to a plugin
+   * that was missing.
+   */
   private void changed(BundleEvent event) {
     if (rejected && (event.getType() & MAY_PROVIDE) != 0) {
       recheck();
@@ -232,8 +243,8 @@ public final class ConfigurationPublisher
   }
 
   /**
-   * Ends the watch. The published configuration stays, so that an update of this bundle affects no
-   * other.
+   * Stops watching the file. The published configuration stays, so that an update of this bundle
+   * affects no other bundle.
    */
   @Deactivate
   public void deactivate() {
@@ -245,7 +256,7 @@ public final class ConfigurationPublisher
     poller.close();
   }
 
-  /** While the file is missing, that is the only warning about it. */
+  /** Returns the warnings. While the file is missing, that is the only warning about the file. */
   @Override
   public List<Notice> notices() {
     List<Notice> ofFile =

@@ -40,7 +40,10 @@ final class DeclaredSettings {
     known = null;
   }
 
-  /** Reads the jars too, because a starting node installs its plugins only later. */
+  /**
+   * Returns the declared settings. This also reads the jars, because a starting node installs its
+   * plugins only later.
+   */
   synchronized PluginSettings get() {
     if (known == null) {
       String directory = context.getProperty("e2d.plugins");

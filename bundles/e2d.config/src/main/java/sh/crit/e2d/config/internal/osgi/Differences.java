@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 /** Remembers since when the settings of other nodes differ from this node's. One thread. */
 final class Differences {
   /**
-   * An operator needs this long to change all nodes, and Kubernetes to update the files of all
-   * pods.
+   * The time that an operator needs to change all nodes, or that Kubernetes needs to update the
+   * files of all pods.
    */
   static final Duration ROLLING_CHANGE = Duration.ofMinutes(2);
 
   private final Map<String, Long> sinceNanos = new HashMap<>();
 
-  /** The form in which a node tells its settings. */
+  /** Formats the settings as a node sends them to others. */
   static String text(Map<String, String> settings) {
     return settings.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n"));
   }

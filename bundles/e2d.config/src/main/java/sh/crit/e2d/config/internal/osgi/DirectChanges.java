@@ -33,7 +33,7 @@ record DirectChanges(List<SettingChange> all) {
     return only(change -> others.stream().noneMatch(change::overlaps));
   }
 
-  /** Those whose values an edit of the file has left alone. */
+  /** Returns the changes whose keys an edit of the file has not touched. */
   DirectChanges untouched(LoadResult.Loaded before, LoadResult.Loaded after) {
     return only(change -> written(change, before).equals(written(change, after)));
   }
@@ -44,7 +44,7 @@ record DirectChanges(List<SettingChange> all) {
             change.entry().isEmpty() ? value.content() : value.entries().get(change.entry()));
   }
 
-  /** Those that make a difference to the file. */
+  /** Returns the changes whose values differ from the file's. */
   DirectChanges effective(Configuration file, Configuration changed) {
     return only(change -> !change.valueIn(file).equals(change.valueIn(changed)));
   }
@@ -53,7 +53,10 @@ record DirectChanges(List<SettingChange> all) {
     return new DirectChanges(all.stream().filter(kept).toList());
   }
 
-  /** The warning that names the command which keeps them. A secret is read from standard input. */
+  /**
+   * Returns a warning with the command that saves these changes. That command reads a secret from
+   * standard input.
+   */
   Optional<String> warning(Predicate<SettingChange> secret) {
     List<String> set = new ArrayList<>();
     List<String> unset = new ArrayList<>();

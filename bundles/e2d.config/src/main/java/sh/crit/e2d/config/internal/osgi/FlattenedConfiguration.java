@@ -21,13 +21,14 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 
 /**
- * Converts a configuration to texts by paths, which do not depend on the classes of this bundle. A
- * value may be a record, an optional, a list, a map, or a type that {@link #parse} supports.
+ * Converts a configuration to a map from paths to strings, which does not depend on the classes of
+ * this bundle. A value may be a record, an optional, a list, a map, or a type that {@link #parse}
+ * supports.
  */
 final class FlattenedConfiguration {
   /**
-   * The beginnings of paths that are stored under another name, because released versions of this
-   * bundle read and write them there. The first match counts. A new key needs no entry.
+   * The path prefixes that are stored under another name, because released versions of this bundle
+   * read and write them there. The first match counts. A new key needs no entry.
    */
   private static final List<Map.Entry<String, String>> RENAMED =
       List.of(

@@ -14,8 +14,8 @@ import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.values.RememberedSettings;
 
 /**
- * Keeps the configuration and the {@link NodeMemory} in step: records each accepted configuration,
- * and applies what other components have found out about an undecided key. Any thread.
+ * Keeps the configuration and the {@link NodeMemory} in sync: records each accepted configuration,
+ * and applies what other components have found out about an undecided key. Any thread may call it.
  */
 final class MemoryKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);
@@ -31,7 +31,10 @@ final class MemoryKeeper {
     this.reload = reload;
   }
 
-  /** A full disk must not keep a configuration from taking effect. */
+  /**
+   * Records an accepted configuration. A failure is only logged, because a full disk must not keep
+   * a configuration from taking effect.
+   */
   void remember(LoadResult.Loaded accepted) {
     undecided = accepted.configuration().undecided();
     List<String> lines =

@@ -103,9 +103,9 @@ public final class PeerSettings {
   }
 
   /**
-   * The size above 1 on which the peers agree. A size of 1 may be their default. A node with data
-   * believes only the members of its own cluster, and a node without discovery could not start with
-   * a larger size.
+   * Returns the size above 1 on which the peers agree. A size of 1 is ignored, because it may be
+   * their default. A node with data trusts only the members of its own cluster, and a node without
+   * discovery could not start with a larger size.
    */
   static Optional<Integer> size(Configuration own, NodeInfo self, List<NodeInfo> peers) {
     boolean discovers =

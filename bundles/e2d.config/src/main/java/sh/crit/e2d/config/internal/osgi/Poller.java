@@ -24,7 +24,7 @@ final class Poller implements AutoCloseable {
     try {
       check.run();
     } catch (RuntimeException | Error e) {
-      // A failed check must not end the others, not even one that ran out of stack or classes.
+      // A failed check must not stop the others, even after a stack overflow or a missing class.
       LOG.error("cannot check for changes of the configuration", e);
     }
   }

@@ -23,9 +23,9 @@ import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 import sh.crit.e2d.config.internal.values.Syntax;
 
-/** Translates what somebody has written to Config Admin into changes of keys. */
+/** Translates another party's writes to Config Admin into changes of keys. */
 final class PropertyChanges {
-  /** The properties that are computed from one key, beside those that the keys declare. */
+  /** The properties that are computed from one key, in addition to those that the keys declare. */
   private static final Map<String, Key<?>> COMPUTED =
       Map.of(
           Pid.SNAPSHOT.id() + " intervalAuto", Keys.SNAPSHOT_INTERVAL,
@@ -34,7 +34,10 @@ final class PropertyChanges {
           Pid.WEB.id() + " host", Keys.LISTEN_WEB,
           Pid.WEB.id() + " port", Keys.LISTEN_WEB);
 
-  /** Without the key, the node would keep the store that it remembers. */
+  /**
+   * Sets the key to off, because with the key unset the node would keep the store that it
+   * remembers.
+   */
   private static final SettingChange NO_STORE =
       new SettingChange(Keys.SNAPSHOT_FILE, "", Optional.of("off"));
 
@@ -74,7 +77,9 @@ final class PropertyChanges {
     return changes.stream().distinct().toList();
   }
 
-  /** The same for the PID of a plugin, where a property that is left out has its default. */
+  /**
+   * Returns the changes in the PID of a plugin, where a property that is left out has its default.
+   */
   static List<SettingChange> of(
       String pid,
       Map<String, Object> actual,

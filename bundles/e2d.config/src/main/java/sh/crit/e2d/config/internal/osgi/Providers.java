@@ -11,8 +11,8 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 
 /**
- * The values that the installed bundles provide and that are active already. A live change must
- * pass the same checks as a start.
+ * The discovery types and storage schemes that the installed bundles provide or that are already in
+ * use. A live change must pass the same checks as a start.
  */
 final class Providers {
   private static final String DISCOVERY = "E2D-Discovery-Types";
@@ -25,8 +25,9 @@ final class Providers {
   }
 
   /**
-   * Empty if no bundle declares any. The active type has no requirements on the environment: the
-   * node was started without it, and no change of a file could fix that.
+   * Returns the available discovery types; empty if no bundle declares any. The environment
+   * requirements of the active type are dropped: the node was started without them, and no change
+   * of the file could fix that.
    */
   Set<String> discoveryTypes(Configuration inForce) {
     String type = inForce.get(Keys.DISCOVERY_TYPE);

@@ -63,7 +63,10 @@ public final class SettingsComparison implements WarningSource {
     }
   }
 
-  /** A node of 1.1.0 does not know the question, and is left out. */
+  /**
+   * Compares the settings with those of the peers. A node of version 1.1.0 does not support the
+   * request, and is skipped.
+   */
   private void compare() {
     Optional<String> token = gossip.published().map(NodeInfo::clusterToken);
     Map<String, CompletableFuture<Questions.Reply>> replies = new TreeMap<>();

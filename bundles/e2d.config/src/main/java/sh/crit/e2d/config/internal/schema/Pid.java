@@ -31,7 +31,7 @@ public enum Pid {
     return id;
   }
 
-  /** Empty for the PID of somebody else. */
+  /** Returns the constant for a PID; empty if the PID is not one of e2d's. */
   public static Optional<Pid> of(String id) {
     return Stream.of(values()).filter(pid -> pid.id.equals(id)).findFirst();
   }

@@ -11,12 +11,12 @@ import sh.crit.e2d.config.internal.values.Syntax;
  * A setting that a plugin declares with Metatype.
  *
  * @param id the name of its property in Config Admin
- * @param type as Metatype names it, such as {@code Integer} or {@code Password}
- * @param cardinality 0 for one value; otherwise the most values of an array, or of a list if
- *     negative
+ * @param type the Metatype name of its type, such as {@code Integer} or {@code Password}
+ * @param cardinality 0 for one value; otherwise the maximum number of values of an array, or of a
+ *     list if negative
  * @param fallback its default; empty for none
  * @param options the allowed values; empty for any
- * @param min the least number, or the least length of a text; empty for no limit
+ * @param min the minimum of a number, or the minimum length of a text; empty for no limit
  */
 public record PluginSetting(
     String pid,
@@ -38,7 +38,7 @@ public record PluginSetting(
     return type.equals("Password");
   }
 
-  /** The values that Tab offers. */
+  /** The values that tab completion offers. */
   public List<String> choices() {
     return type.equals("Boolean") ? List.of("true", "false") : options;
   }
@@ -95,7 +95,7 @@ public record PluginSetting(
         default -> text;
       };
     } catch (NumberFormatException e) {
-      // Its message repeats the value.
+      // Omit the cause, because its message repeats the value.
       throw new IllegalArgumentException(
           "is not a number of the type " + type + "; write one such as " + fallback.orElse("1"));
     }

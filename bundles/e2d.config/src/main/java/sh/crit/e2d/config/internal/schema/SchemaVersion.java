@@ -80,7 +80,10 @@ public enum SchemaVersion {
     return hints;
   }
 
-  /** Names the previous section if only that has changed. */
+  /**
+   * Returns the new name of a key, and mentions the previous section if only the section has
+   * changed.
+   */
   private static String moved(String from, String to) {
     int dot = from.lastIndexOf('.');
     boolean sameName = dot > 0 && ("." + to).endsWith(from.substring(dot));

@@ -27,14 +27,14 @@ public record Address(String host, int port) {
 
   /**
    * Whether an interface has the name of a bridge or tunnel that container runtimes and hypervisors
-   * make on every machine.
+   * create on every machine.
    */
   public static boolean isInside(String device) {
     return INSIDE.matcher(device).matches();
   }
 
   /**
-   * Parses the address of another node. Also reads a URL, because etcd has those in this place.
+   * Parses the address of another node. Also accepts a URL, because etcd uses URLs for its peers.
    *
    * @throws IllegalArgumentException as {@link #parse}
    */
@@ -43,8 +43,8 @@ public record Address(String host, int port) {
   }
 
   /**
-   * A name without the dot that ends it in the files of name servers, and an IPv4 address without
-   * the zeros that fill its columns in lists.
+   * Removes the trailing dot from a DNS name, and the leading zeros from the parts of an IPv4
+   * address.
    */
   static String plain(String host) {
     if (isHost(host) && isIpv4(host)) {
@@ -143,7 +143,7 @@ public record Address(String host, int port) {
     return host.indexOf(':') >= 0 ? isIpv6(host) : isIpv4(host);
   }
 
-  /** The brackets prevent a request to a name server. */
+  /** Whether the text is an IPv6 address. The brackets prevent a DNS lookup. */
   private static boolean isIpv6(String text) {
     try {
       return InetAddress.getByName("[" + text + "]") != null;

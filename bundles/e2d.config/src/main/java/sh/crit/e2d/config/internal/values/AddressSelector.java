@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
 
 /**
- * Chooses the address that other machines are told. It must stay on this machine: an address that
- * keepalived or kube-vip moves to another one would lead peers to the wrong etcd.
+ * Chooses the advertised address. It must stay on this machine: an address that keepalived or
+ * kube-vip moves to another machine would lead peers to the wrong etcd.
  */
 final class AddressSelector {
   private static final Comparator<Candidate> BEST =
@@ -51,9 +51,10 @@ final class AddressSelector {
   }
 
   /**
-   * The addresses that discovery names and that belong to this machine alone, the best first.
+   * Returns the addresses that discovery lists and that belong to this machine alone, the best
+   * first.
    *
-   * @param sources where the routes to the peers begin
+   * @param sources the source addresses of the routes to the peers
    */
   static List<String> named(List<Candidate> all, Set<InetAddress> named, Set<InetAddress> sources) {
     return all.stream()
@@ -75,13 +76,19 @@ final class AddressSelector {
         .toList();
   }
 
-  /** Load balancers and container networks give many machines the same address. VPNs do not. */
+  /**
+   * Whether other machines may have this address too. Load balancers and container networks give
+   * many machines the same address. VPNs do not.
+   */
   private static boolean mayBeShared(Candidate each) {
     return each.isOnLoopback()
         || (isVirtual(each) && !each.device().matches("(tailscale|zt|wg).*"));
   }
 
-  /** The kernel prefers a floating or temporary address as the source to others of its network. */
+  /**
+   * Replaces a floating or temporary source address with a permanent one of the same network. The
+   * kernel prefers such addresses as the source.
+   */
   private static Candidate staying(Candidate source, List<Candidate> candidates) {
     return candidates.stream()
         .filter(each -> each.index() == source.index() && each.isIpv6() == source.isIpv6())

@@ -1,7 +1,7 @@
 package sh.crit.e2d.config.internal.values;
 
 /**
- * The address that other machines are told.
+ * The address that is advertised to other machines.
  *
  * @param reason why it was chosen among this machine's addresses
  */

@@ -172,7 +172,7 @@ final class BackupContradictions {
     }
   }
 
-  /** Names of some old buckets have capitals, all others none. */
+  /** Warns about uppercase letters in a bucket name, which only some old buckets have. */
   private void bucket(Configuration configuration) {
     configuration
         .get(Keys.SNAPSHOT_FILE)

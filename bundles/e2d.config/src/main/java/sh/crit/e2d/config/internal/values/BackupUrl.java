@@ -41,7 +41,7 @@ final class BackupUrl {
   private static final String RIGHT =
       "write file:///path, s3://bucket/path or https://REGION" + SPACES + "/space/path";
 
-  /** The spellings of other programs. */
+  /** The URL forms that other tools use. */
   private static final Pattern OF_GOOGLE =
       Pattern.compile(
           "gcs://|gs://[^/]*[A-Z]|https://([^/]*\\.)?storage\\.(googleapis|cloud\\.google)\\.com/");
@@ -86,7 +86,10 @@ final class BackupUrl {
     return end == url.length() ? List.of() : List.of(url.substring(end + 1).split("&", -1));
   }
 
-  /** The store checks the values. None is repeated here, because it may be a secret. */
+  /**
+   * Checks the names of the URL's settings; the store checks the values. Messages repeat no value,
+   * because it may be a secret.
+   */
   private boolean hasValidSettings(Scalar url) {
     List<String> names =
         Stream.concat(
@@ -107,7 +110,10 @@ final class BackupUrl {
     return wrong.isEmpty();
   }
 
-  /** The URL of an absolute path, of a bucket's ARN, and of other slashes or capitals. */
+  /**
+   * Converts an absolute path, a bucket's ARN, or a URL with nonstandard slashes or case to the
+   * standard URL.
+   */
   private static String whole(String text) {
     if (text.startsWith("/")) {
       return "file://" + text;
@@ -117,7 +123,7 @@ final class BackupUrl {
   }
 
   /**
-   * Whether two URLs name one store, however they are spelt.
+   * Whether two URLs refer to the same store, however they are spelt.
    *
    * @param configured the S3 server of a URL without settings; empty for Amazon's
    */
@@ -207,7 +213,10 @@ final class BackupUrl {
     }
   }
 
-  /** A plugin of the user may serve such a URL. */
+  /**
+   * Whether the URL has another tool's form. It is accepted if one of the user's plugins serves its
+   * scheme.
+   */
   private boolean isMisspelt(Pattern spelling, String text, String scheme) {
     return spelling.matcher(text).lookingAt()
         && (scheme.equals("gs") || !provided.storageSchemes().test(scheme));

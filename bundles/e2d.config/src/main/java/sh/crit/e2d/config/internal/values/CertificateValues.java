@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Determines the certificates that the node uses, and whether it issues them itself. */
 public final class CertificateValues {
-  /** A certificate with a shorter life could expire before it is renewed. */
+  /** The minimum validity. A certificate with a shorter one could expire before it is renewed. */
   private static final Duration MIN = Duration.ofMinutes(1);
 
   private CertificateValues() {}
@@ -112,7 +112,9 @@ public final class CertificateValues {
     return life;
   }
 
-  /** Reads a certificate or a key of etcd. If neither of a pair is set, the node may make both. */
+  /**
+   * Reads a certificate or a key of etcd. If neither of a pair is set, the node may generate both.
+   */
   static Optional<Path> pairFile(ValueParser values, Key<?> key) {
     boolean server = key.equals(Keys.SERVER_CERT) || key.equals(Keys.SERVER_KEY);
     String side = server ? "server" : "peer";
@@ -128,9 +130,9 @@ public final class CertificateValues {
   }
 
   /**
-   * The certificate of a side of etcd that has no configured files. Data that was created without
-   * TLS continues without it until the operator starts to change that: the members know each other
-   * by http URLs, and clients may have no certificates.
+   * Returns the server or peer certificate for which no files are configured. Data that was created
+   * without TLS continues without it until the operator starts a migration: the members know each
+   * other by http URLs, and clients may have no certificates.
    */
   private static Optional<Path> ownCertificate(ValueParser values, String side) {
     NodeFiles files = new NodeFiles(values.get(Keys.DATA_DIR));
@@ -155,7 +157,10 @@ public final class CertificateValues {
     return Optional.empty();
   }
 
-  /** A pair that was moved away is made again, as long as etcd was last started with one. */
+  /**
+   * Whether the pair exists, or etcd was last started with it. A pair that was moved away is then
+   * generated again.
+   */
   private static boolean hadPair(NodeFiles files, Path certificate) {
     try {
       return Files.exists(certificate)

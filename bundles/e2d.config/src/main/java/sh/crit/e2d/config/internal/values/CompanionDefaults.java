@@ -13,9 +13,9 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Gives a companion's keys their defaults, from etcd's own configuration or the usual places of the
- * program that runs etcd. They enter the draft like written values, so each is checked, and shows
- * its source.
+ * Gives a companion's keys their defaults, from etcd's own configuration or from the usual paths of
+ * the tool that runs etcd. The defaults enter the draft like written values, so each is checked and
+ * shows its source.
  */
 final class CompanionDefaults {
 
@@ -62,7 +62,7 @@ final class CompanionDefaults {
             "server-client",
             server.resolve("db/etcd"));
       }
-      // The manifest may be anywhere during a restore.
+      // Use the usual paths, because the manifest may have been moved anywhere during a restore.
       case "kubeadm", "kubespray" ->
           offerFiles(KUBEADM_PKI, "ca.crt", "healthcheck-client", Path.of("/var/lib/etcd"));
       case "systemd" ->
@@ -96,7 +96,8 @@ final class CompanionDefaults {
       offer(Keys.COMPANION_CA_CERT, ca.get().toString());
       Path client = ca.get().resolveSibling("healthcheck-client.crt");
       if (Files.notExists(client)) {
-        // kubeadm's server certificate is also one for a client, but not everybody's is.
+        // kubeadm's server certificate is also valid for clients, but that of other setups may not
+        // be.
         String side =
             etcd.hostPath("cert-file").filter(TlsClient::isForServersOnly).isPresent()
                 ? "peer-"
@@ -124,7 +125,10 @@ final class CompanionDefaults {
             new GivenValue.Items(urls.stream().map(this::scalar).toList(), origin));
   }
 
-  /** A certificate of the operator's own must not get the key of another. */
+  /**
+   * Offers a pair only if the operator has set neither file, so that the operator's certificate
+   * never gets another certificate's key.
+   */
   private void offerPair(Path cert, Path key) {
     if (!values.given(Keys.COMPANION_CERT) && !values.given(Keys.COMPANION_KEY)) {
       offer(Keys.COMPANION_CERT, cert.toString());

@@ -26,7 +26,7 @@ final class CompanionValues {
   private static final int CLIENT_PORT = 2379;
   private static final Pattern URL = Pattern.compile("(?i)(?:(https?)://)?([^/@]+)/?");
 
-  /** They would make the node write to etcd, or need an etcd of its own. */
+  /** The keys that would make the node write to etcd, or that need an etcd of its own. */
   private static final List<Key<?>> REFUSED =
       List.of(
           Keys.ROOT_PASSWORD_FILE, Keys.FOLLOW, Keys.RESTORE_FROM, Keys.BUNDLE_URL, Keys.CLIENTS);
@@ -36,7 +36,10 @@ final class CompanionValues {
 
   private CompanionValues() {}
 
-  /** Whether any key of a companion is set. A wrong one must not leave an ordinary node. */
+  /**
+   * Whether any companion key is set. An invalid value counts too, so that a mistake never results
+   * in an ordinary node.
+   */
   static boolean isCompanion(ValueParser values) {
     return Keys.all().stream()
         .anyMatch(key -> key.fullName().startsWith("companion.") && values.given(key));
@@ -142,7 +145,10 @@ final class CompanionValues {
     }
   }
 
-  /** Commands take an etcd on the node's data directory for their own, and would stop it. */
+  /**
+   * Refuses a data directory that belongs to etcd. Commands would treat that etcd as the node's
+   * own, and stop it.
+   */
   private static void requireOwnDirectory(ValueParser values) {
     Path own = values.get(Keys.DATA_DIR);
     if (values.get(Keys.COMPANION_ETCD_DATA_DIR).filter(own::startsWith).isPresent()

@@ -14,8 +14,8 @@ import sh.crit.e2d.common.process.ProgramOutput;
 import sh.crit.e2d.common.process.SearchPath;
 
 /**
- * The IPv4 addresses that this machine will give up. Linux tells this only over netlink, so the
- * program {@code ip} is asked.
+ * The deprecated IPv4 addresses, which this machine will give up. Linux reports these only over
+ * netlink, so this class runs {@code ip}.
  */
 final class DeprecatedAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(DeprecatedAddresses.class);
@@ -25,7 +25,7 @@ final class DeprecatedAddresses {
 
   private DeprecatedAddresses() {}
 
-  /** None if the program is missing or does not answer. */
+  /** Returns the addresses; none if {@code ip} is missing or does not answer. */
   static Set<String> ofIpv4() {
     String directories = System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/sbin";
     return SearchPath.parse(directories)

@@ -64,7 +64,8 @@ public final class DiscoveredAddress {
    */
   public Optional<String> select(List<HostPort> peers) throws IOException {
     if (!loaded.isHostDetected()) {
-      // If host is unset later, a member must keep that address, and not return to this one.
+      // Delete the saved address. If host is unset later, a member must keep the configured
+      // address, and not return to the saved one.
       Files.deleteIfExists(files.discoveredAddress());
       return Optional.empty();
     }
@@ -85,7 +86,8 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * A list may omit this node. Finding deprecated addresses is slow, so it precedes only a change.
+   * Returns the addresses on the routes to the peers, because a peer list may omit this node.
+   * Finding deprecated addresses is slow, so that is done only before a change.
    */
   private List<String> routed(List<Candidate> all, Set<InetAddress> sources)
       throws SocketException {
@@ -96,8 +98,9 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * A member keeps its address. If it had to start without that, it returns to it when the
-   * interface comes up, or else takes the address that discovery names.
+   * Selects the address of a member, which keeps its address. If it had to start without that
+   * address, it returns to it when the interface comes up, or else takes the address that discovery
+   * lists.
    */
   private Optional<String> forMember(List<String> named) {
     Optional<String> saved = read(files.discoveredAddress());
@@ -114,7 +117,7 @@ public final class DiscoveredAddress {
         : addresses.stream().filter(this::listensAt).findFirst();
   }
 
-  /** Explains why the node does not advertise an address of this machine that discovery names. */
+  /** Explains why the node does not advertise an address of this machine that discovery lists. */
   public Optional<Mismatch> mismatch(List<HostPort> peers) {
     Set<InetAddress> named = named(peers);
     return candidates().stream()
@@ -144,7 +147,10 @@ public final class DiscoveredAddress {
     return hasData() ? " (kept because it has data)" : "";
   }
 
-  /** A peer with another port is another node, even on this machine. */
+  /**
+   * Returns the discovered addresses that may be this node's. A peer with another port is another
+   * node, even on this machine.
+   */
   private Set<InetAddress> named(List<HostPort> peers) {
     return hosts.named(literals(peers.stream().filter(peer -> peer.port() == gossip.port())));
   }
@@ -159,7 +165,10 @@ public final class DiscoveredAddress {
         || hosts.resolve(gossip.bindHost()).equals(hosts.resolve(address));
   }
 
-  /** A member stays one while it restores, or if its files were deleted under a running etcd. */
+  /**
+   * Whether this node is a member. It remains one during a restore, or if its files were deleted
+   * under a running etcd.
+   */
   public boolean hasData() {
     return !Files.notExists(files.member()) || Files.exists(files.address());
   }

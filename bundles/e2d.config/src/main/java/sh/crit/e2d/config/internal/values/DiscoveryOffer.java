@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * @param takes the optional keys; {@code *} for any
  * @param environment variables of which at least one must be set; empty if none is needed
  * @param together variables of which all or none must be set
- * @param names variables that may contain the name of a place; the first one that is set counts
+ * @param names variables that may contain the name of a location, such as a region; the first one
+ *     that is set counts
  */
 record DiscoveryOffer(
     String type,

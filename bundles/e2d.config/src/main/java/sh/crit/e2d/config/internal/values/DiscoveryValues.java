@@ -153,7 +153,10 @@ public final class DiscoveryValues {
     return List.copyOf(peers);
   }
 
-  /** While no types are known, a node with data must be able to start whatever is written. */
+  /**
+   * Returns the absolute path of the discovery file. While no discovery types are known, an invalid
+   * path is accepted, because a node with data must be able to start.
+   */
   private String file(Scalar written) {
     try {
       Path file = PathValues.absolute(written);
