@@ -34,13 +34,15 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
  * @param certificate self-signed
  */
 record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
-  /** Additional bits, so that all scalars are practically equally likely. */
+  /** Extra bytes in the seed, so that all scalars are practically equally likely. */
   private static final int SPARE_BYTES = 16;
 
   /** The length of a seed. */
   static final int SEED_BYTES = 32 + SPARE_BYTES;
 
-  /** Dates have no meaning here, because the clock of a booting machine may be wrong by years. */
+  /**
+   * The validity period is unlimited, because the clock of a booting machine may be wrong by years.
+   */
   private static final Date FROM = Date.from(Instant.EPOCH);
 
   private static final Date UNTIL = Date.from(Instant.parse("9999-12-31T23:59:59Z"));
@@ -70,8 +72,8 @@ record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
   }
 
   /**
-   * Normalizes the point itself: BouncyCastle would use random numbers for that, which takes too
-   * long while e2d starts.
+   * Computes the public key. The point is normalized here, because BouncyCastle would use random
+   * numbers for that, which takes too long while e2d starts.
    */
   private static SubjectPublicKeyInfo publicKey(X9ECParameters curve, BigInteger scalar) {
     ECPoint product = new FixedPointCombMultiplier().multiply(curve.getG(), scalar);
@@ -104,7 +106,7 @@ record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
             .generateCertificate(new ByteArrayInputStream(encoded));
   }
 
-  /** Without the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "ClusterIdentity";

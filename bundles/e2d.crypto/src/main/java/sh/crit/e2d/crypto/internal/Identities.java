@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 /**
  * The identities of the keys in a file: this node uses the first and trusts all. A change of the
  * file takes effect with the next connection, so that the CA can be replaced on running nodes; if
- * the file cannot be read, the previous identities stay valid. Any thread.
+ * the file cannot be read, the previous identities stay valid. Thread-safe.
  */
 final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);
@@ -24,7 +24,7 @@ final class Identities {
 
   /** Derives the identities from the current file. */
   interface Source {
-    /** Reads the file; returns at least one. */
+    /** Reads the file; returns at least one identity. */
     List<ClusterIdentity> load() throws E2dException;
   }
 

@@ -16,10 +16,10 @@ public final class PlatformSigner implements ContentSigner {
   private final ByteArrayOutputStream content = new ByteArrayOutputStream();
 
   /**
-   * Creates it.
+   * Creates a signer.
    *
-   * @param algorithm its name in the JDK
-   * @param identifier its identifier in certificates
+   * @param algorithm the algorithm's name in the JDK
+   * @param identifier the algorithm's identifier in certificates
    */
   public PlatformSigner(PrivateKey key, String algorithm, AlgorithmIdentifier identifier) {
     this.key = key;

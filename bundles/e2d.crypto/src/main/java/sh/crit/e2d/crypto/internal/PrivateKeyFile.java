@@ -102,8 +102,8 @@ public final class PrivateKeyFile {
   }
 
   /**
-   * Parsed here, because the factory searches for small factors with random numbers, which takes
-   * too long while e2d starts.
+   * Builds an RSA key without Bouncy Castle's factory, which searches for small factors with random
+   * numbers and takes too long while e2d starts.
    */
   private static AsymmetricKeyParameter rsa(RSAPrivateKey key) throws IOException {
     if (!key.getPrime1().multiply(key.getPrime2()).equals(key.getModulus())) {

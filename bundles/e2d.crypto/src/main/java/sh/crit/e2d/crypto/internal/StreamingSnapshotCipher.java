@@ -25,7 +25,8 @@ import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 
 /**
- * Combines formats and keys. The purposes must never change, because stored backups depend on them.
+ * Encrypts and decrypts backups by combining formats and keys. The purpose strings for key
+ * derivation must never change, because stored backups depend on them.
  */
 @Component(service = SnapshotCipher.class)
 public final class StreamingSnapshotCipher implements SnapshotCipher {

@@ -24,8 +24,8 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Reads the additional flags of etcd. Only etcd knows which flags exist, so it is asked before it
- * is started.
+ * Reads the additional flags of etcd. Only etcd knows which flags exist, so they are checked with
+ * etcd before it is started.
  */
 public final class EtcdFlags {
   /** The flags with which etcd opens additional ports. */
@@ -41,12 +41,14 @@ public final class EtcdFlags {
   private static final String HEARTBEAT = "heartbeat-interval";
   private static final String ELECTION = "election-timeout";
 
-  /** Flags that name a file. Without it, etcd starts and refuses every connection. */
+  /**
+   * Flags that specify a file. If the file is missing, etcd starts but refuses every connection.
+   */
   private static final Set<String> FILES = Set.of("client-crl-file", "peer-crl-file");
 
   private static final Map<String, String> REFUSED = refused();
 
-  /** The keys that set a flag of etcd. */
+  /** The etcd flags that are set through e2d keys instead, each with those keys. */
   private static final Map<String, List<Key<?>>> REPLACED =
       Map.ofEntries(
           Map.entry("name", List.of(Keys.NAME)),
@@ -133,8 +135,9 @@ public final class EtcdFlags {
   }
 
   /**
-   * etcd wants at least five heartbeats in an election timeout. Whoever writes a value that does
-   * not fit the other's default, 100 and 1000 ms, gets ten.
+   * Adjusts the timer that was not set, because etcd requires at least five heartbeats per election
+   * timeout. If one timer does not fit the other's default (100 ms and 1000 ms), the other is set
+   * to give ten heartbeats.
    */
   private static void fitElection(Map<String, String> flags) {
     int heartbeat = number(flags.get(HEARTBEAT));
@@ -152,7 +155,10 @@ public final class EtcdFlags {
         .flatMap(url -> listener(url.strip()).stream());
   }
 
-  /** Empty for a socket file, for any free port, and for a mistake, which etcd reports itself. */
+  /**
+   * Returns the listener for a URL. Empty for a socket file, for "any free port", and for an
+   * invalid URL, which etcd reports itself.
+   */
   private static Optional<Listener> listener(String url) {
     if (!url.matches("https?://.*:\\d+")) {
       return Optional.empty();
@@ -180,7 +186,10 @@ public final class EtcdFlags {
     return text != null && text.matches("\\d{1,6}") ? Integer.parseInt(text) : 0;
   }
 
-  /** People also write a flag as on a command line, or as the variable that etcd reads. */
+  /**
+   * Normalizes a flag's name, which users may also write as on a command line or as etcd's
+   * environment variable.
+   */
   private static String name(String written) {
     return written
         .toLowerCase(Locale.ROOT)

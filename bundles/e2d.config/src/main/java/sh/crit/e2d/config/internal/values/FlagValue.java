@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Values of etcd's flags as people write them. etcd itself counts sizes in bytes and some times in
- * milliseconds, and knows no other booleans than {@code true} and {@code false}.
+ * Converts user-friendly values of etcd flags to etcd's notation. etcd takes sizes in bytes and
+ * some durations in milliseconds, and accepts only {@code true} and {@code false} as booleans.
  */
 final class FlagValue {
   private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?) *([kmgt])(i?)b?");
@@ -17,7 +17,7 @@ final class FlagValue {
   private static final int BINARY = 1024;
   private static final Set<String> MILLISECONDS = Set.of("heartbeat-interval", "election-timeout");
 
-  /** Times that etcd reads in Go's notation, in which there are no days. */
+  /** Flags whose duration etcd reads in Go's notation, which has no unit for days. */
   private static final Set<String> TIMES =
       Set.of(
           "auto-compaction-retention",
@@ -28,7 +28,10 @@ final class FlagValue {
 
   private FlagValue() {}
 
-  /** The value for etcd; what is not understood stays as it is, so that etcd can judge it. */
+  /**
+   * Returns the value to pass to etcd. An unrecognized value is left as it is, for etcd to
+   * validate.
+   */
   static String of(String flag, String written) {
     String text = written.toLowerCase(Locale.ROOT);
     if (flag.endsWith("-bytes")) {

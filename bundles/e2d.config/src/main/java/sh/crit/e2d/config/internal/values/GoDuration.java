@@ -28,7 +28,7 @@ public final class GoDuration {
           "d", 86_400_000_000_000L,
           "w", 604_800_000_000_000L);
 
-  /** The units of words without a plural's s. */
+  /** Maps written-out units, in the singular, to their symbols. */
   private static final Map<String, String> WORDS =
       Map.of(
           "msec", "ms",
@@ -106,7 +106,7 @@ public final class GoDuration {
     String word = unit.toLowerCase(Locale.ROOT);
     String single =
         word.length() > 2 && word.endsWith("s") ? word.substring(0, word.length() - 1) : word;
-    // For many, a capital M is a month.
+    // A capital M is not accepted for minutes, because many people read it as months.
     Long factor = UNITS.get(unit.equals("M") ? unit : WORDS.getOrDefault(single, word));
     if (factor == null) {
       throw new IllegalArgumentException(

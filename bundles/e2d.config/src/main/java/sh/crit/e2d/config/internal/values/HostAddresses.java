@@ -11,23 +11,24 @@ public interface HostAddresses {
    * The address by which other machines reach this one; a loopback address when it has no other.
    *
    * @param peers addresses or names of other nodes, as far as they are known; may include this one
-   * @param cloud whether a cloud names the others, which has their private addresses
+   * @param cloud whether the peers are discovered through a cloud API, which lists their private
+   *     addresses
    */
   AdvertisedAddress own(List<String> peers, boolean cloud);
 
   /**
-   * The address that this node told before, if this machine still has it. Its cluster knows it by
-   * that.
+   * Returns the address that this node advertised before, if this machine still has it. The cluster
+   * knows the node by that address.
    *
-   * @param recorded empty for the data of a node of 1.0.0 or older, which took the first IPv4
-   *     address
+   * @param recorded the recorded address; empty for data written by e2d 1.0.0 or older, which took
+   *     the first IPv4 address
    */
   Optional<AdvertisedAddress> previous(Optional<String> recorded);
 
   /** The address that discovery has selected earlier, if this machine still has it. */
   Optional<AdvertisedAddress> discovered(String recorded);
 
-  /** The names that resolve within a moment, with their addresses. */
+  /** Returns the names that resolve within a short timeout, with their addresses. */
   Map<String, InetAddress> resolveSoon(List<String> names);
 
   /** The address of a name or literal; empty if the name does not resolve. */

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses of this machine's interfaces, with what Linux tells about them under {@code
+ * The addresses of this machine's interfaces, with the details that Linux reports under {@code
  * /proc/net}. On other systems only the addresses are known.
  */
 final class InterfaceAddresses {
@@ -32,23 +32,28 @@ final class InterfaceAddresses {
   private static final Path IPV6_ROUTES = Path.of("/proc/net/ipv6_route");
   private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
-  /** Flags of the kernel: temporary, not unique in the network, deprecated. */
+  /**
+   * The kernel's flags for addresses that are temporary, not unique in the network, or deprecated.
+   */
   private static final int PASSING = 0x01 | 0x08 | 0x20;
 
   private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
   private static final String NOWHERE = "0".repeat(32);
 
   /**
-   * One address.
+   * An address of an interface.
    *
-   * @param index of the interface
-   * @param prefix the length of its network's prefix
-   * @param passing whether the kernel will give it up or does not use it for new connections
-   * @param outward whether the default route of its family leads through the interface
+   * @param index the index of the interface
+   * @param prefix the length of the network prefix
+   * @param passing whether the kernel will drop the address or does not use it for new connections
+   * @param outward whether the default route of the address family uses the interface
    */
   record Candidate(
       String device, int index, InetAddress address, int prefix, boolean passing, boolean outward) {
-    /** Routers that speak BGP keep their address there, load balancers one that others share. */
+    /**
+     * Whether the address is on a loopback interface. BGP routers keep their own address there, and
+     * load balancers keep a shared one.
+     */
     boolean isOnLoopback() {
       return device.matches("lo\\d*");
     }
@@ -61,7 +66,10 @@ final class InterfaceAddresses {
       return new Candidate(device, index, address, prefix, true, outward);
     }
 
-    /** A floating address usually has no network of its own. */
+    /**
+     * Whether the prefix covers only this address (/32 or /128), as is usual for a floating
+     * address.
+     */
     boolean isSingle() {
       return prefix == address.getAddress().length * Byte.SIZE;
     }
@@ -81,14 +89,17 @@ final class InterfaceAddresses {
 
   private InterfaceAddresses() {}
 
-  /** As people write it, without the name of an interface. */
+  /** Formats an address in its usual short form, without the interface name. */
   static String text(InetAddress address) {
     String text = address.getHostAddress();
     int zone = text.indexOf('%');
     return ZEROS.matcher(zone < 0 ? text : text.substring(0, zone)).replaceFirst("::");
   }
 
-  /** All that other machines may reach; the first one of an interface is its primary address. */
+  /**
+   * Lists all addresses that other machines may reach. The first address of an interface is its
+   * primary one.
+   */
   static List<Candidate> list() throws SocketException {
     Set<String> outward4 = defaultRoutes(IPV4_ROUTES, 1, 0, 6, 10, "00000000");
     Set<String> outward6 = defaultRoutes(IPV6_ROUTES, 0, 9, 5, 16, NOWHERE);
@@ -123,8 +134,8 @@ final class InterfaceAddresses {
   }
 
   /**
-   * The same, where addresses of IPv4 that the machine will give up are passing too. Asks for these
-   * only where there is a choice, because that takes some milliseconds.
+   * Like {@code list}, but also flags deprecated IPv4 addresses as passing. These are queried only
+   * if there are several addresses to choose from, because the query takes some milliseconds.
    */
   static List<Candidate> listForChoice() throws SocketException {
     List<Candidate> found = list();
@@ -137,10 +148,10 @@ final class InterfaceAddresses {
   }
 
   /**
-   * The interfaces of the default routes that the kernel prefers.
+   * Returns the interfaces of the default routes that the kernel prefers.
    *
-   * @param destination the number of a column, as are {@code device} and {@code metric}
-   * @param radix in which the metric is written
+   * @param destination a column number in the table, as are {@code device} and {@code metric}
+   * @param radix the radix in which the metric is written
    */
   private static Set<String> defaultRoutes(
       Path table, int destination, int device, int metric, int radix, String everywhere) {

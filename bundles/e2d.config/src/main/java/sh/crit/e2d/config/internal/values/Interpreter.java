@@ -18,12 +18,12 @@ import sh.crit.e2d.config.internal.model.Problems;
 
 /** Converts a draft to a configuration, with every default and address resolved. */
 public final class Interpreter {
-  /** The source of an address that was not written. */
+  /** The source that is shown for an address that was detected rather than configured. */
   public static final String DETECTED = "default:";
 
   /**
-   * The beginnings of the names of keys, in the order in which their mistakes are reported. The
-   * last entry stands for all other keys, so a new key needs no entry.
+   * Key name prefixes, in the order in which the errors of those keys are reported. The last entry
+   * matches all other keys, so a new key needs no entry.
    */
   private static final List<String> ORDER =
       List.of(
@@ -70,16 +70,17 @@ public final class Interpreter {
   }
 
   /**
-   * The configuration. Only valid if no problems were reported.
+   * Returns the configuration, which is valid only if no problems were reported.
    *
-   * @param memory finds the memory of the node with a data directory
+   * @param memory returns the node's remembered settings for a data directory
    */
   public Configuration interpret(Function<Path, NodeMemory> memory) {
     boolean companion = CompanionValues.isCompanion(values);
     if (companion) {
       new CompanionDefaults(values).offer();
     }
-    // Its mistakes are reported before those of dataDir, which the memory needs.
+    // Read cluster.size early, so that its errors are reported before those of dataDir, which is
+    // needed to find the remembered settings.
     if (values.given(Keys.CLUSTER_SIZE)) {
       values.get(Keys.CLUSTER_SIZE);
     }
@@ -102,7 +103,10 @@ public final class Interpreter {
     return configuration();
   }
 
-  /** The same for a command that only reads a store, so that the rules for a node do not apply. */
+  /**
+   * Returns the configuration for a command that only reads a backup store. The rules for a node do
+   * not apply.
+   */
   public Configuration interpretStore() {
     Configuration read = configuration();
     new BackupContradictions(values).check(read);
@@ -128,7 +132,10 @@ public final class Interpreter {
     return origins;
   }
 
-  /** The timeout is not less than the interval. A default gives way to a value that was set. */
+  /**
+   * Ensures that the health check timeout is not less than the interval. If only one of them was
+   * set, the other's default is adjusted.
+   */
   private void fitHealthChecks() {
     Duration interval = values.get(Keys.HEALTH_CHECK_INTERVAL);
     Duration timeout = values.get(Keys.HEALTH_CHECK_TIMEOUT);

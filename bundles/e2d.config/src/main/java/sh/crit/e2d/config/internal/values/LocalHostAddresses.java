@@ -26,18 +26,21 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
 
 /**
- * Asks this machine and keeps the answers, so that a network interface that comes up later does not
- * look like a change of the configuration.
+ * Looks up this machine's addresses and caches them, so that a network interface that comes up
+ * later does not look like a configuration change.
  *
- * <p>A machine with only loopback fails the start, which the service repeats every 5 seconds. With
- * a configured host, the node waits for the network instead.
+ * <p>On a machine with only a loopback address the start fails, and the service retries it every 5
+ * seconds. With a configured host, the node waits for the network instead.
  */
 public final class LocalHostAddresses implements HostAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(LocalHostAddresses.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final int DISCARD_PORT = 9;
 
-  /** Enough for a second name server when the first one does not answer. */
+  /**
+   * The timeout of a name lookup. Long enough to try a second name server if the first does not
+   * answer.
+   */
   private static final long NAMES_MILLIS = 6000;
 
   private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
@@ -50,9 +53,9 @@ public final class LocalHostAddresses implements HostAddresses {
   private record Question(List<String> peers, boolean cloud) {}
 
   /**
-   * A question to the name servers.
+   * A DNS lookup.
    *
-   * @param soon empty after a while, however often it is asked for
+   * @param soon the answer, or empty after a timeout that all callers share
    */
   private record Lookup(
       CompletableFuture<Optional<InetAddress>> answer,
@@ -113,8 +116,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /**
-   * Whether the address has no network of its own, and another one of the interface has. Before the
-   * network was up, it may have been the only one.
+   * Whether the address has no subnet of its own while another address of the interface has one.
+   * Such an address may have been recorded because it was the only one before the network was up.
    */
   private static boolean isFloating(String address, NetworkInterface device) {
     InetAddress own = lookUp(address).orElseThrow();
@@ -132,8 +135,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /**
-   * Whether an interface leads to containers only, while there is a network. Before that was up,
-   * there may have been nothing else.
+   * Whether the interface leads only to containers while the machine also has a real network. Its
+   * address may have been recorded because there was no other before that network was up.
    */
   private static boolean isInside(String device) {
     try {
@@ -147,7 +150,7 @@ public final class LocalHostAddresses implements HostAddresses {
     }
   }
 
-  /** The interface that has an address, also while its cable is out. */
+  /** Returns the interface that has the address, even if its cable is unplugged. */
   private static Optional<NetworkInterface> device(String address) throws SocketException {
     Optional<InetAddress> literal =
         Optional.of(address).filter(Address::isLiteral).flatMap(LocalHostAddresses::lookUp);
@@ -217,8 +220,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /**
-   * Where the configuration names an address of an interface, its others do not count: the first
-   * one may be floating.
+   * If the configuration lists an address of an interface, drops the other addresses of that
+   * interface, because its first one may be floating.
    */
   private static List<Candidate> withoutUnnamed(List<Candidate> all, Set<InetAddress> named) {
     Set<String> devices =
@@ -231,7 +234,7 @@ public final class LocalHostAddresses implements HostAddresses {
         .toList();
   }
 
-  /** From which addresses packets to the peers would be sent. */
+  /** Returns the source addresses that packets to the peers would have. */
   Set<InetAddress> sources(List<String> peers) {
     Set<InetAddress> sources = new HashSet<>();
     resolveSoon(peers).values().stream()
@@ -248,7 +251,9 @@ public final class LocalHostAddresses implements HostAddresses {
     }
   }
 
-  /** Asks the routing table: a UDP socket that is connected sends nothing. */
+  /**
+   * Finds the source address in the routing table by connecting a UDP socket, which sends nothing.
+   */
   private static Optional<InetAddress> source(InetAddress peer) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(peer, DISCARD_PORT));

@@ -51,7 +51,7 @@ final class NetworkContradictions {
     }
   }
 
-  /** Each node may leave itself out of the list. */
+  /** Counts the nodes that the initial peers imply. A node may leave itself out of the list. */
   private static int nodes(Configuration configuration) {
     List<HostPort> peers = configuration.get(Keys.INITIAL_PEERS);
     HostPort own = configuration.network().gossip().advertised();
@@ -59,7 +59,10 @@ final class NetworkContradictions {
     return peers.size() + (literal && !peers.isEmpty() && !peers.contains(own) ? 1 : 0);
   }
 
-  /** People write the addresses of etcd here, which answers nothing to a node. */
+  /**
+   * Rejects initial peers with an etcd port. This is a common mistake, and etcd does not answer
+   * gossip.
+   */
   private void ports(List<HostPort> peers, Network network) {
     for (Listener etcd : List.of(network.peer(), network.client())) {
       peers.stream()
@@ -77,7 +80,7 @@ final class NetworkContradictions {
     }
   }
 
-  /** A loopback address would lead every peer to itself. */
+  /** Rejects advertised loopback addresses, which would make every peer connect to itself. */
   private void reach(Configuration configuration) {
     boolean detected = !values.given(Keys.HOST) && Address.isLoopback(configuration.host());
     boolean here =

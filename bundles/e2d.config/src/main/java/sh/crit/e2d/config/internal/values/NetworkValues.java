@@ -29,7 +29,10 @@ final class NetworkValues {
   /** The default port of {@code listen.page}. */
   private static final int SECURE_PAGE_PORT = 7982;
 
-  /** Not above that of gossip: further nodes on one machine commonly take the next ports. */
+  /**
+   * The default port of the page on loopback. It is below the gossip port, because additional nodes
+   * on a machine commonly take the ports above that.
+   */
   private static final int LOOPBACK_PAGE_PORT = 7979;
 
   private static final Logger LOG = LoggerFactory.getLogger(NetworkValues.class);
@@ -43,10 +46,10 @@ final class NetworkValues {
   private final List<String> peers;
   private final Optional<AdvertisedAddress> detected;
 
-  /** Whether something else than the configuration names the peers. */
+  /** Whether the peers come from discovery rather than from the configuration. */
   private final boolean discovered;
 
-  /** Whether that is a cloud. */
+  /** Whether the peers are discovered through a cloud API. */
   private final boolean cloud;
 
   NetworkValues(Draft draft, ValueParser values, HostAddresses hosts, NodeFiles files) {
@@ -106,8 +109,8 @@ final class NetworkValues {
   }
 
   /**
-   * The host by which other nodes hear of this one. They get its address, and on Debian a machine's
-   * own name leads to 127.0.1.1 there.
+   * Returns the host to advertise for gossip. Other nodes receive its resolved address, so a name
+   * that resolves to loopback is replaced: Debian resolves a machine's own name to 127.0.1.1.
    */
   private String reachable() {
     boolean here = Address.isLoopback(host) || peers.stream().anyMatch(Address::isLoopback);
@@ -119,7 +122,7 @@ final class NetworkValues {
     return Address.isLoopback(own) ? host : own;
   }
 
-  /** The advertised host of an address without its own host. */
+  /** The host that is advertised for a listen address that specifies none. */
   String host() {
     return host;
   }
@@ -150,7 +153,10 @@ final class NetworkValues {
     return optional(key, SECURE_PAGE_PORT);
   }
 
-  /** Nodes that share a machine have a loopback address each, and serve their pages there. */
+  /**
+   * Returns the web addresses. Nodes that share a machine each have their own loopback address, and
+   * serve their page on it.
+   */
   WebAddresses web(Key<?> key) {
     Optional<HostPort> web = optional(key, WEB_PORT);
     boolean covered =
@@ -226,8 +232,8 @@ final class NetworkValues {
   }
 
   /**
-   * Containers have names with underscores, which URLs and certificates cannot have. The address of
-   * such a name stands for it.
+   * Replaces a name that has an underscore with its address. Container names have underscores,
+   * which URLs and certificates do not allow.
    *
    * @throws IllegalArgumentException as {@link Address#parse}
    */
@@ -248,8 +254,8 @@ final class NetworkValues {
   }
 
   /**
-   * etcd listens only on address literals, so a name is resolved for listening and kept for
-   * advertising. If it does not resolve, the checks of the machine report that.
+   * etcd listens only on IP addresses, so a name is resolved for listening and kept for
+   * advertising. If the name does not resolve, the machine checks report it.
    */
   private Listener listener(Address address, String told, boolean tls) {
     if (Address.isUnspecified(address.host())) {
@@ -261,8 +267,9 @@ final class NetworkValues {
   }
 
   /**
-   * On Debian a machine's own name leads to 127.0.1.1 there, where no other machine reaches it. Its
-   * own programs do, so it listens everywhere.
+   * Returns the address to bind for a name. Debian resolves a machine's own name to 127.0.1.1,
+   * which local applications reach but other machines do not, so in that case the node listens on
+   * all addresses.
    */
   private String bound(Address address) {
     Optional<InetAddress> here = hosts.resolve(address.host());
@@ -272,7 +279,10 @@ final class NetworkValues {
         : here.map(InetAddress::getHostAddress).orElse(address.host());
   }
 
-  /** The IPv6 form, which takes IPv4 connections too, where peers may come by IPv6. */
+  /**
+   * Returns the wildcard address. If peers may connect over IPv6, this is the IPv6 wildcard, which
+   * also accepts IPv4 connections.
+   */
   private String everywhere(Address address) {
     String reached = Address.isLiteral(host) ? host : hosts.own(List.of(), cloud).address();
     boolean ipv6 = address.host().indexOf(':') >= 0 || reached.indexOf(':') >= 0;

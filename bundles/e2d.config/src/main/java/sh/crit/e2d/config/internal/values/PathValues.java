@@ -13,7 +13,7 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 
-/** Reads the keys that name files and directories. */
+/** Reads the keys that specify files and directories. */
 public final class PathValues {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$\\{[^}]*}?|\\{\\{[^}]*}{0,2}|(?<=/)\\$\\w+");
@@ -40,7 +40,10 @@ public final class PathValues {
     return path;
   }
 
-  /** A file that holds a password now, because a new cluster is never ready without it. */
+  /**
+   * Reads the path of a file that must already contain a password, because a new cluster never
+   * becomes ready without it.
+   */
   public static Optional<Path> passwordFile(ValueParser values, Key<?> key) {
     Optional<Path> path = path(values, key);
     if (path.isPresent()) {
@@ -56,8 +59,9 @@ public final class PathValues {
   }
 
   /**
-   * An absolute path. A relative path in a file counts from the file's directory; elsewhere it is
-   * refused, because it would depend on the working directory of the process.
+   * Reads a path and makes it absolute. A relative path in a file is resolved against the file's
+   * directory; elsewhere it is refused, because it would depend on the working directory of the
+   * process.
    */
   static Optional<Path> path(ValueParser values, Key<?> key) {
     values.draft().scalar(key).ifPresent(value -> warnOfVariable(values, value));
@@ -68,7 +72,7 @@ public final class PathValues {
   }
 
   /**
-   * The same for a path within the value of another key.
+   * Makes a path absolute that is only part of a key's value.
    *
    * @throws IllegalArgumentException with the problem
    */
@@ -76,7 +80,10 @@ public final class PathValues {
     return absolute(value.text(), directory(value.origin()));
   }
 
-  /** Warns of a file that cannot be read now. Another program may have to write it yet. */
+  /**
+   * Warns if a file cannot be read. This is not an error, because another application may create
+   * the file later.
+   */
   static void warnOfUnreadable(ValueParser values, Scalar value, Path file) {
     if (Files.isDirectory(file)) {
       values.problems().warn(value.origin(), file + " is a directory; write the path of a file");
@@ -117,7 +124,10 @@ public final class PathValues {
     }
   }
 
-  /** A variable of a shell or template that nobody filled may lead all nodes to one place. */
+  /**
+   * Warns of an unexpanded shell or template variable, which may make all nodes use the same
+   * location.
+   */
   static void warnOfVariable(ValueParser values, Scalar value) {
     if (VARIABLE.matcher(value.text()).find()) {
       values

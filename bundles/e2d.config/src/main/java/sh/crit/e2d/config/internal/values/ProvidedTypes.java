@@ -8,8 +8,8 @@ import java.util.function.Predicate;
  *
  * @param discoveryTypes the values of {@code discovery.type} besides {@code static}, as in the
  *     headers of bundles; if empty, they are unknown and any value is accepted
- * @param storageSchemes which schemes {@code snapshot.file} may have besides the built-in ones; for
- *     https it is asked with the host first, as {@code https://host}
+ * @param storageSchemes tests whether {@code snapshot.file} may have a scheme besides the built-in
+ *     ones; for https it is first called with the host, as {@code https://host}
  * @param remedy what may be missing if a value is not provided, to continue a message; empty if
  *     unknown
  */

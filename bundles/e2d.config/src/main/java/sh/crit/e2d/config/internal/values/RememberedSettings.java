@@ -19,15 +19,19 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The keys whose default would weaken a node that had a value for them. A remembered value enters
- * the draft like a written one, so it is checked, and shows its source.
+ * Remembers the values of keys for which falling back to the default would weaken a node. A
+ * remembered value is added to the draft like a configured one, so it is validated and shows its
+ * source.
  */
 public record RememberedSettings(NodeMemory memory) {
   /** The keys that keep their value when they are left out. */
   public static final List<Key<?>> KEYS =
       List.of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_ENCRYPTION);
 
-  /** Without its settings, an S3 URL would lead to another server. */
+  /**
+   * The keys that identify the store. They are remembered together, because an S3 URL without its
+   * settings would point to another server.
+   */
   private static final List<Key<?>> OF_STORE =
       Stream.concat(Stream.of(Keys.SNAPSHOT_FILE), BackupUrl.S3_KEYS.stream()).toList();
 
@@ -44,7 +48,10 @@ public record RememberedSettings(NodeMemory memory) {
     }
   }
 
-  /** A template with an empty variable has left the key out too. */
+  /**
+   * Whether a store URL is set. An empty value counts as not set, because a template with an empty
+   * variable produces it.
+   */
   private static boolean hasUrl(Draft draft) {
     return draft.scalar(Keys.SNAPSHOT_FILE).filter(url -> !url.text().isEmpty()).isPresent();
   }
@@ -64,7 +71,9 @@ public record RememberedSettings(NodeMemory memory) {
     }
   }
 
-  /** Records the values of an accepted configuration. A key that it lacks changes nothing. */
+  /**
+   * Records the values of an accepted configuration. Keys that it omits keep their recorded values.
+   */
   public void keep(LoadResult.Loaded loaded) throws IOException {
     Configuration read = loaded.configuration();
     if (read.get(Keys.SERVER_CERT).isPresent() && !read.isCompanion()) {
@@ -113,7 +122,7 @@ public record RememberedSettings(NodeMemory memory) {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Says that a key has its remembered value, and how to change that. */
+  /** Returns a message that a key has its remembered value, and how to change it. */
   public static String describe(LoadResult.Loaded loaded, Key<?> key) {
     String other =
         Map.<Key<?>, String>of(Keys.SNAPSHOT_FILE, "off", Keys.SNAPSHOT_ENCRYPTION, "false")

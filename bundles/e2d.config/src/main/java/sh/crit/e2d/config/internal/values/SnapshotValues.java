@@ -30,7 +30,10 @@ public final class SnapshotValues {
     return follow;
   }
 
-  /** Without backups of its own, a copy would become its original again after each total loss. */
+  /**
+   * Reads {@code restoreFrom}. The copy needs its own backups, or it would revert to the original's
+   * data after each total loss.
+   */
   public static Optional<String> restoreFrom(ValueParser values, Key<?> key) {
     Optional<String> file = values.get(Keys.SNAPSHOT_FILE);
     Optional<String> source = new BackupUrl(key, values).url();
@@ -52,7 +55,10 @@ public final class SnapshotValues {
     return source;
   }
 
-  /** The default gives way to the interval of incremental backups, which must be shorter. */
+  /**
+   * Reads the interval of full backups. The default is raised if necessary, because the interval of
+   * incremental backups must be shorter.
+   */
   public static BackupInterval interval(ValueParser values, Key<?> key) {
     boolean auto = isAuto(values);
     if (values.given(key) && !auto) {
@@ -63,7 +69,10 @@ public final class SnapshotValues {
     return new BackupInterval(changes.compareTo(usual) < 0 ? usual : changes.multipliedBy(2), auto);
   }
 
-  /** The default gives way to the interval of full backups, and is 0 if that is 0. */
+  /**
+   * Reads the interval of incremental backups. The default is lowered if necessary to stay below
+   * the interval of full backups, and is 0 if that is 0.
+   */
   static Duration deltaInterval(ValueParser values, Key<?> key) {
     Duration deltas = values.read(key, Syntax.DURATION_OR_OFF);
     if (values.given(key) || !values.given(Keys.SNAPSHOT_INTERVAL) || isAuto(values)) {
@@ -80,7 +89,10 @@ public final class SnapshotValues {
     return Syntax.duration(text, true);
   }
 
-  /** Other keys have the value {@code automatic}, so people write that here too. */
+  /**
+   * Whether the interval is auto. Also accepts {@code automatic}, because other keys have that
+   * value.
+   */
   private static boolean isAuto(ValueParser values) {
     return values
         .draft()
@@ -89,14 +101,20 @@ public final class SnapshotValues {
         .isPresent();
   }
 
-  /** With a fixed interval, a default window would retain every full backup of that time. */
+  /**
+   * Reads how long incremental backups are kept. The default of 7 days applies only to an automatic
+   * interval: with a fixed one, it would retain every full backup of that period.
+   */
   static Duration keepChanges(ValueParser values, Key<?> key) {
     return isAuto(values) && !values.given(key)
         ? Duration.ofDays(7)
         : values.read(key, Syntax.DURATION_OR_OFF);
   }
 
-  /** At least one, so that a node that was off for a long time still has a backup. */
+  /**
+   * Parses the minimum number of backups to keep. It is at least one, so that a node that was off
+   * for a long time still has a backup.
+   */
   public static int atLeast(String text) {
     if (!MessageText.isDigits(text) || text.length() > 4 || Integer.parseInt(text) == 0) {
       throw new IllegalArgumentException("is not a number of backups; write one from 1 to 9999");
@@ -104,7 +122,10 @@ public final class SnapshotValues {
     return Integer.parseInt(text);
   }
 
-  /** Whoever allows the compression of encrypted backups wants it. */
+  /**
+   * Reads the compression. If compression of encrypted backups was explicitly allowed, the default
+   * is zstd.
+   */
   public static Compression compression(ValueParser values, Key<?> key) {
     boolean implied =
         !values.given(key)

@@ -18,7 +18,7 @@ import sh.crit.e2d.config.internal.schema.ValueShape;
  */
 public record Syntax<T>(
     ValueShape shape, Function<String, T> parser, Function<String, T> defaultParser) {
-  /** How people switch something off. */
+  /** The words with which users can disable a feature. */
   static final Set<String> NEVER = Set.of("off", "no", "false", "never", "none");
 
   /** A boolean in any spelling of YAML 1.1, or as a digit, which scripts use. */

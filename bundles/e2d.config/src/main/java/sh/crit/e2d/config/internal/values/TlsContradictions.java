@@ -23,7 +23,10 @@ final class TlsContradictions {
     values.memory().ifPresent(memory -> lostTls(configuration, memory.certificates()));
   }
 
-  /** A member's own data demands TLS. An empty node would restore it, and serve it to anybody. */
+  /**
+   * Refuses to start an empty node without TLS if it has used TLS before. A member's own data
+   * enforces TLS, but an empty node would restore the data and serve it to anybody.
+   */
   private void lostTls(Configuration configuration, NodeMemory.Fact used) {
     if (!values.given(Keys.CA_CERT)
         && !configuration.isCompanion()
@@ -37,8 +40,8 @@ final class TlsContradictions {
   }
 
   /**
-   * Other nodes find out by TLS whether this one has certificates, so both sides of etcd must use
-   * them.
+   * Allows plaintext only with both server and peer certificates, because other nodes use TLS to
+   * find out whether this node has certificates.
    */
   private void plaintext(Configuration configuration) {
     Certificates files = configuration.certificates();
@@ -70,7 +73,10 @@ final class TlsContradictions {
     }
   }
 
-  /** Whoever names some of the files wants TLS everywhere. */
+  /**
+   * Warns if only some of the TLS files are set, because the user then probably wants TLS
+   * everywhere.
+   */
   private void halfSecured(Configuration configuration) {
     Certificates files = configuration.certificates();
     boolean server = files.serverCert().isPresent();

@@ -59,7 +59,10 @@ public final class ValueParser {
     return parsed(key, syntax.defaultParser().apply(key.fallback()), syntax.parser());
   }
 
-  /** Adds what the node remembers to the values that have not been read yet. */
+  /**
+   * Adds the node's remembered settings to the draft. They affect only values that have not been
+   * read yet.
+   */
   void recall(NodeMemory ofNode) {
     memory = Optional.of(ofNode);
     new RememberedSettings(ofNode).offer(draft);
@@ -121,7 +124,7 @@ public final class ValueParser {
     problems.error(origin, message);
   }
 
-  /** The same at the place where the key was set. */
+  /** Reports a problem with a key at the place where the key was set. */
   void refuse(Key<?> key, String message) {
     refuse(key, origin(key), message);
   }
@@ -130,7 +133,10 @@ public final class ValueParser {
     problems.warn(origin(key), message);
   }
 
-  /** A key that was not set is reported too if its default contradicts another key. */
+  /**
+   * Returns where a key was set. An unset key also has an origin, because it is reported if its
+   * default contradicts another key.
+   */
   private ValueOrigin origin(Key<?> key) {
     return draft
         .value(key)
@@ -152,7 +158,7 @@ public final class ValueParser {
     return parsed(key, parser.apply(key.fallback()), parser);
   }
 
-  /** The same with a default that depends on the machine. */
+  /** The value of a key with an explicit default, such as one that depends on the machine. */
   <T> T parsed(Key<?> key, T fallback, Function<String, T> parser) {
     T value = fallback;
     Optional<Scalar> given = draft.scalar(key);

@@ -66,13 +66,13 @@ public final class DocumentReader {
   }
 
   /**
-   * Reads a whole document. One without a version has the version that knows more of its keys, or
-   * the first one.
+   * Reads a whole document. If it specifies no version, uses the version that recognizes the most
+   * keys, or the first version in a tie.
    *
    * @param source the name of the source in messages
    * @param draft receives the values
-   * @param problems receives the mistakes, and then uses the key names of the document's version
-   * @return whether the version exists; if not, that was reported
+   * @param problems receives the errors, and then uses the key names of the document's version
+   * @return whether the version exists; if not, an error was reported
    */
   public static boolean read(String source, MappingNode document, Draft draft, Problems problems) {
     List<String> versions =
@@ -113,7 +113,7 @@ public final class DocumentReader {
     return count;
   }
 
-  /** The value of a header key, as it is known; empty for an unknown value. */
+  /** Returns the value of a header key in its canonical spelling; empty for an unknown value. */
   private static Optional<String> header(
       String source,
       MappingNode document,
@@ -170,7 +170,10 @@ public final class DocumentReader {
     }
   }
 
-  /** The known name, also for one in other capitals, with hyphens, or with dots for its section. */
+  /**
+   * Returns the canonical name of a key, even if it was written in another case, with hyphens, or
+   * with dots for its section.
+   */
   private String known(String written) {
     return hints.containsKey(written)
         ? written

@@ -54,7 +54,7 @@ public final class DocumentWriter {
     put((Map<String, Object>) below, name.substring(dot + 1), value);
   }
 
-  @SuppressWarnings("unchecked") // Created by this method too.
+  @SuppressWarnings("unchecked") // Every nested map was created by put, so the cast is safe.
   private Node mapping(Map<String, Object> section) {
     List<NodeTuple> tuples = new ArrayList<>();
     section.forEach((name, value) ->

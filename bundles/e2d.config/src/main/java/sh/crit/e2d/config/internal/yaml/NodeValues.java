@@ -67,15 +67,16 @@ final class NodeValues {
       return refuse(
           origin, MessageText.quoted(text) + " is not a value; write one, or remove the entry");
     }
-    // Numbers and dates are text as they are written; a word like "no" may be meant as an answer.
+    // Numbers and dates are accepted as text, as written. A word like "no" is refused, because it
+    // may be meant as a boolean.
     return shape == ValueShape.TEXT && tag.equals(Tag.BOOL)
         ? refuse(origin, text + " is a boolean, not text; put it in quotes: \"" + text + "\"")
         : Optional.of(new GivenValue.Scalar(text, origin));
   }
 
   /**
-   * An IPv6 address in brackets, with or without a port, is a list or a mapping to YAML unless it
-   * is in quotes.
+   * Recovers an unquoted IPv6 address in brackets, with or without a port, which YAML parses as a
+   * list or a mapping.
    */
   private static Optional<String> unquotedAddress(Node node) {
     if (node instanceof MappingNode mapping && mapping.getValue().size() == 1) {
@@ -148,7 +149,10 @@ final class NodeValues {
         : Optional.of(new GivenValue.Pairs(List.copyOf(pairs.values()), origin));
   }
 
-  /** Joins nested names by dots, and the items of a list by commas. An alias may nest endlessly. */
+  /**
+   * Joins nested names with dots, and the items of a list with commas. The depth is limited,
+   * because an alias may nest endlessly.
+   */
   private static void flatten(MappingNode mapping, String prefix, List<NodeTuple> flat, int depth) {
     for (NodeTuple tuple : mapping.getValue()) {
       Node value = tuple.getValueNode();

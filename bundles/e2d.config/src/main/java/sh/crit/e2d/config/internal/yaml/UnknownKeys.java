@@ -48,8 +48,8 @@ record UnknownKeys(
   }
 
   /**
-   * The full name of a key or section whose name in another section is this one, ends so, or is
-   * similar.
+   * Returns the full name of a key or section elsewhere in the document whose name equals the given
+   * one, ends with it, or is similar.
    */
   private Optional<String> elsewhere(String name) {
     String plain = Spelling.plain(name);

@@ -33,7 +33,7 @@ public final class YamlReader {
 
   private static final Pattern TAB = Pattern.compile("\t");
 
-  /** One after something else than white space. */
+  /** Matches a tab that follows other text, and so is not indentation. */
   private static final Pattern INNER_TAB = Pattern.compile("(?<=[^\\s])[\t ]*\t");
 
   /** The maximum length of the text, in characters. */
@@ -76,8 +76,8 @@ public final class YamlReader {
   }
 
   /**
-   * The text with spaces instead of tabs, which YAML does not allow. Where lines are indented with
-   * both, their meaning is not certain, and the parser reports the first tab.
+   * Replaces tabs, which YAML does not allow, with spaces. If other lines are indented with spaces,
+   * the nesting is ambiguous, so leading tabs are kept and the parser reports the first one.
    */
   private static String untabbed(String text) {
     if (text.indexOf('\t') < 0) {
@@ -113,7 +113,7 @@ public final class YamlReader {
           e.getContextMark().getLine() + 1,
           "this line has no key; write a colon and a space after the key, as in \"name: node-1\"");
     } else if (problem.contains("undefined alias")) {
-      // The parser's words would repeat the value, which may be a password.
+      // Avoid the parser's message, because it would repeat the value, which may be a password.
       error(line, "a value begins with *, which YAML reads as an alias; put it in quotes");
     } else if (problem.contains("mapping values are not allowed")) {
       error(
@@ -126,7 +126,10 @@ public final class YamlReader {
     }
   }
 
-  /** In YAML, brackets without quotes are a list. */
+  /**
+   * Whether the line has an IPv6 address in brackets, which YAML reads as a list unless it is
+   * quoted.
+   */
   private static boolean bareV6(String line) {
     return BARE_V6.matcher(line).find();
   }

@@ -15,8 +15,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
 /**
- * Defragments etcd. Unlike those of {@link OperationCommand}, this command works on a companion
- * too.
+ * Defragments etcd. Unlike the commands of {@link OperationCommand}, this command also works on a
+ * companion.
  */
 @Component
 @CommandSpec(

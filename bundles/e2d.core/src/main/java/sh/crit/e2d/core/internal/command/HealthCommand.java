@@ -24,7 +24,10 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
-/** Runs the checks of this node, of a named one or of all. The result comes first. */
+/**
+ * Runs the health checks of this node, of a given node, or of all nodes. The overall result is
+ * printed first.
+ */
 @Component
 @CommandSpec(
     name = "health",
@@ -75,7 +78,10 @@ public final class HealthCommand implements Command {
     return health.checks().isEmpty() ? page.text() : page.gap().table(table).text();
   }
 
-  /** The same for several nodes. Each row has its node's name, so that it can be searched for. */
+  /**
+   * Formats the health of several nodes. Each row contains its node's name, so that the output can
+   * be searched.
+   */
   public static String text(List<NodeHealthView> nodes, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     TextTable table = new TextTable(List.of("NODE", "CHECK", "RESULT", "DETAIL"));

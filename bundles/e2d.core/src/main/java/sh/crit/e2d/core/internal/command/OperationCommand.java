@@ -130,7 +130,7 @@ public final class OperationCommand implements Command {
     if (kind != Kind.RESTART || subject.isEmpty()) {
       return Operations.give(nodeService, kind, subject, call);
     }
-    // A node checks by itself whether its restart is safe.
+    // Each node checks for itself whether its restart is safe.
     Nodes others = nodes.orElseThrow(() -> call.refused(NO_NODES));
     List<String> done =
         call.has("--all") ? others.restartAll(call.progress()) : others.restart(subject);

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Tells what the node would do next. */
+/** Shows what the node would do next. */
 @Component
 @CommandSpec(
     name = "plan",

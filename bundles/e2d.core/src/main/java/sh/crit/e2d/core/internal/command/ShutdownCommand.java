@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** Ends the node. {@code e2d stop} sends this command. */
+/** Stops the node. {@code e2d stop} sends this command. */
 @Component
 @CommandSpec(
     name = "shutdown",
@@ -39,9 +39,9 @@ public final class ShutdownCommand implements Command {
   }
 
   /**
-   * The answer.
+   * The result of the command.
    *
-   * @param stopped whether etcd has stopped; e2d then stops by itself
+   * @param stopped whether etcd has stopped; e2d then exits automatically
    */
   public record Stopped(boolean stopped) {}
 }

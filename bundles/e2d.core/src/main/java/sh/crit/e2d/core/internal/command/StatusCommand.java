@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** Tells the state of the node. */
+/** Shows the state of the node. */
 @Component
 @CommandSpec(name = "status", summary = "shows the state of the node", section = Section.STATE)
 public final class StatusCommand implements Command {
@@ -65,7 +65,10 @@ public final class StatusCommand implements Command {
     return snapshots.map(each -> each.state().newest()).map(field).orElse("");
   }
 
-  /** The time of the last stored change. A store that hangs must hardly delay the answer. */
+  /**
+   * Returns the time of the last stored change. The wait is short, so that a hanging store hardly
+   * delays the status.
+   */
   private String storedUntil() {
     return snapshots
         .flatMap(each -> each.outlook(Duration.ofSeconds(10), Duration.ofMillis(500)).restorable())

@@ -35,7 +35,7 @@ public final class StatusText {
   private StatusText() {}
 
   /**
-   * The whole text. It tells the time of the last stored change, unless that is empty.
+   * Formats the whole status, including the time of the last stored change if that is known.
    *
    * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
    * @param backupProblem what is wrong with that backup; empty if nothing is
@@ -149,7 +149,10 @@ public final class StatusText {
         part.records() ? "this node" : part.standsBy() ? part.recorder() : "none known");
   }
 
-  /** The most urgent health problem comes before its consequences, but after a lost quorum. */
+  /**
+   * Prints the most urgent health problem, ahead of its consequences. Only a lost quorum is
+   * mentioned before it.
+   */
   private static void problem(TextBuilder page, NodeStatusView view, HealthProblem first) {
     boolean quorum = !view.members().isEmpty();
     TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
@@ -165,7 +168,10 @@ public final class StatusText {
         .collect(Collectors.joining(" "));
   }
 
-  /** For people, "degraded" always means that clients can write. The state in JSON does not. */
+  /**
+   * Formats the state. In text output, "degraded" always means that clients can write; the DEGRADED
+   * state in JSON does not imply that.
+   */
   private static String state(NodeStatusView view, Assessment assessment) {
     String word =
         switch (view.state()) {
@@ -213,8 +219,9 @@ public final class StatusText {
   }
 
   /**
-   * Names the steps and no command, because {@code e2d upgrade} is refused before the first of
-   * them. A build without the next version is a trial, which has nothing to upgrade to.
+   * Returns a hint for an unsupported version. It points to the manual rather than to {@code e2d
+   * upgrade}, which is refused before the manual's first step. A build without the next version is
+   * a trial build, and gets no hint because it has nothing to upgrade to.
    */
   private static String support(String version, Predicate<String> bundled) {
     Matcher old = UNSUPPORTED.matcher(version);
@@ -229,7 +236,10 @@ public final class StatusText {
         : view.gossip() + (view.gossipSecured() ? " (encrypted)" : " (not encrypted)");
   }
 
-  /** Problems of certificates are among the warnings. */
+  /**
+   * Lists the expiry of each certificate. Certificate problems are shown among the warnings
+   * instead.
+   */
   private static String certificates(NodeStatusView view, TextLayout screen) {
     return view.certificates().stream()
         .map(c ->

@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 
-/** Tells in a companion's terms why etcd does not let it in. */
+/** Explains why etcd denies a companion access, in terms of the companion's settings. */
 final class AccessMistakes {
-  /** What Java says of a failed handshake, and what that means. The first that fits counts. */
+  /**
+   * Patterns of Java's TLS handshake errors, each with its explanation. The first match is used.
+   */
   private static final List<Map.Entry<String, String>> HANDSHAKES =
       List.of(
           Map.entry(
@@ -28,7 +30,10 @@ final class AccessMistakes {
 
   private AccessMistakes() {}
 
-  /** Returns the cause if that is the certificate or the login, which waiting does not fix. */
+  /**
+   * Returns the cause of a failure if it is the certificate or the login, which waiting does not
+   * fix.
+   */
   static Optional<String> of(E2dException failure) {
     String text = failure.getMessage();
     for (Map.Entry<String, String> known : HANDSHAKES) {
@@ -47,7 +52,10 @@ final class AccessMistakes {
         : Optional.empty();
   }
 
-  /** A port with TLS only closes a plain connection, as a member does that is ending. */
+  /**
+   * Adds a hint to use https if a plain connection was closed. A TLS-only port does that, but so
+   * does a member that is stopping.
+   */
   static String withHint(E2dException failure) {
     String text = failure.getMessage();
     boolean plain = text.startsWith("http://") && text.contains("connection ended");

@@ -10,8 +10,9 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Recognizes load balancers among the configured endpoints. The next request to one may reach
- * another member, so it must not stand for the member that has just answered there.
+ * Recognizes load balancers among the configured endpoints. The next request to a load balancer may
+ * reach another member, so its URL must not be used to address the member that has just answered
+ * there.
  */
 final class Balancers {
   /** Members on different machines can all advertise the same loopback address, as with k0s. */
@@ -26,7 +27,10 @@ final class Balancers {
     this.configured = configured;
   }
 
-  /** A balancer answers as different members over time, or several members advertise it. */
+  /**
+   * Records an endpoint as a load balancer if different members answer there over time, or if
+   * several members advertise it.
+   */
   void learn(EndpointSurvey survey, ClusterReading cluster) {
     for (String url : survey.ofCluster(cluster.clusterId()).filter(configured::contains).toList()) {
       long id = survey.answers().get(url).memberId();

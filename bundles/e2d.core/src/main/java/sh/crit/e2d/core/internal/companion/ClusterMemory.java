@@ -15,15 +15,19 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
- * Keeps a companion's cluster in a file, for its next start. One thread at a time may use it.
+ * Saves the cluster that a companion follows in a file, for its next start. Not thread-safe.
  *
- * <p>It lies in the data directory, so a new pod of the chart knows only the configured endpoints.
+ * <p>The file is stored in the data directory, so a new pod of the Helm chart knows only the
+ * configured endpoints.
  */
 final class ClusterMemory {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMemory.class);
 
-  /** A mere rise of the revision is saved only this often, because the disk may be etcd's. */
+  /**
+   * If only the revision has increased, the file is saved only once in this many rounds, because
+   * etcd may use the same disk.
+   */
   private static final int ROUNDS = 20;
 
   private final Path file;
@@ -34,8 +38,8 @@ final class ClusterMemory {
   /**
    * The content of the file.
    *
-   * @param endpoints those that were configured
-   * @param former none or one
+   * @param endpoints the endpoints that were configured
+   * @param former the previous cluster, if any; at most one element
    */
   record Saved(List<String> endpoints, ClusterReading followed, List<PreviousCluster> former) {
     Saved {
@@ -57,7 +61,10 @@ final class ClusterMemory {
     this.configured = configured;
   }
 
-  /** Whoever takes an endpoint out of the configuration may mean another cluster. */
+  /**
+   * Loads the saved cluster. It is ignored if an endpoint was removed from the configuration,
+   * because the user may then mean another cluster.
+   */
   Optional<Saved> load() {
     try {
       return Optional.ofNullable(Gsons.COMPACT.fromJson(Files.readString(file), Saved.class))

@@ -21,19 +21,21 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * Finds a member of somebody else's cluster to read from. One thread at a time may use it.
+ * Finds a member of an externally managed cluster to read from. Not thread-safe.
  *
- * <p>It stays with the cluster that it follows, also after a restart, and through members that only
- * the member list has named. Only when that cluster is gone does it accept the one at the
- * configured endpoints. IDs do not tell them apart: an initial member that restarts empty gets its
- * previous IDs again. But its revision has gone back, and it does not list the others.
+ * <p>The tracker stays with the cluster that it follows, even after a restart, and also uses
+ * members known only from the member list. Only when that cluster is gone does it accept the
+ * cluster at the configured endpoints. IDs do not distinguish the two, because an initial member
+ * that restarts empty gets its previous IDs again. Such a member is recognized by its lower
+ * revision, and by not listing the other members.
  */
 final class ClusterTracker {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTracker.class);
 
   /**
-   * Two clusters are a mistake in a new configuration if they show so soon. Later they only warn.
+   * If a new configuration shows two clusters within this many rounds, it is refused as a mistake.
+   * Later, two clusters only cause a warning.
    */
   private static final int FIRST_ROUNDS = 10;
 
@@ -63,17 +65,20 @@ final class ClusterTracker {
     previous = saved.flatMap(all -> all.former().stream().findFirst());
   }
 
-  /** Asks the endpoints, and waits some seconds for those that are silent. */
+  /** Polls the endpoints, and waits some seconds for those that are unreachable. */
   ClusterView look() {
     EndpointSurvey survey = new EndpointSurvey(client, urls());
     if (rounds++ == 0 && !survey.answers().keySet().containsAll(urls())) {
-      // The first call has to load the classes of TLS.
+      // Retry once, because the first request has to load the TLS classes.
       survey = new EndpointSurvey(client, urls());
     }
     return judge(survey);
   }
 
-  /** The configured endpoints come first, in their order, except for load balancers. */
+  /**
+   * Returns the URLs to poll. The configured endpoints come first, in their order, except for load
+   * balancers.
+   */
   private List<String> urls() {
     Stream<String> listed =
         Stream.concat(followed.stream(), previous.map(PreviousCluster::last).stream())
@@ -114,7 +119,10 @@ final class ClusterTracker {
         .orElseGet(() -> withoutQuorum(survey));
   }
 
-  /** A cluster that was left does not continue its successor, although it may list its members. */
+  /**
+   * Whether a URL belongs to the previous cluster. That cluster must not count as a continuation of
+   * its successor, although it may list the successor's members.
+   */
   private boolean isPrevious(EndpointSurvey survey, ClusterReading last, String url) {
     return last.member(survey.answers().get(url).memberId()).isEmpty()
         && !configured.contains(url)
@@ -137,7 +145,9 @@ final class ClusterTracker {
     }
   }
 
-  /** Of the readings that have not gone back, returns the one that keeps most of the members. */
+  /**
+   * Of the readings whose revision has not decreased, returns the one that keeps the most members.
+   */
   private static Optional<ClusterReading> continued(EndpointSurvey survey, ClusterReading last) {
     List<ClusterReading> changed = new ArrayList<>();
     for (String url : survey.ofCluster(last.clusterId()).toList()) {
@@ -159,7 +169,10 @@ final class ClusterTracker {
     return now.revision() < last.revision() || strangers.contains(now.endpoint());
   }
 
-  /** A cluster is not gone during an election, or while a member has data that its rival lacks. */
+  /**
+   * Returns a view that stays with the followed cluster if it is not gone: it may be holding an
+   * election, or a member may have data that the new cluster lacks.
+   */
   private Optional<ClusterView> stay(
       EndpointSurvey survey, ClusterReading last, ClusterReading now) {
     List<String> alive =
@@ -220,7 +233,8 @@ final class ClusterTracker {
                       + " stop the wrong one, or correct companion.endpoints")
                   .formatted(now.endpoint(), String.join(", ", strangers))));
     }
-    // A member that is merely down has a warning of its own.
+    // Suggest other endpoints only if all members answer. A member that is down has its own
+    // warning.
     List<String> found =
         now.members().stream().flatMap(member -> survey.ofMember(now, member).limit(1)).toList();
     if (found.size() == now.members().size()
@@ -234,7 +248,9 @@ final class ClusterTracker {
 
   /** A member without a quorum is still backed up, because it may have the last good data. */
   private ClusterView withoutQuorum(EndpointSurvey survey) {
-    // The other members' certificates need not fit, but all have the same users.
+    // Certificate errors count only at the configured endpoints, because the other members'
+    // certificates need not match. Login errors count everywhere, because all members have the same
+    // users.
     Stream<E2dException> logins =
         survey.failures(urls()).filter(e -> e.getMessage().contains("etcd.user"));
     Optional<String> mistake =

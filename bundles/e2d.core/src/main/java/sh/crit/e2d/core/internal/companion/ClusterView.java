@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.notice.WarningCode;
 /**
  * What a companion has seen of its cluster in one round.
  *
- * @param last the latest reading through a quorum, which is of this round if the state is RUNNING
+ * @param last the latest quorum reading, which is from this round if the state is RUNNING
  * @param source the client URL of the member to read from; empty for none
- * @param answers the status of each endpoint that has answered, also of other clusters
+ * @param answers the status of each endpoint that has answered, including those of other clusters
  */
 record ClusterView(
     NodeStatus state,
@@ -64,14 +64,17 @@ record ClusterView(
         .orElse("");
   }
 
-  /** Prefers the ID, because all members may have the same client URL. */
+  /**
+   * Whether the member is the source. Compares by ID if possible, because all members may have the
+   * same client URL.
+   */
   private boolean isSource(Member member, ClusterReading cluster) {
     return own()
         .map(status -> status.memberId() == member.id())
         .orElseGet(() -> member.isServedAt(cluster.endpoint()));
   }
 
-  /** The alarms for which etcd takes no writes, with what its owner can do. */
+  /** The alarms that make etcd reject writes, each with a remedy. */
   List<Notice> alarms() {
     String problems = own().map(status -> status.problems().toString()).orElse("");
     List<Notice> alarms = new ArrayList<>();
@@ -90,7 +93,7 @@ record ClusterView(
     return alarms;
   }
 
-  /** The members that answer this node, and are cut off from the others that have a quorum. */
+  /** Reports the members that answer this node but are cut off from the quorum. */
   List<HealthProblem> leaderless() {
     return current().stream()
         .filter(all -> all.leaderId() != 0)

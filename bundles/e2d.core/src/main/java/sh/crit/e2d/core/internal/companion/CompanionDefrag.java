@@ -32,7 +32,10 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 public final class CompanionDefrag {
   private static final Logger LOG = LoggerFactory.getLogger(CompanionDefrag.class);
 
-  /** After a refusal. Each attempt asks for every lease, and there may be very many. */
+  /**
+   * The delay after a refused attempt. Each attempt queries every lease, and there may be very
+   * many.
+   */
   private static final Duration RETRY = Duration.ofMinutes(1);
 
   private final Parts parts;
@@ -43,10 +46,10 @@ public final class CompanionDefrag {
   private volatile Optional<String> warning = Optional.empty();
 
   /**
-   * What defragmentation needs.
+   * The dependencies of defragmentation.
    *
    * @param lock must work in a full database, and allow renewals from several threads
-   * @param disk the space beside the database of this machine's member, if that is known
+   * @param disk the space on the disk of this machine's member, if that is known
    */
   public record Parts(
       String name,
@@ -62,7 +65,10 @@ public final class CompanionDefrag {
       return Duration.ofNanos(nanos.getAsLong() - begin);
     }
 
-    /** A member that sends a snapshot would stay blocked until its end. */
+    /**
+     * Checks that the cluster is healthy and that no snapshot is being sent. A member that
+     * defragments while it sends a snapshot would stay blocked until the snapshot is complete.
+     */
     HealthyCluster ready(ClusterReading known) throws E2dException {
       HealthyCluster cluster = HealthyCluster.require(client, known);
       if (cluster.urls().stream().anyMatch(client::isSendingSnapshot)) {
@@ -75,7 +81,10 @@ public final class CompanionDefrag {
       return cluster;
     }
 
-    /** This machine stands for the others, whose disks a companion cannot see. */
+    /**
+     * Checks the free disk space. A companion cannot see the other members' disks, so this
+     * machine's disk is taken as representative.
+     */
     void requireDisk(DefragTarget member) throws E2dException {
       Optional<DiskSpace> space = disk.get();
       if (space.isEmpty()) {
@@ -100,7 +109,7 @@ public final class CompanionDefrag {
     this.window = window;
   }
 
-  /** Plans to defragment every voter, and changes nothing. Any thread may call. */
+  /** Plans to defragment every voter, and changes nothing. Thread-safe. */
   public PreparedOperation prepare(
       ClusterReading known, boolean withoutBackup, Consumer<String> progress) throws E2dException {
     HealthyCluster cluster = HealthyCluster.require(parts.client(), known);
@@ -175,9 +184,9 @@ public final class CompanionDefrag {
   }
 
   /**
-   * Defragments the members that need it, if the window is open. Of the companions that share a
-   * store only the recorder does, because it knows when a backup is being read. One thread at a
-   * time may call, and may be blocked for minutes.
+   * Defragments the members that need it, if the maintenance window is open. If several companions
+   * share a store, only the recorder does this, because it knows when a backup is being read. Not
+   * thread-safe, and may block for minutes.
    */
   public void maintain(ClusterReading known) {
     boolean resting = refusedNanos.filter(at -> parts.since(at).compareTo(RETRY) < 0).isPresent();
@@ -191,7 +200,8 @@ public final class CompanionDefrag {
       if (!full && cluster.voters().stream().noneMatch(voter -> voter.file().isFragmented())) {
         warning = Optional.empty();
       } else if (permitted && (full || cluster.voters().stream().anyMatch(this::isDue))) {
-        // A full database counts its free pages only after a write, which taking the lock is.
+        // Continue for a full database even if it does not look fragmented: etcd counts its free
+        // pages only after a write, and taking the lock is such a write.
         defragment(cluster);
         warning = Optional.empty();
       }
@@ -210,7 +220,7 @@ public final class CompanionDefrag {
   }
 
   private void requireHarmless(HealthyCluster cluster) throws E2dException {
-    // A full cluster accepts no writes, which is worse than a lost lease.
+    // Skip the checks for a full cluster: it accepts no writes, which is worse than a lost lease.
     if (!cluster.leader().isFull()) {
       parts.requireDisk(cluster.leader());
       Optional<String> risk = endangeredLease(cluster);
@@ -228,7 +238,8 @@ public final class CompanionDefrag {
       pass.run(voter -> isOpen() && isDue(voter), () -> requireHarmless(cluster));
     } catch (E2dException e) {
       if (e.code() != ErrorCode.REFUSED_FOR_NOW && !pass.begun().isEmpty()) {
-        // What has failed on one member, such as a full disk, would fail on the next one too.
+        // Count the attempt for all voters, because a failure such as a full disk would repeat on
+        // the next member.
         cluster.voters().forEach(voter -> attemptNanos.put(voter.id(), now));
       }
       throw e;
@@ -237,7 +248,10 @@ public final class CompanionDefrag {
     }
   }
 
-  /** Needs neither the window nor healthy members, because it only cleans up after a companion. */
+  /**
+   * Removes a lock that a companion left behind. This is only cleanup, so it needs neither the
+   * maintenance window nor healthy members.
+   */
   public void removeLeftoverLock(ClusterReading known) {
     try {
       parts.lock().removeLeftovers(known.endpoint(), HealthyCluster.DEADLINE);
@@ -256,7 +270,10 @@ public final class CompanionDefrag {
         && (last == null || parts.since(last).compareTo(voter.file().pause(voter.isFull())) >= 0);
   }
 
-  /** Why the last attempt in the window failed, for as long as the database needs one. */
+  /**
+   * Why the last attempt in the maintenance window failed; empty once the database needs no
+   * defragmentation.
+   */
   public Optional<String> warning() {
     return warning;
   }

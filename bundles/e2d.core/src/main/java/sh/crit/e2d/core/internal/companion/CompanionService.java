@@ -51,11 +51,11 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * The e2d process of a companion. It asks a cluster that somebody else runs how it is, and changes
- * it only for {@code undelete} and for defragmentation. Any thread may call.
+ * The node service of a companion. It monitors an externally managed cluster, and changes it only
+ * for {@code undelete} and for defragmentation. Thread-safe.
  *
- * <p>It sees only what etcd tells its clients: members that are silent, far behind or cut off,
- * alarms and the quota.
+ * <p>It sees only what etcd reports to its clients: members that are unreachable, far behind or cut
+ * off, alarms and the quota.
  */
 public final class CompanionService implements NodeService {
 
@@ -68,10 +68,10 @@ public final class CompanionService implements NodeService {
   private volatile Round round = new Round(ClusterView.NONE, List.of(), List.of(), List.of());
 
   /**
-   * What a companion is made of.
+   * The settings and dependencies of a companion.
    *
    * @param cert the file of its client certificate
-   * @param stop ends the node
+   * @param stop stops the node
    */
   public record Setup(
       String name,
@@ -103,7 +103,7 @@ public final class CompanionService implements NodeService {
     confirmations = new Confirmations(setup.clock());
   }
 
-  /** Asks the cluster, which takes some seconds if a member is silent. */
+  /** Polls the cluster, which takes some seconds if a member is unreachable. */
   public synchronized void look() {
     ClusterView view = tracker.look();
     List<MemberView> members =
@@ -111,7 +111,8 @@ public final class CompanionService implements NodeService {
             .map(all -> memberReport.of(all, any -> Optional.empty()))
             .map(all -> HiddenMembers.mark(all, view.answers()))
             .orElse(List.of());
-    // Every election leaves members without a leader for a moment.
+    // Report only members that were also leaderless in the previous round, because every election
+    // briefly leaves members without a leader.
     List<HealthProblem> lasting =
         view.leaderless().stream().filter(round.view().leaderless()::contains).toList();
     List<HealthProblem> healthProblems = members.isEmpty() ? List.of() : stragglers.addTo(lasting);
@@ -133,7 +134,7 @@ public final class CompanionService implements NodeService {
     view.current().ifPresent(setup.defrag()::maintain);
   }
 
-  /** Tells the last round, and asks nobody. */
+  /** Returns the status of the last round, without contacting etcd. */
   @Override
   public NodeStatusView nodeStatus() {
     Round last = round;
@@ -171,7 +172,10 @@ public final class CompanionService implements NodeService {
         backups.of(clusterId(view)));
   }
 
-  /** After the loss of the cluster, the history of its backups tells what to restore. */
+  /**
+   * Returns the cluster ID, or else that of the newest backup, so that the backups still show what
+   * to restore after the cluster is lost.
+   */
   private String clusterId(ClusterView view) {
     return view.clusterId()
         .map(HexId::format)
@@ -293,7 +297,7 @@ public final class CompanionService implements NodeService {
     return confirmations.past();
   }
 
-  /** Ends only this node. */
+  /** Stops only this node, not etcd. */
   @Override
   public void shutdown() {
     setup.snapshots().get().ifPresent(Snapshots::storeChanges);

@@ -18,7 +18,10 @@ final class DefragSpeed {
     last = new Measurement(file.inUse(), (double) taken.toMillis() / file.copyTime().toMillis());
   }
 
-  /** A much smaller database can show that the machine is slow, but not that it is fast. */
+  /**
+   * Estimates how long clients are blocked. A measurement from a much smaller database can raise
+   * the estimate, but not lower it.
+   */
   Duration pause(DatabaseFile file) {
     Measurement known = last;
     boolean comparable = known.inUse() >= file.inUse() / 2;
@@ -27,8 +30,9 @@ final class DefragSpeed {
   }
 
   /**
-   * The longest lease that a client may give up. A member answers no keep-alive while it
-   * defragments, and etcd's Go client stays with it. A third of the lease may be over before.
+   * Returns the longest TTL at which a client may lose its lease. A member answers no keep-alives
+   * while it defragments, and etcd's Go client does not switch to another member. A third of the
+   * TTL may already have passed.
    */
   Duration endangeredTtl(DatabaseFile file) {
     return pause(file).multipliedBy(SAFETY_FACTOR * 3).dividedBy(2);

@@ -21,12 +21,18 @@ record DefragTarget(String name, String url, MemberStatus status) {
     return status.problems().stream().anyMatch(problem -> problem.contains("NOSPACE"));
   }
 
-  /** Whether waiting would be worse than an evicted pod. */
+  /**
+   * Whether the database is full or nearly full, so that waiting would be worse than risking a pod
+   * eviction.
+   */
   boolean isUrgent() {
     return isFull() || (reportsQuota() && file().nearQuota());
   }
 
-  /** If the quota is only assumed, a file that has shrunk by a twentieth has space too. */
+  /**
+   * Whether the database has space again. If etcd does not report its quota, it is also enough that
+   * the file has shrunk by 5%.
+   */
   boolean hasSpace(long sizeWhenFull) {
     return file().hasSpace() || (!reportsQuota() && status.dbSize() <= sizeWhenFull / 20 * 19);
   }

@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
-/** What the endpoints answer in one round. One thread at a time may use it. */
+/** The answers of the endpoints in one round. Not thread-safe. */
 final class EndpointSurvey {
 
   private static final Duration DEADLINE = Duration.ofSeconds(3);
@@ -30,7 +30,7 @@ final class EndpointSurvey {
   private final Map<String, E2dException> failures = new ConcurrentHashMap<>();
   private final Map<String, Optional<ClusterReading>> readings = new HashMap<>();
 
-  /** Asks all for their status, and waits some seconds for those that are silent. */
+  /** Requests the status of all URLs, and waits some seconds for those that are unreachable. */
   EndpointSurvey(EtcdCluster client, List<String> urls) {
     this.client = client;
     Map<String, CompletableFuture<Optional<MemberStatus>>> asked = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ final class EndpointSurvey {
     }
   }
 
-  /** They are in the order of the URLs. */
+  /** The status of each endpoint that answered, in the order of the URLs. */
   Map<String, MemberStatus> answers() {
     return answers;
   }
@@ -56,7 +56,7 @@ final class EndpointSurvey {
     return urls.stream().map(failures::get).filter(Objects::nonNull);
   }
 
-  /** Reads through the quorum of an endpoint that has answered, at most once. */
+  /** Does a quorum read through an endpoint that has answered. The result is cached. */
   Optional<ClusterReading> read(String url) {
     return answers.containsKey(url) ? readings.computeIfAbsent(url, this::ask) : Optional.empty();
   }
@@ -89,7 +89,7 @@ final class EndpointSurvey {
     return ofCluster(cluster.clusterId()).filter(url -> answers.get(url).memberId() == member.id());
   }
 
-  /** Returns the one with the highest revision, and the first among equals; empty for none. */
+  /** Returns the URL with the highest revision, or the first in a tie; empty for none. */
   String freshest(Stream<String> urls) {
     return urls.reduce(
             (best, url) -> answers.get(url).revision() > answers.get(best).revision() ? url : best)
@@ -107,7 +107,7 @@ final class EndpointSurvey {
       return true;
     }
     MemberStatus source = answers.get(cluster.endpoint());
-    // An election gives different leaders too, but then the two members list each other.
+    // Members also report different leaders during an election, but then they list each other.
     return status.leaderId() != 0
         && status.leaderId() != source.leaderId()
         && read(url)
@@ -117,14 +117,17 @@ final class EndpointSurvey {
             .isPresent();
   }
 
-  /** Tells which cluster each of these endpoints has. */
+  /** Describes which cluster each of these endpoints belongs to. */
   String describe(List<String> urls) {
     return urls.stream()
         .map(url -> url + " belongs to " + HexId.format(answers.get(url).clusterId()))
         .collect(Collectors.joining(", "));
   }
 
-  /** Gives members the configured URLs at which they answer, because their own may be closed. */
+  /**
+   * Replaces each member's client URLs with the configured URLs at which it answers, because the
+   * advertised ones may be unreachable.
+   */
   ClusterReading reachable(ClusterReading cluster, List<String> configured) {
     List<Member> members = new ArrayList<>();
     for (Member member : cluster.members()) {

@@ -18,9 +18,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
  * A companion's cluster at a moment when every member was healthy and had caught up.
  *
  * <p>A member does not answer while it defragments. So this check also holds back the next
- * companion when one has died or timed out, and its lock has expired while etcd is still working.
+ * companion if the previous one has died or timed out, and its lock has expired while etcd is still
+ * defragmenting.
  *
- * @param voters the leader comes last
+ * @param voters the voters, with the leader last
  */
 record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
   static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -29,7 +30,7 @@ record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
   private static final long LEARNER_LAG = 1000;
 
   /**
-   * Asks every member.
+   * Checks the health of every member.
    *
    * @param known an earlier reading, whose members may have the configured URLs
    * @throws E2dException REFUSED_FOR_NOW if waiting may help
@@ -89,7 +90,10 @@ record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
         .orElseGet(() -> notNow(label(member) + " is unreachable, or is being defragmented"));
   }
 
-  /** The cluster and its members. Sizes and the leader may change between plan and confirmation. */
+  /**
+   * Identifies the cluster and its members for a plan. Sizes and the leader are left out, because
+   * they may change between plan and confirmation.
+   */
   static String basis(ClusterReading reading) {
     return reading.clusterId()
         + " "
@@ -113,7 +117,7 @@ record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
     return voters.get(voters.size() - 1);
   }
 
-  /** The leader comes first, because it is the last to stop answering. */
+  /** The voters' URLs. The leader comes first, because it is the last to stop answering. */
   List<String> urls() {
     return Stream.concat(Stream.of(leader()), voters.stream())
         .map(DefragTarget::url)

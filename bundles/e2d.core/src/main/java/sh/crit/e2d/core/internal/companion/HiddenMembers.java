@@ -8,16 +8,16 @@ import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Recognizes members that this machine cannot ask, because they advertise only a shared URL. That
- * is a load balancer's, or a loopback address as with k0s.
+ * Recognizes members that this machine cannot contact, because they advertise only a shared URL:
+ * that of a load balancer, or a loopback address as with k0s.
  */
 final class HiddenMembers {
   private HiddenMembers() {}
 
   /**
-   * Gives them the status UNKNOWN instead of UNREACHABLE.
+   * Gives hidden members the status UNKNOWN instead of UNREACHABLE.
    *
-   * @param answers by client URL
+   * @param answers the statuses by client URL
    */
   static List<MemberView> mark(List<MemberView> members, Map<String, MemberStatus> answers) {
     return members.stream()

@@ -9,15 +9,19 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * A cluster that a companion has left while a majority of it was silent, so that it may return.
+ * A cluster that a companion stopped following while a majority of it was unreachable, and that may
+ * therefore return.
  *
- * @param preferred whether the companion then goes back to it, because its successor does not
- *     continue its data
- * @param seenMillis when it was left, or has last answered
+ * @param preferred whether the companion switches back if it returns, because its successor does
+ *     not continue its data
+ * @param seenMillis when the companion left it, or when it last answered
  */
 record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) {
 
-  /** Machines that are gone make each round slow, so they are not asked for ever. */
+  /**
+   * How long an unreachable previous cluster is polled. This is limited because machines that are
+   * gone slow down each round.
+   */
   private static final Duration AWAITED = Duration.ofDays(1);
 
   PreviousCluster {
@@ -34,7 +38,7 @@ record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) 
         .toList();
   }
 
-  /** Returns what is still to be awaited of it after a round. */
+  /** Returns the updated record after a round; empty if the cluster is not expected to return. */
   Optional<PreviousCluster> after(EndpointSurvey survey, ClusterReading followed, long nowMillis) {
     List<Member> out = leftOut(last, followed);
     boolean answers =

@@ -40,7 +40,7 @@ final class RollingDefrag {
   private final List<String> done = new ArrayList<>();
   private int transfers;
 
-  /** Ends the pass by throwing. */
+  /** A check that aborts the pass by throwing. */
   interface Guard {
     void check() throws E2dException;
   }
@@ -94,7 +94,7 @@ final class RollingDefrag {
         if (!begun.isEmpty() && begun.size() < before.voters().size()) {
           guard.check();
         }
-        // Listing may take long, so it comes before the health check.
+        // Listing the leases may take long, so it comes before the health check.
         Map<Long, Duration> leases = client.leases(before.leader().url(), SHORT_LEASE, DEADLINE);
         HealthyCluster now = awaitReady();
         Optional<DefragTarget> next =
@@ -123,7 +123,10 @@ final class RollingDefrag {
     }
   }
 
-  /** Rests first, so that clients get the answers that the previous member has held back. */
+  /**
+   * Waits until the cluster is ready. Pauses first, so that clients get the responses that the
+   * previous member has delayed.
+   */
   private HealthyCluster awaitReady() throws E2dException {
     long begin = parts.nanos().getAsLong();
     while (true) {
@@ -141,7 +144,10 @@ final class RollingDefrag {
     }
   }
 
-  /** A leader that defragments renews no leases, and lets them expire. */
+  /**
+   * Moves the leadership away, because a leader that defragments renews no leases and lets them
+   * expire.
+   */
   private void transferLeadership(HealthyCluster now) throws E2dException {
     if (++transfers > MAX_TRANSFERS) {
       throw HealthyCluster.refused("the leadership keeps returning to " + now.leader().name());
@@ -177,7 +183,10 @@ final class RollingDefrag {
                 HumanText.millis(parts.since(begin).toMillis())));
   }
 
-  /** Renews each lease whose keep-alive is overdue if its client uses the blocked member. */
+  /**
+   * Renews each lease whose keep-alive would be overdue if its client were connected to the blocked
+   * member.
+   */
   private void keepAlive(DefragTarget leader, Map<Long, Duration> leases, long begin) {
     try {
       for (Map.Entry<Long, Duration> lease : leases.entrySet()) {

@@ -73,7 +73,10 @@ final class Announcement {
         !config.spec().keepsVolume());
   }
 
-  /** Left out while etcd runs: the other nodes do not need it, and it would be outdated. */
+  /**
+   * Returns the state of the backup store to announce. Empty while etcd runs, because the other
+   * nodes do not need it and it would be outdated.
+   */
   private static Optional<BackupState> backup(
       EngineConfig config, Observation seen, Optional<Decision> decision) {
     List<String> rejected =
@@ -92,7 +95,10 @@ final class Announcement {
                 .rejecting(rejected));
   }
 
-  /** The state that the operator has not chosen is announced as rejected, also by 1.1.0. */
+  /**
+   * Returns the newest backup if the operator has chosen another one. It is announced as rejected,
+   * also by 1.1.0.
+   */
   private static Optional<String> passedOver(BackupState store) {
     return store
         .choice()

@@ -21,7 +21,10 @@ import sh.crit.e2d.internal.notice.Notice;
  * decision thread, read from any thread.
  */
 final class DecisionHistory {
-  /** Operators know these lines, and set their level, by the engine's name. */
+  /**
+   * Logs under the engine's name, because operators know these lines and set their level by that
+   * name.
+   */
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   private static final int KEPT = 200;
@@ -37,7 +40,7 @@ final class DecisionHistory {
   private long round;
   private boolean served;
 
-  /** Counts a round, and records and logs its decision if that is new. */
+  /** Counts a round, and records and logs its decision if it differs from the last one. */
   void decided(Instant time, EngineState state) {
     round++;
     Decision decision = state.decision();
@@ -72,7 +75,7 @@ final class DecisionHistory {
 
   /**
    * Adds the decision if it differs from the last one, and returns whether it did. A repeated step,
-   * or the pause between two attempts, is no difference.
+   * or the pause between two attempts, does not count as a difference.
    */
   private synchronized boolean add(Instant time, Decision decision, Supplier<List<String>> facts) {
     Optional<Decision> before = last;
@@ -110,7 +113,7 @@ final class DecisionHistory {
     return true;
   }
 
-  /** Adds a step that the operator ordered. The next decision is always added. */
+  /** Adds a step that the operator requested. The next decision is always added. */
   synchronized void ordered(Instant time, Step step) {
     last = Optional.empty();
     lastSummary = "";
@@ -134,7 +137,10 @@ final class DecisionHistory {
     }
   }
 
-  /** Compares exactly. That is fast, and enough for nearly all rounds of a healthy node. */
+  /**
+   * Whether two decisions are exactly equal. This check is fast, and enough for nearly all rounds
+   * of a healthy node.
+   */
   private static boolean isRepetition(Decision one, Decision other) {
     return one.situation() == other.situation()
         && one.status() == other.status()

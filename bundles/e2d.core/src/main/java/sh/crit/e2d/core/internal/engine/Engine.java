@@ -34,15 +34,16 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.node.ExplanationView;
 
 /**
- * The control loop: observes, lets the brain decide, carries out at most one step, and tells the
- * peers. The scheduler's decision thread owns all state; other threads only see {@link #snapshot}.
+ * The control loop: observes, lets the brain decide, carries out at most one step, and announces
+ * the result to the peers. The scheduler's decision thread owns all state; other threads only see
+ * {@link #snapshot}.
  */
 public final class Engine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   private static final Duration START_RETRY = Duration.ofSeconds(5);
 
-  /** A node that cannot listen for so long decides without the others. */
+  /** A node that has been unable to join gossip for this long decides without the other nodes. */
   private static final long DEAF_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final EngineParts parts;
@@ -170,7 +171,10 @@ public final class Engine implements AutoCloseable {
         .ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
   }
 
-  /** If saving fails, the node decides nevertheless, and tries again after the next reading. */
+  /**
+   * Saves what the observation shows about the data. If saving fails, the node still decides, and
+   * retries after the next reading of the data.
+   */
   private void rememberData(Observation seen) {
     if (observer.data().atNanos() == unsavedNanos) {
       return;
@@ -224,7 +228,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Carries out an ordered step between two of the node's own.
+   * Carries out a step that the operator requested, between the node's own steps.
    *
    * @return completes when the step is done, or with its failure
    */
@@ -241,21 +245,27 @@ public final class Engine implements AutoCloseable {
     return done;
   }
 
-  /** Takes the backup store from its owner by an operation. */
+  /** Takes over the backup store from its owner, at the operator's request. */
   public CompletableFuture<Void> takeStore() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     scheduler.execute(() -> observer.owner().takeOver(config, done));
     return done;
   }
 
-  /** Takes one turn in asking through the store whether the cluster has a quorum elsewhere. */
+  /**
+   * Runs one turn of the store's ownership protocol to find out whether the cluster has a quorum
+   * elsewhere.
+   */
   public CompletableFuture<StoreStanding> probeQuorum() {
     CompletableFuture<StoreStanding> done = new CompletableFuture<>();
     scheduler.execute(() -> observer.owner().probe(done));
     return done;
   }
 
-  /** Refuses to save before the saved state was read, because that would overwrite the promises. */
+  /**
+   * Runs a task once no step is in progress. Refuses before the saved state has been read, because
+   * saving then would overwrite the recorded promises.
+   */
   private void whenIdle(CompletableFuture<Void> done, Runnable task) {
     if (!ready || stopping || triggers.isClosed()) {
       String why = ready ? "this node is stopping" : "this node has not started: " + startProblem;
@@ -326,8 +336,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Asks the platform whether this node stops because its machine goes, and leaves the cluster if
-   * so.
+   * Asks the platform whether this node is stopping because its machine is being terminated, and
+   * leaves the cluster if so.
    *
    * @return completes with that answer when the node has left, or waiting longer is of no use
    */
@@ -341,7 +351,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Stops deciding, and tells the peers that this node is stopping.
+   * Stops making decisions, and announces to the peers that this node is stopping.
    *
    * @return completes when no step is in progress any more
    */
@@ -366,7 +376,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * What is wrong with the present nodes, the most urgent first; current also while a step hangs.
+   * The health problems of the reachable nodes, the most urgent first. Updated even while a step
+   * hangs.
    */
   public List<HealthProblem> healthProblems() {
     return healthProblems;
@@ -383,7 +394,10 @@ public final class Engine implements AutoCloseable {
     return startProblem;
   }
 
-  /** Whether that problem is data whose adoption the operator has to confirm. */
+  /**
+   * Whether the engine could not start because the operator has to confirm the adoption of existing
+   * data.
+   */
   public boolean isAdoptionRefused() {
     return adoptionRefused;
   }
@@ -392,7 +406,10 @@ public final class Engine implements AutoCloseable {
     return history.newest(limit);
   }
 
-  /** What the brain decides now, also if only the pause after a failure keeps it from acting. */
+  /**
+   * Returns what the brain would decide now, including a step that is only held back by the pause
+   * after a failure.
+   */
   public Optional<Decision> plan() {
     return snapshot.map(of -> decisionMaker.plan(config.spec(), of, scheduler.nanos()));
   }
@@ -415,7 +432,10 @@ public final class Engine implements AutoCloseable {
     scheduler.execute(this::round);
   }
 
-  /** What keeps this node's steps and orders apart from those of the others without a lock. */
+  /**
+   * Returns the coordinator that keeps this node's steps and operations from overlapping with those
+   * of other nodes, without a lock.
+   */
   public Turn turn() {
     return turn;
   }
@@ -425,12 +445,12 @@ public final class Engine implements AutoCloseable {
     return corruptionReported;
   }
 
-  /** Whether the loop has ended, so that {@link #snapshot} no longer changes. */
+  /** Whether the loop has stopped, so that {@link #snapshot} does not change any more. */
   public boolean isClosed() {
     return triggers.isClosed();
   }
 
-  /** Ends the loop; etcd keeps running. */
+  /** Stops the loop; etcd keeps running. */
   @Override
   public void close() {
     triggers.close();

@@ -18,17 +18,17 @@ import sh.crit.e2d.internal.files.NodeFiles;
 /**
  * The configuration of the engine.
  *
- * @param name the configured member name; empty to keep the current one or make one up
- * @param instance random, new at each start
- * @param machine tells this machine from copies of it
+ * @param name the configured member name; empty to keep the current one or generate one
+ * @param instance a random ID, new at each start
+ * @param machine an ID that distinguishes this machine from its clones
  * @param peerUrl advertised etcd peer URL
  * @param clientUrl advertised etcd client URL
  * @param gossip advertised gossip address
  * @param spec the cluster that the operator wants
  * @param backupUrl where backups are stored; empty for none
  * @param healthCheckInterval how often a node that has reached its goal checks the cluster
- * @param defragmenting whether the node defragments the database of its etcd by itself
- * @param maintenanceWindow confines that, unless the database is almost full
+ * @param defragmenting whether the node defragments the database of its etcd automatically
+ * @param maintenanceWindow restricts when it does so, unless the database is almost full
  */
 public record EngineConfig(
     String name,
@@ -45,8 +45,8 @@ public record EngineConfig(
   private static final String FILE_SCHEME = "file:";
 
   /**
-   * Names the store to other nodes if every node with this configuration sees the same store;
-   * otherwise empty.
+   * Returns an ID of the store for other nodes, if every node with this configuration sees the same
+   * store; otherwise empty.
    */
   public String sharedStore() {
     return backupUrl.isEmpty() || hasDirectoryStore()
@@ -61,7 +61,7 @@ public record EngineConfig(
   /**
    * Converts the properties of Config Admin.
    *
-   * @param instance tells this run of e2d from others
+   * @param instance distinguishes this run of e2d from others
    * @param secured whether gossip is encrypted and authenticated
    */
   public static EngineConfig of(CoreConfig config, String instance, boolean secured) {

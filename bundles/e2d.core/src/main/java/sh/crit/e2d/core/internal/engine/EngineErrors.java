@@ -16,7 +16,10 @@ public final class EngineErrors {
         : message.lines().findFirst().orElse(message);
   }
 
-  /** A step that runs out of memory has failed like any other, and is tried again. */
+  /**
+   * Wraps an Error in an exception, so that a step that runs out of memory fails like any other and
+   * is retried.
+   */
   public static Exception failure(Throwable thrown) {
     return thrown instanceof Exception exception
         ? exception
@@ -31,7 +34,7 @@ public final class EngineErrors {
     return failure instanceof E2dException known ? known.operation() : "core.step";
   }
 
-  /** Completes a result with a failure, or without one if that is null. */
+  /** Completes a future exceptionally, or normally if the failure is null. */
   static void complete(CompletableFuture<Void> done, Exception failure) {
     if (failure == null) {
       done.complete(null);
@@ -40,13 +43,13 @@ public final class EngineErrors {
     }
   }
 
-  /** etcd is no longer in the state that a step was decided on. */
+  /** Returns the error for a step that was decided on a state of etcd that has since changed. */
   public static E2dException outdated(String why) {
     return new E2dException(
         ErrorCode.PRECONDITION_FAILED, "core.confirm", "etcd", why + "; the node decides again");
   }
 
-  /** The data directory is not what a step was decided on. */
+  /** Returns the error for a step that was decided on a data directory that has since changed. */
   public static E2dException dataChanged(String message) {
     return new E2dException(ErrorCode.PRECONDITION_FAILED, "core.confirm", "data", message);
   }

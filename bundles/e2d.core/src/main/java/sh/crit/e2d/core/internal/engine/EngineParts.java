@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.measurements.MeasurementSource;
 
 /**
- * Everything that the engine works with.
+ * The dependencies of the engine.
  *
  * @param scheduler time and threads
  * @param process the local etcd
@@ -28,12 +28,12 @@ import sh.crit.e2d.internal.measurements.MeasurementSource;
  * @param lock allows one change of the cluster at a time
  * @param gossip the peers
  * @param discovery finds the addresses of peers
- * @param store keeps what must never be forgotten
+ * @param store persists the state that must survive a restart
  * @param restorer restores backups
  * @param preChangeBackup makes backups before risky changes
- * @param questions asks the other nodes
+ * @param questions sends requests to the other nodes
  * @param measurements measures this node
- * @param owner tells whose the backup store is
+ * @param owner finds out which cluster owns the backup store
  */
 public record EngineParts(
     Scheduler scheduler,
@@ -60,7 +60,7 @@ public record EngineParts(
     }
   }
 
-  /** The peers that were heard within the last seconds. */
+  /** The peers from which gossip was received within the last few seconds. */
   public List<NodeInfo> reachable() {
     long lately = scheduler.nanos() - REACHABLE.toNanos();
     return CompetingNodes.seenSince(lately, gossip.sightings());

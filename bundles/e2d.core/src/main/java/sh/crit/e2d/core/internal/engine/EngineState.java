@@ -12,12 +12,12 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  * @param atNanos its time on e2d's monotonic clock
  */
 public record EngineState(Decision decision, Observation seen, long atNanos) {
-  /** Whether this node is what it should be. */
+  /** Whether this node has reached its goal, the status RUNNING. */
   public boolean isAtGoal() {
     return decision.status() == NodeStatus.RUNNING;
   }
 
-  /** Whether it also waits for nothing. */
+  /** Whether this node has reached its goal and is not waiting for anything. */
   public boolean isAtRest() {
     return isAtGoal() && decision.waitingFor().isEmpty();
   }

@@ -25,11 +25,11 @@ record InitialState(
   private static final Logger LOG = LoggerFactory.getLogger(InitialState.class);
   private static final int NAME_DIGITS = 8;
 
-  /** Reads the disk, so it blocks. */
+  /** Reads the initial state from disk. Blocks. */
   static InitialState read(EngineConfig config, EngineParts parts) throws E2dException {
     NodeState saved = parts.store().load();
     if (!parts.process().state().running()) {
-      // Before any decision, because a step could change or move the data.
+      // Check before any decision is made, because a step could change or move the data.
       parts.process().binaryManager().checkAdoption();
     }
     parts.restorer().tidy();
@@ -49,8 +49,9 @@ record InitialState(
   }
 
   /**
-   * Whether the data may be that of a template on which a cluster of one was bootstrapped, while
-   * this machine is to be one of several. Every copy would be that same member.
+   * Whether the data may come from a machine image on which a single-member cluster was
+   * bootstrapped, while this machine is meant to be one of several members. Every clone of the
+   * image would be that same member.
    */
   private static boolean isTemplate(EngineConfig config, NodeState saved, DataDescriptor data) {
     return config.spec().hasDataOfAnotherMachine()
@@ -63,8 +64,8 @@ record InitialState(
   }
 
   /**
-   * Begins as a node that has never run; data that nobody wrote to has nothing to lose. After a
-   * crash in between, the data is found again.
+   * Moves the data aside and starts as a new node. No client has written to the data, so nothing is
+   * lost. After a crash in between, the next start detects the data again.
    */
   private static InitialState again(EngineConfig config, EngineParts parts) throws E2dException {
     NodeState fresh = named(config, NodeState.NEW, Optional.empty());
@@ -76,9 +77,9 @@ record InitialState(
   }
 
   /**
-   * Takes the configured name, else the saved one, else the one in the data, else makes a new one.
-   * A saved name that was never used in a cluster counts only on the machine where it was made,
-   * because machines that are copies of one another must not share it.
+   * Chooses the node's name: the configured one, else the saved one, else the one in the data, else
+   * a new one. A saved name that was never used in a cluster is valid only on the machine that
+   * generated it, because cloned machines must not share it.
    */
   private static NodeState named(
       EngineConfig config, NodeState saved, Optional<DataDescriptor> data) {

@@ -12,7 +12,10 @@ import sh.crit.e2d.internal.runtime.Loop;
 final class RoundTriggers implements AutoCloseable {
   static final Duration TICK = Duration.ofMillis(500);
 
-  /** While nothing is left to do or to wait for. What happens starts a round at once. */
+  /**
+   * The interval between rounds while there is nothing to do or wait for. Any event still starts a
+   * round at once.
+   */
   static final Duration REST_TICK = Duration.ofSeconds(3);
 
   private final EngineParts parts;
@@ -74,7 +77,7 @@ final class RoundTriggers implements AutoCloseable {
     }
   }
 
-  /** Many changes at once cause one round. */
+  /** Schedules a round unless one is pending, so that a burst of changes causes only one. */
   private void wake() {
     if (!roundPending) {
       scheduler.execute(() -> {
@@ -89,7 +92,7 @@ final class RoundTriggers implements AutoCloseable {
     return closed;
   }
 
-  /** May be called on any thread. */
+  /** Stops triggering rounds. May be called on any thread. */
   @Override
   public void close() {
     closed = true;

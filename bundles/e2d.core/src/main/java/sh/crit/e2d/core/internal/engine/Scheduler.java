@@ -15,7 +15,7 @@ public interface Scheduler {
   /** The monotonic clock. */
   long nanos();
 
-  /** The wall clock, for messages and for what expires in a backup. No decision depends on it. */
+  /** The wall clock, for messages and for expiry times in a backup. No decision depends on it. */
   Instant wallClock();
 
   /** Runs a task on the decision thread. */
@@ -26,8 +26,8 @@ public interface Scheduler {
 
   /**
    * Runs blocking work on another thread, and then handles its result on the decision thread. If
-   * this throws, as on a full heap, the work does not run. So a caller notes that it waits for a
-   * result only after this has returned.
+   * this method throws, for example on a full heap, the work does not run. So a caller must record
+   * that it awaits a result only after this method has returned.
    *
    * @param name for thread names and logs
    * @param work may block and throw
@@ -36,8 +36,8 @@ public interface Scheduler {
   <T> void call(String name, Callable<T> work, Consumer<Result<T>> then);
 
   /**
-   * The same for work whose time does not depend on the size of the database. If it hangs for
-   * minutes, it is reported and interrupted.
+   * Like {@code call}, for work whose duration does not depend on the size of the database. If the
+   * work hangs for minutes, it is reported and interrupted.
    */
   <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then);
 

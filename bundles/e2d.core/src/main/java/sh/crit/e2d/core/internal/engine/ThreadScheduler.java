@@ -22,7 +22,10 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
   private static final Duration WITHOUT_THREAD = Duration.ofSeconds(1);
 
-  /** Far more than the deadlines of all requests that such a call makes. */
+  /**
+   * The timeout of a brief call. Far longer than the deadlines of all requests that such a call
+   * makes.
+   */
   private static final Duration BRIEF_CALL = Duration.ofMinutes(5);
 
   private final Exception outOfMemory = new IllegalStateException("the heap was full");
@@ -76,7 +79,10 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Makes beforehand all that it needs to answer, because the heap may be full by then. */
+  /**
+   * Wraps the work so that its caller always gets a result. The fallback result and the callback
+   * are allocated in advance, because the heap may be full when the work ends.
+   */
   private <T> Runnable answering(
       String name, Duration timeout, Callable<T> work, Consumer<Result<T>> then) {
     AtomicReference<Result<T>> result = new AtomicReference<>(new Result<>(null, outOfMemory));
@@ -95,11 +101,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
-   * Repeats blocking work until {@link #close}, each time after a pause, also after a failure. It
-   * keeps its thread, so that the decision thread is not woken before and after each turn.
+   * Repeats blocking work with a pause before each run, even after a failure, until {@link #close}.
+   * The work keeps its own thread, so that the decision thread is not woken before and after each
+   * run.
    *
-   * @param name as the subject of a sentence
-   * @param timeout after how long a turn counts as standing still
+   * @param name describes the work, as the subject of a sentence
+   * @param timeout how long a run may take before it counts as stalled
    */
   public void repeat(String name, Duration pause, Duration timeout, Runnable work) {
     Loop loop = new Loop(name, timeout, LOG::error);
@@ -114,8 +121,8 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
       LOG.debug("{} failed", name, e);
       return new Result<>(null, e);
     } catch (Error e) {
-      // For example, a bundle that is being replaced, or an answer too large for the heap. The
-      // caller must get the failure, or it would wait forever.
+      // An Error comes, for example, from a bundle that is being replaced, or from a response too
+      // large for the heap. The caller must get the failure, or it would wait forever.
       LOG.error("{} failed: {}", name, JavaInstallation.describe(e), e);
       return new Result<>(null, EngineErrors.failure(e));
     }

@@ -16,8 +16,8 @@ import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Carries an operation out if it needs no confirmation, or if its plan is the one that the operator
- * has confirmed. Remembers the last operations. Any thread may call.
+ * Carries out an operation if it needs no confirmation, or if the operator has confirmed its
+ * current plan. Remembers the last operations. Thread-safe.
  */
 public final class Confirmations {
 

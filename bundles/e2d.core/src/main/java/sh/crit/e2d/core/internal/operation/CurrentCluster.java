@@ -28,8 +28,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * The cluster as an operation finds it: read with a quorum now, and each voter asked whether it
- * answers.
+ * The current state of the cluster for an operation: a fresh quorum read, and checks of whether
+ * each voter answers.
  */
 public final class CurrentCluster {
   private static final Duration READ = Duration.ofSeconds(5);
@@ -134,7 +134,7 @@ public final class CurrentCluster {
    * Refuses while another member is leaving, because the plan would count on it.
    *
    * @param but the member that the operation is about
-   * @throws E2dException PRECONDITION_FAILED when another one is leaving
+   * @throws E2dException PRECONDITION_FAILED when another member is leaving
    */
   public void requireNoneLeaving(List<NodeInfo> present, Member but) throws E2dException {
     for (NodeInfo peer : present) {
@@ -178,7 +178,7 @@ public final class CurrentCluster {
     return reading.members().stream().flatMap(m -> m.clientUrls().stream()).toList();
   }
 
-  /** The node that the operation was given to. */
+  /** The name of the node that received the operation. */
   public String node() {
     return node;
   }
@@ -210,7 +210,10 @@ public final class CurrentCluster {
         .toList();
   }
 
-  /** A member whose disk is stalled tells its status, but is of no use to a quorum. */
+  /**
+   * Whether the member serves a read. A member whose disk is stalled still reports its status, but
+   * is of no use to a quorum.
+   */
   private boolean keepsUp(Member member) {
     try {
       return client.read(member.clientUrls(), READ).clusterId() == reading.clusterId();
@@ -232,7 +235,10 @@ public final class CurrentCluster {
     }
   }
 
-  /** Another member can answer at a member's URL, for example through a load balancer. */
+  /**
+   * Returns a member's status and checks its ID, because another member can answer at its URL, for
+   * example through a load balancer.
+   */
   private MemberStatus status(Member member) throws E2dException {
     for (String url : member.clientUrls()) {
       MemberStatus status = client.status(url, READ);

@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** The last operations and their outcomes. Any thread. */
+/** The last operations and their outcomes. Thread-safe. */
 final class OperationLog {
   private static final Logger LOG = LoggerFactory.getLogger(OperationLog.class);
   private static final int KEPT = 20;

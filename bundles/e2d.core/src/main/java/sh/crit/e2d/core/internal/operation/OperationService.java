@@ -71,12 +71,12 @@ public final class OperationService {
     this(parts, engine, OperationWait.REAL, Optional.of(standby), undeletions, pods);
   }
 
-  /** With another way to wait and without standbys, for simulators. */
+  /** For simulators: uses a custom way to wait, and has no standbys. */
   public OperationService(EngineParts parts, Engine engine, OperationWait wait) {
     this(parts, engine, wait, PodSetReader.none());
   }
 
-  /** The same for a node that may be a pod. */
+  /** For simulators of a node that may be a pod. */
   public OperationService(EngineParts parts, Engine engine, OperationWait wait, PodSetReader pods) {
     this(parts, engine, wait, Optional.empty(), Optional::empty, pods);
   }
@@ -113,28 +113,30 @@ public final class OperationService {
     this.undelete = new UndeleteOperation(control, this::isStandby, undeletions);
   }
 
-  /** What defragments without an operation. It takes turns with the operations. */
+  /** Returns the automatic defragmentation. It never overlaps with an operation. */
   public SpaceMaintenance space() {
     return space;
   }
 
-  /** What disarms etcd's alarm CORRUPT without an operation. */
+  /** Returns the task that automatically disarms etcd's alarm CORRUPT. */
   public CorruptionAlarm corruption() {
     return corruption;
   }
 
-  /** What replaces outdated pods. It takes turns with the operations too. */
+  /** Returns the task that replaces outdated pods. It never overlaps with an operation. */
   public PodUpdates updates() {
     return updates;
   }
 
-  /** Prepares the cluster for the end of this node's etcd. */
+  /** Prepares the cluster for the shutdown of this node's etcd. */
   public void beforeStop() {
     updates.beforeStop();
     members.handOverBeforeStop();
   }
 
-  /** Ends a defragmentation, so that the node can stop soon, and answers other nodes no more. */
+  /**
+   * Aborts any defragmentation, so that the node can stop soon, and stops answering other nodes.
+   */
   public void close() {
     defrag.close();
     turn.close();
@@ -192,7 +194,10 @@ public final class OperationService {
         operation, prepared, () -> carriedOut(operation, prepared, progress));
   }
 
-  /** The question takes half a minute, so the plan is checked before and after it. */
+  /**
+   * Asks through the store whether the cluster has a quorum elsewhere. That takes half a minute, so
+   * the plan is checked before and after it.
+   */
   private PreparedOperation afterAsking(Operation operation, Consumer<String> progress)
       throws E2dException {
     prepare(operation, progress);
@@ -218,7 +223,10 @@ public final class OperationService {
     return plan.done() ? plan : operation(operation.confirmed(plan.planId()), progress -> {});
   }
 
-  /** A backup may take minutes, so the plan is checked again after it. */
+  /**
+   * Carries out the operation, after a backup if one is due. A backup may take minutes, so the plan
+   * is checked again after it.
+   */
   private List<String> carriedOut(
       Operation operation, PreparedOperation prepared, Consumer<String> progress)
       throws E2dException {

@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Makes the backup before an operation that cannot be undone. It reads the etcd of the node that
- * received the operation, leader or not, because {@code leave} can be ordered only there. If the
- * backup fails, nothing is done, unless the operator chooses that: unlike the removal of a dead
+ * Takes the backup before an operation that cannot be undone. It reads the etcd of the node that
+ * received the operation, leader or not, because {@code leave} can be requested only there. If the
+ * backup fails, nothing is done unless the operator opts out of it: unlike the removal of a dead
  * member, an operation can wait.
  */
 final class PreOperationBackup {
@@ -30,7 +30,7 @@ final class PreOperationBackup {
     this.control = control;
   }
 
-  /** Adds the backup to the plan, so that another choice makes another plan. */
+  /** Adds the backup to the plan, so that a plan with a backup differs from one without. */
   PreparedOperation announced(Operation operation, PreparedOperation prepared) {
     Optional<String> effect = effect(operation);
     if (effect.isEmpty()) {
@@ -101,7 +101,8 @@ final class PreOperationBackup {
   }
 
   /**
-   * The store refuses a backup that is behind it, which a majority that still serves would cause.
+   * Returns advice for a failed backup. The store refuses a backup that is behind it, which would
+   * happen if a majority still serves.
    */
   private static String advice(Operation operation, E2dException failure) {
     return operation.kind() == Operation.Kind.RECOVER
@@ -114,7 +115,10 @@ final class PreOperationBackup {
     return control.cluster().reading().revision();
   }
 
-  /** The etcd here may be a moment behind the cluster, and therefore behind the newest backup. */
+  /**
+   * Takes the backup with retries, because the local etcd may briefly lag behind the cluster, and
+   * therefore behind the newest backup.
+   */
   private PreChangeBackup.Made made(long revision, Consumer<String> progress) throws E2dException {
     for (int attempt = 1; ; attempt++) {
       try {

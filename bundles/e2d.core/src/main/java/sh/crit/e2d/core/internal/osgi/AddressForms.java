@@ -18,14 +18,14 @@ import sh.crit.e2d.api.model.HostPort;
  * is how a node is recognised.
  */
 final class AddressForms {
-  /** Where Debian has the name of a machine without a network. */
+  /** The address to which Debian resolves a machine's own name, even without a network. */
   private static final String OWN_NAME = "127.0.1.1";
 
   private final Collection<HostPort> told;
   private final Map<HostPort, HostPort> byResolved = new HashMap<>();
 
   /**
-   * @param told the addresses of this node and of those heard, as they announce them
+   * @param told the addresses of this node and of the nodes seen in gossip, as they announce them
    */
   AddressForms(Collection<HostPort> told) {
     this.told = told;
@@ -61,9 +61,10 @@ final class AddressForms {
   }
 
   /**
-   * What this machine announces, if an address leads back to it. On Debian a machine's own name
-   * resolves to 127.0.1.1 there, and elsewhere to the address that others reach. On a machine with
-   * nothing but loopback, it is the only one with that port.
+   * Returns the address that this machine announces, if the given loopback address refers to it. On
+   * Debian a machine's own name resolves to 127.0.1.1 locally, and on other machines to its
+   * reachable address. On a machine with only loopback, the only announced address with that port
+   * is taken.
    */
   private Optional<HostPort> here(HostPort resolved) {
     if (!isLoopback(resolved)) {
@@ -94,7 +95,10 @@ final class AddressForms {
     }
   }
 
-  /** Empty when the name does not resolve: a peer that cannot be found is still a peer. */
+  /**
+   * Resolves an address. Returns empty instead of failing if the name does not resolve, because
+   * such a peer is still a peer.
+   */
   private static Optional<HostPort> resolved(HostPort address) {
     try {
       String literal = InetAddress.getByName(address.host()).getHostAddress();

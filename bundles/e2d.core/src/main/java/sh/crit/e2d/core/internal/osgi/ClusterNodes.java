@@ -31,7 +31,10 @@ import sh.crit.e2d.internal.node.NodeService;
 public final class ClusterNodes implements Nodes {
   private static final String HEALTH = "health";
 
-  /** A node without a quorum waits for several of its own timeouts, one after the other. */
+  /**
+   * The timeout of a health request. It is long because a node without a quorum waits for several
+   * of its own timeouts, one after the other.
+   */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(20);
 
   private final NodeService nodeService;
@@ -50,7 +53,7 @@ public final class ClusterNodes implements Nodes {
   }
 
   /**
-   * @param clock the clock that dates sightings, in nanoseconds
+   * @param clock the clock on which the times of sightings are based, in nanoseconds
    */
   ClusterNodes(NodeService nodeService, Gossip gossip, Questions questions, LongSupplier clock) {
     this.nodeService = nodeService;

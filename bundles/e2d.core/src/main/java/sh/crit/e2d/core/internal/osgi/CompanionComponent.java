@@ -148,12 +148,18 @@ public final class CompanionComponent {
         .map(file -> DiskReserve.of(file, 0).measure(0));
   }
 
-  /** Random, so that companions that have asked for the lock together do not meet again. */
+  /**
+   * Returns a random pause, so that companions that have requested the lock at the same time do not
+   * collide again.
+   */
   private static Duration maintenancePause() {
     return Duration.ofMillis(ThreadLocalRandom.current().nextLong(10_000, 20_000));
   }
 
-  /** Asks the kernel, because the name service may hang, or not know the machine. */
+  /**
+   * Reads the host name from the kernel, because the name service may hang, or not know the
+   * machine.
+   */
   private static String machine() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -184,7 +190,10 @@ public final class CompanionComponent {
         .toList();
   }
 
-  /** Only an etcd that is as new as the cluster can replay its changes. */
+  /**
+   * Warns if no local etcd is as new as the cluster, because only such an etcd can replay its
+   * incremental backups.
+   */
   private List<String> missingEtcd(String version) {
     EtcdRestore tools = restore;
     try {

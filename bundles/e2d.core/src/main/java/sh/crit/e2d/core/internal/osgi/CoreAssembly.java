@@ -43,7 +43,7 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.standby.StandbyControl;
 import sh.crit.e2d.internal.standby.StandbyView;
 
-/** Builds the parts of core from the services and the configuration, and starts and ends them. */
+/** Builds the parts of core from the services and the configuration, and starts and stops them. */
 final class CoreAssembly implements AutoCloseable {
   private final String instance = UUID.randomUUID().toString();
   private final ThreadScheduler scheduler = new ThreadScheduler();
@@ -175,7 +175,7 @@ final class CoreAssembly implements AutoCloseable {
     return ProviderDiscovery.matches(config.discoveryMatches());
   }
 
-  /** Addresses of this node and of all nodes heard. */
+  /** The addresses of this node and of all nodes seen in gossip. */
   private List<HostPort> addresses() {
     return Stream.concat(
             Stream.of(engine.config().gossip()),
@@ -183,7 +183,7 @@ final class CoreAssembly implements AutoCloseable {
         .toList();
   }
 
-  /** The nodes that were heard, without those that are known never to return. */
+  /** The nodes seen in gossip, except those that are known never to return. */
   List<NodeInfo> remaining() {
     List<NodeInfo> gone =
         Optional.ofNullable(engine)
@@ -239,7 +239,7 @@ final class CoreAssembly implements AutoCloseable {
     return nodeService;
   }
 
-  /** Ends all work; etcd keeps running. */
+  /** Stops all work; etcd keeps running. */
   @Override
   public void close() {
     operations.close();

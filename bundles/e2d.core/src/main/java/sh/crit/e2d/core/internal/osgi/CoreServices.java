@@ -50,7 +50,7 @@ record CoreServices(
     Supplier<List<WarningSource>> warnings,
     MeasurementSource measurements) {
 
-  /** The other nodes, with those that are silent now at the end. */
+  /** The other nodes, with the currently unreachable ones last. */
   List<NodeInfo> reachable() {
     return gossip.sightings().stream()
         .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos).reversed())

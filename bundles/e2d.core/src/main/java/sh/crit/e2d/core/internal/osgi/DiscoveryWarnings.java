@@ -15,9 +15,9 @@ import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.ProviderState;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.Selection;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** Words the problems of discovery that need the operator. */
+/** Builds the warnings about discovery problems that need the operator. */
 final class DiscoveryWarnings {
-  /** Nodes that are started together have heard each other by then. */
+  /** The time within which nodes that are started together have reached each other. */
   private static final long UNSEEN_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final Set<String> STATIC_TYPES = Set.of(STATIC, "file");
@@ -25,9 +25,9 @@ final class DiscoveryWarnings {
   private DiscoveryWarnings() {}
 
   /**
-   * Returns at most one line about a provider that is present.
+   * Returns at most one warning about a provider that is present.
    *
-   * @param told the addresses that nodes announce, that of this node first
+   * @param told the addresses that nodes announce, with this node's first
    */
   static List<String> of(
       ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> reachable) {
@@ -42,7 +42,10 @@ final class DiscoveryWarnings {
         .toList();
   }
 
-  /** A cloud provider finds at least this node; a static list may leave it out. */
+  /**
+   * Warns if a cloud provider finds no nodes, because it should find at least this one. A static
+   * list may leave this node out.
+   */
   private static Optional<String> nothingFound(ProviderState now) {
     Selection asked = now.selection();
     String by = asked.matches().isEmpty() ? "" : " by " + String.join(", ", asked.shown());
@@ -57,7 +60,10 @@ final class DiscoveryWarnings {
         : Optional.empty();
   }
 
-  /** Nodes that all have new addresses do not find each other at the old ones. */
+  /**
+   * Warns if no discovered node is reachable, as when all nodes have new addresses and look for
+   * each other at the old ones.
+   */
   private static Optional<String> nobodyReachable(
       ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> reachable) {
     List<HostPort> own = told.stream().limit(1).toList();

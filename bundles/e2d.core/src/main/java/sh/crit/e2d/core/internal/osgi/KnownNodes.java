@@ -15,10 +15,11 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
-/** The known nodes: the members of the cluster, and all others heard lately. */
+/** The known nodes: the members of the cluster, and all other recently reachable nodes. */
 final class KnownNodes {
   /**
-   * Peers are reachable every second. One that has been silent for this long may be gone for good.
+   * Peers gossip every second. A peer that has been unreachable for this long may be permanently
+   * gone.
    */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
 
@@ -32,15 +33,15 @@ final class KnownNodes {
    * @param name its name; for a member that has never started, its peer URL
    * @param self whether it is this node
    * @param member whether the cluster lists it
-   * @param peer its last message; empty when none was heard, and for this node
-   * @param silent for how long it has been silent; zero when it was heard lately
+   * @param peer its last message; empty if none was received, and for this node
+   * @param silent how long it has been unreachable; zero if it was recently reachable
    */
   record Node(
       String name, boolean self, boolean member, Optional<NodeInfo> peer, Duration silent) {}
 
   /**
    * @param status this node's status
-   * @param clock the clock that dates sightings, in nanoseconds
+   * @param clock the clock on which the times of sightings are based, in nanoseconds
    */
   KnownNodes(NodeStatusView status, List<PeerSighting> sightings, LongSupplier clock) {
     this.status = status;
@@ -58,7 +59,7 @@ final class KnownNodes {
         .toList();
   }
 
-  /** The other nodes by name. */
+  /** The other nodes, sorted by name. */
   List<Node> others() {
     List<PeerSighting> peers = sightings.stream().filter(this::isRelevant).toList();
     Stream<Node> unseen =

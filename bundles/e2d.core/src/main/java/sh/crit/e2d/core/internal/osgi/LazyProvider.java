@@ -14,9 +14,9 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Creates a provider on first use, on the thread that uses it. That runs a plugin's code, which may
- * be slow or hang, and must not block the node. Equal to another instance for the same service.
- * Safe for several threads, to which the framework gives the same service.
+ * Creates a provider on first use, on the thread that uses it. Creating it runs a plugin's code,
+ * which may be slow or hang, and must not block the node. Two instances for the same service are
+ * equal. Thread-safe, because the framework gives all threads the same service.
  */
 final class LazyProvider implements DiscoveryProvider {
   private final BundleContext context;
@@ -89,8 +89,8 @@ final class LazyProvider implements DiscoveryProvider {
   }
 
   /**
-   * Keeps the service, because the framework deactivates a component without users, which would
-   * lose its caches.
+   * Gets the service if necessary, and returns whether that succeeded. The service is kept, because
+   * the framework deactivates an unused component, which would lose its caches.
    */
   private boolean isMade() {
     if (made == null) {

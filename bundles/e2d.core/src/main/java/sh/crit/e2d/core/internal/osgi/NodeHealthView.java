@@ -31,7 +31,7 @@ public record NodeHealthView(
         node, health.healthy(), "", health.checks(), health.sickness(), health.assessment());
   }
 
-  /** A node without an answer. */
+  /** The view of a node that did not answer. */
   public static NodeHealthView unresponsive(String node, String problem) {
     return new NodeHealthView(node, false, problem, List.of(), "", Assessment.NONE);
   }

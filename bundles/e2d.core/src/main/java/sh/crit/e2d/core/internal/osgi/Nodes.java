@@ -40,8 +40,8 @@ public interface Nodes {
   List<String> restart(String node) throws E2dException;
 
   /**
-   * Restarts the etcds of all members, one after the other, the leader's last. Stops at the first
-   * failure; the error contains the nodes that were restarted before.
+   * Restarts the etcds of all members, one at a time, the leader's last. Stops at the first
+   * failure; the error lists the nodes that were restarted before.
    *
    * @param progress receives a line for each node that is done
    * @return what was done, one line for each node

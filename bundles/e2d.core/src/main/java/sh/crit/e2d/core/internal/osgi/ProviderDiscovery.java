@@ -32,8 +32,8 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
  * Asks the configured discovery provider, if it is available, and lets it watch for changes.
  *
  * <p>A node asks every few seconds while it looks for a cluster, and every minute once the cluster
- * runs. It observes Retry-After for up to ten minutes. If only a part of a cloud fails, it
- * bootstraps no cluster, but still contacts the peers that were found, and can join theirs.
+ * runs. It honors Retry-After for up to ten minutes. If only part of a cloud fails, the node
+ * bootstraps no cluster, but still contacts the peers that were found, and can join their cluster.
  */
 final class ProviderDiscovery implements Discovery {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
@@ -67,9 +67,10 @@ final class ProviderDiscovery implements Discovery {
   }
 
   /**
-   * The selected provider and the state of its answers, which starts again with another selection.
+   * The selected provider and the state of its answers. The state is reset when the selection
+   * changes.
    *
-   * @param sinceNanos when it was selected
+   * @param sinceNanos when the provider was selected
    * @param found the last answer; empty before the first
    */
   record ProviderState(
@@ -95,8 +96,8 @@ final class ProviderDiscovery implements Discovery {
    * @param nanos a monotonic clock
    * @param chance random, from 0 to 1, so that not all nodes ask again at once
    * @param news called from any thread when it is time to ask again; must return at once
-   * @param told the address of this node, and those of nodes heard, as they announce them
-   * @param heard the sightings of other nodes
+   * @param told the addresses of this node and of the nodes seen in gossip, as they announce them
+   * @param reachable the sightings of other nodes
    */
   ProviderDiscovery(
       LongSupplier nanos,
@@ -123,7 +124,7 @@ final class ProviderDiscovery implements Discovery {
     changed(type);
   }
 
-  /** The conditions of nodes, each given as {@code NAME=VALUE}. */
+  /** Parses the conditions that select nodes, each given as {@code NAME=VALUE}. */
   static Map<String, String> matches(String... pairs) {
     return Arrays.stream(pairs)
         .map(pair -> pair.split("=", 2))
@@ -191,8 +192,9 @@ final class ProviderDiscovery implements Discovery {
   }
 
   /**
-   * A missing provider needs no pause. Neither does one that fails slowly before its first answer:
-   * it may still be loading, and a pause would use up the time that a start waits for discovery.
+   * Returns the backoff after a failure. A missing provider needs no pause. Neither does a provider
+   * that fails slowly before its first answer: it may still be loading, and a pause would use up
+   * the time that a start waits for discovery.
    */
   private ProviderBackoff backoff(ProviderState before, E2dException failure, long beganNanos) {
     if (failure.code() == ErrorCode.NOT_FOUND
@@ -225,7 +227,7 @@ final class ProviderDiscovery implements Discovery {
     return Optional.of(platform);
   }
 
-  /** What the configured provider has to say to {@code e2d doctor} on this node. */
+  /** The configured provider's findings for {@code e2d doctor} on this node. */
   List<Finding> findings(String node) {
     return platform.findings(node);
   }

@@ -19,11 +19,11 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 
 /**
- * Calls a provider, one call at a time, and beside it one for a notice. The provider may be a
- * plugin that hangs, throws anything, or returns null. Safe for use by several threads.
+ * Calls a provider, one call at a time; only a request for a notice may run concurrently. The
+ * provider may be a plugin that hangs, throws anything, or returns null. Thread-safe.
  */
 final class ProviderHandle {
-  /** Added to the deadline that the provider knows of. */
+  /** Extra time to wait beyond the deadline that is passed to the provider. */
   private static final Duration GRACE = Duration.ofSeconds(2);
 
   private final String type;
@@ -31,7 +31,7 @@ final class ProviderHandle {
   private final Semaphore turn = new Semaphore(1);
   private final Semaphore noticeTurn = new Semaphore(1);
 
-  /** Notices are asked for so often that their thread is kept. It ends when it is not used. */
+  /** Notices are polled so often that their thread is reused. It exits when idle. */
   private final Executor noticeThread =
       Executors.newCachedThreadPool(DaemonThreads.named("e2d-notice"));
 
@@ -51,20 +51,20 @@ final class ProviderHandle {
   }
 
   /**
-   * Asks the provider. If it hangs, only its own thread does.
+   * Runs discovery on a separate thread, so that a hanging provider blocks only that thread.
    *
-   * @param wait how long to wait for the end of an earlier question
+   * @param wait how long to wait for an earlier request to finish
    */
   Answer ask(Query query, Duration wait) throws E2dException {
     return ask(query, wait, asked -> asked.discover(query));
   }
 
-  /** The same for another method. */
+  /** Calls any other method of the provider in the same way. */
   <T> T ask(Query query, Duration wait, Request<T> request) throws E2dException {
     return call(turn, this::startThread, query, wait, request);
   }
 
-  /** Does not wait for the provider's other methods. */
+  /** Asks for this machine's notice, without waiting for calls of the provider's other methods. */
   MachineNotice notice(Query query) throws E2dException {
     return call(noticeTurn, noticeThread, query, query.deadline(), asked -> asked.notice(query));
   }
@@ -88,7 +88,7 @@ final class ProviderHandle {
   /**
    * Lets the provider watch for changes. Returns at once, whatever the provider does.
    *
-   * @return ends the watch
+   * @return a handle that stops the watch
    */
   Watching watch(Query query, Runnable changed) {
     ProviderSubscription providerWatch = new ProviderSubscription(type);
@@ -109,9 +109,11 @@ final class ProviderHandle {
   }
 
   /**
-   * The next question waits until the provider has finished, also after a timeout.
+   * Starts the work on its thread. The next request waits until the provider has finished, even
+   * after a timeout.
    *
-   * @param now whether it may run already
+   * @param now whether the caller has already acquired the semaphore, so that the work may run at
+   *     once
    */
   private static void begin(Semaphore lane, Executor thread, boolean now, Runnable work) {
     boolean started = false;

@@ -26,10 +26,16 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 final class ProviderPlatform implements Platform {
   private static final Duration NOTICE_DEADLINE = Duration.ofSeconds(2);
 
-  /** Other nodes wait 25 seconds for the findings, and this may pass twice. */
+  /**
+   * The deadline for a provider's findings. It may elapse twice, and other nodes wait 25 seconds
+   * for the findings.
+   */
   private static final Duration DOCTOR_DEADLINE = Duration.ofSeconds(10);
 
-  /** Lookups that hang must leave the provider to discovery, which waits 20 seconds for it. */
+  /**
+   * How long a lookup waits for the provider. Hanging lookups must not block discovery, which waits
+   * 20 seconds for the provider.
+   */
   private static final Duration LOOKUP_WAIT = Duration.ofSeconds(12);
 
   private static final Duration LOOKUP_DEADLINE = Duration.ofSeconds(4);
@@ -134,7 +140,7 @@ final class ProviderPlatform implements Platform {
         });
   }
 
-  /** Has the provider check its platform now, even during a pause. */
+  /** Makes the provider check its platform now, even during a backoff. */
   List<Finding> findings(String node) {
     try {
       Target target = selector.selected();
@@ -160,8 +166,8 @@ final class ProviderPlatform implements Platform {
   }
 
   /**
-   * Pauses after failures. Each method has its own pause, because it may need other rights or
-   * services than the rest.
+   * Backs off after failures. Each method has its own backoff, because it may need other
+   * permissions or services than the rest.
    */
   private final class PacedCall {
     private Target last;

@@ -8,13 +8,16 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 
 /**
- * The watch of a discovery provider. Starting and ending it runs a plugin's code, which may hang,
- * so neither blocks forever. Safe for use by several threads.
+ * The watch of a discovery provider. Starting and stopping it runs a plugin's code, which may hang,
+ * so neither blocks the caller forever. Thread-safe.
  */
 final class ProviderSubscription implements Watching {
   private static final Logger LOG = LoggerFactory.getLogger(ProviderSubscription.class);
 
-  /** The provider may be about to disappear, and should have ended its watch before. */
+  /**
+   * How long to wait for the watch to stop. The provider may be about to disappear, and its watch
+   * should have stopped before that.
+   */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final String type;
@@ -26,7 +29,10 @@ final class ProviderSubscription implements Watching {
     this.type = type;
   }
 
-  /** Starts to watch, however long that takes. Ends the watch again if it was closed meanwhile. */
+  /**
+   * Starts the watch, however long that takes. Stops it again if the subscription was closed
+   * meanwhile.
+   */
   void begin(Supplier<Watching> watch) {
     if (isEnded()) {
       return;

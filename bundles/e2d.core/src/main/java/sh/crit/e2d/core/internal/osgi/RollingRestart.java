@@ -19,13 +19,16 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.operation.Operation;
 
 /**
- * Restarts the cluster's etcds one after the other. Each node restarts its own, after checking that
- * the others can serve without it.
+ * Restarts the cluster's etcds one at a time. Each node restarts its own, after checking that the
+ * others can serve without it.
  */
 final class RollingRestart {
   static final String TOPIC = "restart";
 
-  /** The other node gives up when it makes no progress, and the question ends if that node does. */
+  /**
+   * Effectively unlimited, because the other node gives up when it makes no progress, and the
+   * request ends if that node stops.
+   */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
   private final NodeService nodeService;

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Lets each answer of discovery select this node's address before the engine acts on it, and
- * reports if the two still differ. Thread-safe.
+ * Uses each discovery answer to select this node's address before the engine acts on it, and
+ * reports if the address still differs from the discovered one. Thread-safe.
  */
 final class SelfDiscovery implements Discovery {
   private static final Logger LOG = LoggerFactory.getLogger(SelfDiscovery.class);
@@ -59,7 +59,10 @@ final class SelfDiscovery implements Discovery {
     return named;
   }
 
-  /** If discovery fails, the route to the other nodes decides, so that the node can still join. */
+  /**
+   * Confirms this node's address. If discovery fails, the route to the other nodes determines it,
+   * so that the node can still join.
+   */
   @Override
   public void confirmAddress() throws E2dException {
     List<HostPort> peers = named;

@@ -23,19 +23,19 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * A part of the terms that a ballot names by its hash. Each initial member has it on its disk
- * before it promises, so the restore does not depend on what becomes of its source. Safe for
- * several threads.
+ * A part of a restore's terms that the ballot refers to by hash. Each initial member stores it on
+ * disk before it promises, so the restore does not depend on its source staying available.
+ * Thread-safe.
  */
 final class AgreedFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgreedFile.class);
 
   private static final Duration PIECE = Duration.ofSeconds(10);
 
-  /** Far above the longest list of leases. */
+  /** The size limit, far above the longest list of leases. */
   private static final int MAX_BYTES = 8 << 20;
 
-  /** Asks for a piece by the hash and an offset. A short piece is the last. */
+  /** The topic for requesting a piece by hash and offset. A short piece is the last. */
   private final String topic;
 
   private final Path file;
@@ -57,7 +57,7 @@ final class AgreedFile implements AutoCloseable {
     this.answering = questions.answerWithBytes(topic, asker, (from, text) -> piece(text));
   }
 
-  /** Whether these nodes and this one may ask each other for it. */
+  /** Whether these nodes and this one may request the file from each other. */
   boolean reaches(List<NodeInfo> nodes) {
     return nodes.stream()
         .allMatch(
@@ -71,7 +71,7 @@ final class AgreedFile implements AutoCloseable {
   }
 
   /**
-   * Returns the content with a hash, if that is not empty, and has it on the disk afterwards.
+   * Returns the content with this hash, and ensures that it is on disk. Empty if the hash is empty.
    *
    * @throws E2dException UNREACHABLE if no node provides it
    */

@@ -17,7 +17,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Tells where a restored cluster comes from, so that its backups replace those of the previous one.
+ * Records where a restored cluster comes from, so that its backups replace those of the previous
+ * cluster.
  */
 final class OriginMarker {
   private static final String VOLATILE = "/_e2d";
@@ -25,7 +26,7 @@ final class OriginMarker {
 
   private final String json;
 
-  /** The cluster that made the backup may be unknown. */
+  /** Creates the marker. The origin is empty if the cluster that made the backup is unknown. */
   OriginMarker(Ballot ballot, Optional<String> origin) {
     Map<String, String> marker = new TreeMap<>();
     marker.put("backup", ballot.backup());
@@ -39,7 +40,10 @@ final class OriginMarker {
     json = Gsons.COMPACT.toJson(marker);
   }
 
-  /** Writes it into a data directory, because clients are served before etcd has the key. */
+  /**
+   * Writes the marker into a data directory, because clients are served before etcd has the
+   * marker's key.
+   */
   void writeTo(Path dataDir) throws E2dException {
     Path file = new NodeFiles(dataDir).restoreMarker();
     try {
@@ -49,7 +53,9 @@ final class OriginMarker {
     }
   }
 
-  /** Replaces the cluster's volatile keys by it. Returns false if that was done before. */
+  /**
+   * Replaces the cluster's volatile keys with the marker. Returns false if that was done before.
+   */
   boolean putInto(EtcdContent content, List<String> endpoints, Duration deadline)
       throws E2dException {
     return content.mark(endpoints, VOLATILE, MARKER, json, deadline);

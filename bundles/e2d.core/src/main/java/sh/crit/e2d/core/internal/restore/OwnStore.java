@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /**
- * Fetches a database from this node's own store, by the rules that its initial members have agreed
+ * Fetches a database from this node's own store, by the rules that the initial members have agreed
  * on.
  */
 record OwnStore(Supplier<Optional<Backups>> backups, RunningRestores running, EtcdRestore etcd)

@@ -45,7 +45,10 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 final class PeerBackups {
   private static final Logger LOG = LoggerFactory.getLogger(PeerBackups.class);
 
-  /** A node that reads a backup answers when it is done. Until then it is asked again. */
+  /**
+   * The timeout of one request. A node that is reading a backup answers only when it is done, and
+   * is asked again until then.
+   */
   private static final Duration READING = Duration.ofSeconds(20);
 
   private static final Duration PIECE = Duration.ofSeconds(20);
@@ -61,7 +64,7 @@ final class PeerBackups {
   private record Holder(NodeInfo node, Description database) {}
 
   /**
-   * @param reachable all other nodes, including those that are silent now
+   * @param reachable all other nodes, including those that are currently unreachable
    */
   PeerBackups(Questions questions, Supplier<List<NodeInfo>> reachable) {
     this.questions = questions;
@@ -69,12 +72,12 @@ final class PeerBackups {
   }
 
   /**
-   * Lets a node that can read a backup read and verify all of it.
+   * Makes a node that can read a backup read and verify all of it.
    *
    * @param own why this node cannot read it
    * @return its storage version; empty if unknown
    * @throws E2dException REFUSED_FOR_NOW while a node is reading it, UNREACHABLE while a node that
-   *     may have it is silent, otherwise this node's own failure
+   *     may have it is unreachable, otherwise this node's own failure
    */
   String prove(String backup, E2dException own) throws E2dException {
     Holder holder = find(backup, own, database -> true);
@@ -112,8 +115,8 @@ final class PeerBackups {
   }
 
   /**
-   * Nodes that do not announce the backup may have it too, because a node whose etcd runs announces
-   * none. They are asked last.
+   * Finds a node that can provide the backup. Nodes that do not announce it are asked last; they
+   * may have it too, because a node whose etcd runs announces no backup.
    */
   private Holder find(String backup, E2dException own, Predicate<Description> fits)
       throws E2dException {
@@ -128,8 +131,8 @@ final class PeerBackups {
         return holder.get();
       }
     }
-    // If the own store does not have the backup, an unreachable node may still have it in its own
-    // store.
+    // If this node's store does not have the backup, an unreachable node may still have it in its
+    // own store.
     if (own.code() == ErrorCode.NOT_FOUND && !unresponsive.isEmpty()) {
       String names = String.join(", ", unresponsive);
       throw failure(ErrorCode.UNREACHABLE, backup, names + " is unreachable");
@@ -164,7 +167,8 @@ final class PeerBackups {
               node.name()
                   + " would send a different database from the one that the initial members agreed on");
         } catch (RuntimeException e) {
-          // The parsers' messages quote the peer's text, with the control characters it escaped.
+          // Leave out the parser's message, because it quotes the peer's text, including the
+          // control characters that were escaped there.
           refusals.add(node.name() + " gave an unreadable answer");
         }
       } else if (reply.outcome() == Outcome.ANSWERED) {
@@ -181,7 +185,7 @@ final class PeerBackups {
     return Optional.empty();
   }
 
-  /** What other nodes say of a backup. They announce it only until their etcd runs. */
+  /** What other nodes announce about a backup. They announce it only until their etcd runs. */
   Optional<BackupState.Offer> announced(String backup) {
     return reachable.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
   }
@@ -191,7 +195,8 @@ final class PeerBackups {
   }
 
   private static E2dException notFound(String backup, E2dException own, List<String> refusals) {
-    // The message for damage may end with a command, which an operator copies.
+    // Append nothing to the message for a damaged backup, because it may end with a command that an
+    // operator copies.
     return own.code() == ErrorCode.SNAPSHOT_DAMAGED
             || refusals.stream().allMatch(refusal -> refusal.contains(own.getMessage()))
         ? own
@@ -240,7 +245,7 @@ final class PeerBackups {
     return questions.ask(node, SharedDatabase.READ, Gsons.COMPACT.toJson(piece), PIECE);
   }
 
-  /** Requests a piece again that was lost or came too late. */
+  /** Returns the content of a piece, and requests it again if it was lost or came too late. */
   private ByteBuffer content(Holder holder, Piece piece, CompletableFuture<Reply> first)
       throws E2dException {
     String name = holder.node().name();

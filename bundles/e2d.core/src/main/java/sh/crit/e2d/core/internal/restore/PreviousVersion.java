@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Backups.LastEtcd;
 
 /**
- * Finds the version of etcd that a lost cluster ran. That is the one of its last backup in any
+ * Finds the etcd version that a lost cluster ran. This is the version of its last backup in any
  * node's store, whichever backup is restored. A store that fails does not prevent the restore.
  */
 final class PreviousVersion implements AutoCloseable {
@@ -38,7 +38,10 @@ final class PreviousVersion implements AutoCloseable {
   private final StoreRestorer.Peers peers;
   private final Gossip.Subscription answering;
 
-  /** A store may hang, and other questions to this node still need a thread. */
+  /**
+   * Allows one read at a time, because a store may hang, and other requests to this node still need
+   * a thread.
+   */
   private final Semaphore readings = new Semaphore(1);
 
   PreviousVersion(Supplier<Optional<Backups>> backups, StoreRestorer.Peers peers) {
@@ -57,7 +60,8 @@ final class PreviousVersion implements AutoCloseable {
         peers.reachable().get().stream()
             .filter(node -> ballot.includes(node.peerUrl()) && mayHold(node.backup()))
             .filter(node -> read.isEmpty() || !read.equals(node.backup().map(BackupState::store)))
-            // A restarted node is reachable twice for a while, and its present process comes first.
+            // A restarted node appears twice for a while. Keep its current process, which comes
+            // first.
             .collect(Collectors.toMap(NodeInfo::peerUrl, node -> node, (first, later) -> first))
             .values()
             .stream()
@@ -69,7 +73,10 @@ final class PreviousVersion implements AutoCloseable {
         .orElse("");
   }
 
-  /** A node whose etcd runs already tells nothing of its store. */
+  /**
+   * Whether a node's store may have backups. That includes a node whose etcd already runs, because
+   * it announces nothing about its store.
+   */
   private static boolean mayHold(Optional<BackupState> store) {
     return store
         .filter(s -> s.kind() != BackupState.Kind.HOLDS && s.kind() != BackupState.Kind.READING)

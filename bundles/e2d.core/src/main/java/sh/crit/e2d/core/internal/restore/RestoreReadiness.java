@@ -35,24 +35,24 @@ public final class RestoreReadiness implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreReadiness.class);
   private static final String TOPIC = "restorable";
 
-  /** Asks for the ID and the time of the newest backup that a node sees. */
+  /** The topic that requests the ID and the time of the newest backup that a node sees. */
   private static final String NEWEST = "newest-backup";
 
-  /** Asks whether there is space for a backup that the asking node sends. */
+  /** The topic that asks whether a node has space for a backup that the asking node sends. */
   private static final String RECEIVE = "receivable";
 
-  /** Asks whether a node's etcd starts on a database of a storage version. */
+  /** The topic that asks whether a node's etcd starts on a database of a storage version. */
   private static final String SUPPORT = "storage-version";
 
   /** Reading a store with a long history takes some seconds. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** For information that is useful but not required. */
+  /** A shorter timeout, for information that is useful but not required. */
   private static final Duration NEWEST_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * Limits the checks at a time: a store may hang, and other questions to this node still need a
-   * thread.
+   * Limits the concurrent checks, because a store may hang, and other requests to this node still
+   * need a thread.
    */
   private static final int MAX_CHECKS = 2;
 
@@ -144,7 +144,10 @@ public final class RestoreReadiness implements AutoCloseable {
     return newest;
   }
 
-  /** Changes can lead a day beyond the time of their backup, so with them the revision decides. */
+  /**
+   * Compares by time, or by revision if incremental backups are involved, because those can extend
+   * a day beyond the time of their full backup.
+   */
   private static boolean isNewer(String id, long millis, Restorer.Known chosen) {
     Matcher named = REVISION.matcher(id);
     boolean hasChanges = id.contains("@") || chosen.id().contains("@");
@@ -182,8 +185,8 @@ public final class RestoreReadiness implements AutoCloseable {
   }
 
   /**
-   * Asks all nodes at once. A node that cannot read the backup will receive it from this one, which
-   * has read it, if it has space.
+   * Asks all nodes at once whether they could restore the backup. A node that cannot read it passes
+   * if it has enough space, because this node has read the backup and will send it.
    *
    * @throws E2dException PRECONDITION_FAILED, naming the nodes that could not restore it, and why
    */
@@ -206,8 +209,8 @@ public final class RestoreReadiness implements AutoCloseable {
   }
 
   /**
-   * Asks whether their etcds start on the backup with their flags. Receiving it from this node
-   * would not help.
+   * Asks whether the other nodes' etcds would start on the backup with their flags. If not,
+   * receiving the backup from this node would not help.
    */
   void requireSupport(List<NodeInfo> others, String backup, String storageVersion)
       throws E2dException {

@@ -8,7 +8,10 @@ import sh.crit.e2d.common.files.DiskReserve;
 /** Checks for space for a database that another node sends, and for the data made from it. */
 final class RestoreSpace {
 
-  /** The received file, and twice as much while expired leases are removed from it. */
+  /**
+   * The space needed, in multiples of the database: the received file, and twice as much while
+   * expired leases are removed from it.
+   */
   private static final int COPIES = 3;
 
   private RestoreSpace() {}

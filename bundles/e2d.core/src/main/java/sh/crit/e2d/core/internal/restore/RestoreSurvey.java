@@ -33,22 +33,22 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
- * Finds out what the nodes and their stores know for the terms of a restore, and tells the other
- * nodes what this one knows. Safe for several threads.
+ * Collects what the nodes and their stores know for the terms of a restore, and answers the same
+ * requests from other nodes. Thread-safe.
  */
 final class RestoreSurvey implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSurvey.class);
 
-  /** Asks for the highest revision that a node has seen. */
+  /** The topic that requests the highest revision that a node has seen. */
   private static final String SEEN = "restore-revision";
 
   /**
-   * The text of that question, and the beginning of its answer. Without it, 1.1.0 would not raise
-   * the Raft index.
+   * The text of the revision request, and the prefix of its answer. Without it, 1.1.0 would not
+   * raise the Raft index.
    */
   private static final String INDEX = "+";
 
-  /** Asks for the {@link Finding} in a node's store for a ballot. */
+  /** The topic that requests the {@link Finding} in a node's store for a ballot. */
   private static final String STORE = "restore-basis";
 
   private static final Duration QUICK = Duration.ofSeconds(5);
@@ -62,7 +62,10 @@ final class RestoreSurvey implements AutoCloseable {
   private final BooleanSupplier logsIn;
   private final AtomicLong highestSeen = new AtomicLong();
 
-  /** A store may hang, and other questions to this node still need a thread. */
+  /**
+   * Allows one read at a time, because a store may hang, and other requests to this node still need
+   * a thread.
+   */
   private final Semaphore readings = new Semaphore(1);
 
   private final Gossip.Subscription telling;
@@ -71,19 +74,19 @@ final class RestoreSurvey implements AutoCloseable {
   /**
    * What one store knows.
    *
-   * @param highest revision
-   * @param state null if it does not have the backup
+   * @param highest the highest revision
+   * @param state null if the store does not have the backup
    */
   record Finding(long highest, State state) {}
 
-  /** See {@link Backups.Basis}. The leases are named by their hash. */
+  /** See {@link Backups.Basis}. The leases are identified by their hash. */
   record State(
       long revision, long ageMillis, String leases, long leasesSeen, boolean formerUsers) {}
 
   /**
-   * What all know.
+   * What all nodes and stores know together.
    *
-   * @param highest revision, of any node or store
+   * @param highest the highest revision of any node or store
    * @param state from the store with the latest record of leases; empty if none has the backup
    * @param failure why no store has answered; empty if one has
    */
@@ -116,7 +119,7 @@ final class RestoreSurvey implements AutoCloseable {
     }
   }
 
-  /** Whether a node was heard so recently that it is worth waiting for its answer. */
+  /** Whether a node was reachable so recently that it is worth waiting for its answer. */
   boolean isPresent(NodeInfo node) {
     return seen.get().stream()
         .flatMap(s -> s.peers().sightings().stream())
@@ -130,8 +133,8 @@ final class RestoreSurvey implements AutoCloseable {
   }
 
   /**
-   * Reads each store once that is known to have backups. Only if none has this one, the others are
-   * tried, which may take long to fail.
+   * Reads each store that is known to have backups, once. The other stores, which may take long to
+   * fail, are tried only if none of those has this backup.
    *
    * @param greeted the result of {@link #greet}
    */
@@ -239,7 +242,10 @@ final class RestoreSurvey implements AutoCloseable {
     }
   }
 
-  /** What is wrong with the backup itself is left to its restore, which knows what to do then. */
+  /**
+   * Reads this node's store. Problems with the backup itself are ignored here, because its restore
+   * handles them.
+   */
   private Finding inOwnStore(Ballot ballot) throws E2dException {
     Backups store = backups.get().orElseThrow(StoreRestorer::notStarted);
     Optional<Backups.Basis> basis = Optional.empty();

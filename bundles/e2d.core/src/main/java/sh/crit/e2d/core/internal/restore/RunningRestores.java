@@ -38,7 +38,10 @@ final class RunningRestores {
     this.nanos = nanos;
   }
 
-  /** Follows the search for the newest state, which has to check all changes. */
+  /**
+   * Tracks the progress of the search for the newest state, which has to check all incremental
+   * backups.
+   */
   <T> T search(Work<T> work) throws E2dException {
     RestoreMeter progress = create("");
     T found = shown(add(new Part("", Phase.CHECKING, progress)), work);
@@ -50,8 +53,8 @@ final class RunningRestores {
   }
 
   /**
-   * Follows work that ends with that phase. All work on one backup is one restore, because a peer's
-   * question may start the download that this node needs too.
+   * Tracks the progress of work that ends with the given phase. All work on one backup counts as
+   * one restore, because a peer's request may start the download that this node needs too.
    */
   <T> T follow(String backup, Phase last, Work<T> work) throws E2dException {
     return shown(join(backup, last), work);
@@ -94,14 +97,17 @@ final class RunningRestores {
     }
   }
 
-  /** Returns the one that has come furthest, because the search is repeated beside a restore. */
+  /**
+   * Returns the restore that has progressed furthest, because the search is repeated concurrently
+   * with a restore.
+   */
   Optional<RestoreView> view() {
     return running.stream()
         .flatMap(part -> part.progress().view().stream())
         .max(Comparator.comparing(RestoreView::phase));
   }
 
-  /** Logs the lines that are due. */
+  /** Logs the progress lines that are due. */
   void tell() {
     running.forEach(part -> part.progress().tell());
   }

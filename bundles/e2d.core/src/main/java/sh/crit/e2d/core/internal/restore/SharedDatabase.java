@@ -42,12 +42,12 @@ final class SharedDatabase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedDatabase.class);
 
   /**
-   * Asks for the {@link Description} of a backup by its ID. The answer is empty until the backup is
-   * read.
+   * The topic that requests the {@link Description} of a backup by its ID. The answer is empty
+   * until the backup is read.
    */
   static final String DESCRIBE = "backup";
 
-  /** Asks for a {@link Piece}. */
+  /** The topic that requests a {@link Piece}. */
   static final String READ = "backup-bytes";
 
   /** The length of each piece but the last. */
@@ -231,7 +231,10 @@ final class SharedDatabase implements AutoCloseable {
     }
   }
 
-  /** Starts to read the backup, unless that is in progress. The other node asks again. */
+  /**
+   * Describes a backup, and reads it first if necessary. If a read is already in progress, the
+   * answer is empty and the other node asks again.
+   */
   private String describe(Optional<NodeInfo> asker, String backup) throws E2dException {
     boolean idle = seen.get().filter(s -> !s.etcd().running()).isPresent();
     if (!idle) {
@@ -266,7 +269,10 @@ final class SharedDatabase implements AutoCloseable {
     }
   }
 
-  /** The latest promise of either node by which the asker restores this backup. */
+  /**
+   * Returns the latest ballot, promised by this node or the asker, in which the asker restores this
+   * backup.
+   */
   private Optional<Ballot> ballotOf(Optional<NodeInfo> asker, String backup) {
     Optional<Ballot> own = seen.get().flatMap(s -> s.state().bootstrap().current());
     return asker.flatMap(node ->
@@ -299,7 +305,7 @@ final class SharedDatabase implements AutoCloseable {
     return bytes.flip();
   }
 
-  /** Only nodes that found a cluster with the backup get its content. */
+  /** Only nodes that bootstrap a cluster from the backup get its content. */
   private void requireFellowInitialMember(Optional<NodeInfo> asker, String backup)
       throws E2dException {
     if (asker.isEmpty()

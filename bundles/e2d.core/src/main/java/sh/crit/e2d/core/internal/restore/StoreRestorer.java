@@ -47,7 +47,7 @@ import sh.crit.e2d.internal.standby.Standbys;
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
-  /** A recovery waits no longer for the store. */
+  /** The longest time that a recovery waits for the store. */
   private static final long SESSIONS_SECONDS = 5;
 
   private final RestoreWorkspace directory;
@@ -71,7 +71,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   /** The storage versions of the backups that were verified. */
   private final Map<String, String> versions = new ConcurrentHashMap<>();
 
-  /** Learns which backup this node is about to start with. */
+  /** Is notified of the backup that this node is about to start with. */
   public interface Listener {
     void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
   }
@@ -81,7 +81,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
    *
    * @param questions sends questions to them, and lets this node answer theirs until it is closed
    * @param asker decides who may ask for a backup's content
-   * @param reachable all nodes, including those that are silent now
+   * @param reachable all nodes, including those that are currently unreachable
    * @param seen this node's last observation
    * @param nanos a monotonic clock
    */
@@ -98,7 +98,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   /**
    * @param backups the current service; empty while no bundle makes backups
-   * @param snapshots the same for its commands
+   * @param snapshots the current service for backup commands; empty in the same case
    */
   public StoreRestorer(
       NodeFiles files,
@@ -161,7 +161,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return running.view();
   }
 
-  /** Logs how far a restore is, also while it waits for etcd's tool or for the store. */
+  /** Logs the progress of a restore, even while it waits for etcd's tool or for the store. */
   public void logProgress() {
     running.tell();
   }
@@ -210,7 +210,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         });
   }
 
-  /** Other initial members may have started with a database that this version cannot write. */
+  /**
+   * Refuses a ballot that does not say how incremental backups are replayed, because other initial
+   * members may have started with a database that this version cannot write.
+   */
   private static void requireKnownReplay(Ballot ballot) throws E2dException {
     if (ballot.backup().contains("@") && ballot.terms().replay() == RestoreTerms.Replay.UNDECIDED) {
       throw new E2dException(
@@ -255,7 +258,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         .addKeyValue("bytes", fetched.bytes())
         .addKeyValue("hashChecked", fetched.hashed())
         .log("backup {} was downloaded and verified", ballot.backup());
-    // A database that was written from a backup and its changes, ID@REVISION, never has one.
+    // A database that was built from a full backup and its incremental backups (ID@REVISION) never
+    // has a hash.
     if (!fetched.hashed() && !ballot.backup().contains("@")) {
       LOG.warn("backup {} has no etcd hash, so that check is skipped", ballot.backup());
     }
@@ -263,8 +267,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     requireSupported(ballot.backup());
     progress.expectDatabase(fetched.bytes());
     progress.begin(Phase.CREATING, 0);
-    // Its hash was checked while it was written. Checking again would cost as much as all the
-    // rest.
+    // Skip the hash check, which was done while the database was written. Checking again would cost
+    // as much as all the rest.
     restore.restore(
         new EtcdRestore.Order(
             database,
@@ -284,7 +288,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     listener.restoring(ballot.backup(), database, fetched);
   }
 
-  /** A running cluster keeps its version, and a lost one gets that of its last backup. */
+  /**
+   * Returns the etcd version to restore with. A running cluster keeps its version, and a lost one
+   * gets the version of its last backup.
+   */
   private String etcdVersion(Ballot ballot) {
     String running = ballot.instead() == 0 ? "" : restore.lastVersion();
     return running.isEmpty() ? previous.of(ballot) : running;
@@ -338,7 +345,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     }
   }
 
-  /** etcd's tool refused a backup that looked good when it was fetched. */
+  /** Rejects a backup that looked good when it was fetched, if etcd's tool has refused it. */
   private void reject(String backup, E2dException e) throws E2dException {
     if (e.code() == ErrorCode.SNAPSHOT_DAMAGED || e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED) {
       backups().reject(backup, e.getMessage());
@@ -348,7 +355,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   @Override
   public Known find(String backup) throws E2dException {
     if (Standbys.isFollowed(backup)) {
-      // Whoever names one has just found it in the other store.
+      // Skip the lookup: a caller that specifies a backup of the followed store has just found it
+      // there.
       return new Known(backup, Instant.EPOCH.toString(), 0, 0, true, "", "", Optional.empty());
     }
     Snapshots.Target target = snapshots().find(backup, null);
@@ -407,7 +415,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       versions.put(backup, peers.prove(backup, unreadable.get()));
     }
     requireSupported(backup);
-    // The data that is moved aside for it may have revisions that no store knows of.
+    // Record the current revision, because the data that is moved aside for the restore may have
+    // revisions that no store knows of.
     survey.note(seen.get().map(StoreRestorer::revision).orElse(0L), unreadable.isEmpty());
   }
 
@@ -456,7 +465,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return new OriginMarker(ballot, clusterOf(ballot.backup()));
   }
 
-  /** Empty if it is unknown, as for another program's backup; a restore does not depend on it. */
+  /**
+   * Returns the ID of the cluster that made a backup. Empty if unknown, as for another tool's
+   * backup; a restore does not depend on it.
+   */
   private Optional<String> clusterOf(String backup) {
     try {
       return Optional.of(snapshots().find(backup, null).base().clusterId())

@@ -33,9 +33,9 @@ record TermsDecider(
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
 
   /**
-   * Returns the ballot that this node promises. 1.1.0 proposes terms that do not bind all if an
-   * initial member did not know its question. The promise then differs from the proposal, which is
-   * made again.
+   * Returns the ballot that this node promises. If an initial member did not support its question,
+   * 1.1.0 proposes terms that do not bind all nodes. The promise then differs from the proposal, so
+   * the proposal is made again.
    */
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
@@ -69,8 +69,9 @@ record TermsDecider(
   }
 
   /**
-   * The nodes keep their password only in a restore that somebody has ordered, as one of previous
-   * users always is. Otherwise a secret that was generated again would lock out the clients.
+   * Returns the hash of the login to keep, or empty. The nodes keep their password only in a
+   * restore that an operator has requested, which is always the case for a backup with previous
+   * users. Otherwise a regenerated secret would lock out the clients.
    */
   private String agreedLogin(
       Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> initialMembers) {
@@ -83,7 +84,10 @@ record TermsDecider(
         : "";
   }
 
-  /** A cluster must come back even if this fails. */
+  /**
+   * Returns this node's etcd login. A failure is only logged, because the cluster must come back
+   * regardless.
+   */
   Optional<Bytes> ownLogin() {
     try {
       return etcd.login();
@@ -110,7 +114,10 @@ record TermsDecider(
     return effects;
   }
 
-  /** etcd 3.4.23 refuses a login that carries an old token, as that of a newer Go client does. */
+  /**
+   * Returns advice for etcd 3.4. Version 3.4.23 refuses a login that carries an old token, which
+   * newer Go clients send.
+   */
   static Optional<String> onOldEtcd(String version) {
     return version.startsWith("3.4")
         ? Optional.of(
@@ -120,8 +127,7 @@ record TermsDecider(
   }
 
   /**
-   * Returns the initial members that have answered. A restarted node may be heard twice for a
-   * while.
+   * Returns the initial members that have answered. A restarted node may appear twice for a while.
    *
    * @throws E2dException REFUSED_FOR_NOW if no node has answered at the peer URL of an initial
    *     member

@@ -24,19 +24,23 @@ final class TimeShift {
    */
   static long revision(Ballot ballot, long highest, long restored) {
     long above = new RestoreTime(ballot.time()).revision(highest);
-    // The primary of a standby goes on, and must never catch up.
+    // The primary of a standby keeps writing, and its revision must never catch up with the
+    // standby's.
     return Standbys.isFollowed(ballot.backup()) ? Math.max(above, restored + bump(ballot)) : above;
   }
 
   /**
-   * Returns what is added to the backup's revision for a standby, and if the terms name no
-   * revision.
+   * Returns the amount that is added to the backup's revision for a standby, or if the terms
+   * specify no revision.
    */
   static long bump(Ballot ballot) {
     return RestoreTime.BUMP + BUMP_PER_MILLI * new RestoreTime(ballot.time()).elapsed();
   }
 
-  /** Whether time goes on for leases. On a standby only the primary ends them. */
+  /**
+   * Whether leases age during the time since the backup. On a standby they do not, because only the
+   * primary expires them.
+   */
   static boolean agesLeases(Ballot ballot) {
     return ballot.time() != 0 && !Standbys.isFollowed(ballot.backup());
   }

@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Which nodes are active, paused or leaving, by the operator's orders. Nodes that were not heard
- * lately are unknown.
+ * Which nodes are active, paused or leaving, as set by the operator. The state of nodes that were
+ * not recently reachable is unknown.
  */
 final class AdminStates {
   private final Observation seen;
@@ -62,7 +62,7 @@ final class AdminStates {
     return data.isIntact() ? data.memberId() == member.id() : member.isAt(peerUrl);
   }
 
-  /** The other nodes that were heard lately. */
+  /** The other nodes that were recently reachable. */
   List<NodeInfo> peers() {
     return peers;
   }

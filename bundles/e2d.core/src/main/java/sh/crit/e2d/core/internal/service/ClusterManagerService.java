@@ -54,7 +54,10 @@ public final class ClusterManagerService implements ClusterManager {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
   private static final Duration RECHECK_DEADLINE = Duration.ofSeconds(1);
 
-  /** So long after an end or a start of the local etcd, the other members may be restarting too. */
+  /**
+   * For this long after the local etcd has stopped or started, the other members may be restarting
+   * too.
+   */
   private static final Duration RESTARTING = Duration.ofSeconds(15);
 
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(20);
@@ -86,7 +89,7 @@ public final class ClusterManagerService implements ClusterManager {
    * @param lostFiles the files that were deleted while the node runs, one line each
    * @param snapshots the current service that makes backups
    * @param certificates the last state of the certificates that the node depends on
-   * @param end ends e2d after its etcd has stopped
+   * @param end stops e2d after its etcd has stopped
    */
   public ClusterManagerService(
       EngineParts parts,
@@ -148,8 +151,9 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * The engine's reading may be older than a restart of the members. So this machine's network is
-   * blamed only if a quorum answers now, and its members still do not.
+   * Builds the status. The engine's reading may be older than a restart of the members, so this
+   * node counts as cut off only if a fresh quorum read succeeds while a majority of the members
+   * still does not answer.
    */
   private NodeStatusView status(EngineState snapshot) {
     List<MemberView> listed = listed(snapshot);
@@ -197,8 +201,8 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * The monitor calls this every few seconds. Each call notes the cluster's revision, so that an
-   * operator's first question can be judged by an earlier one.
+   * The monitor calls this every few seconds. Each call records the cluster's revision, so that
+   * even an operator's first request has an earlier revision to compare with.
    */
   @Override
   public List<HealthProblem> healthProblems() {
@@ -213,8 +217,9 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Wrong data makes this node unready. On plain gossip anybody can claim that, so the node must
-   * have seen a difference itself.
+   * Whether a report that this node's data differs is unconfirmed. Such a report makes the node
+   * unready, and on unsecured gossip anybody can send one, so the node must have seen a difference
+   * itself.
    */
   private boolean isHearsay(HealthProblem healthProblem) {
     return healthProblem.cause() == HealthProblem.Cause.DATA_DIFFERS
@@ -326,8 +331,8 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Looks after the space in etcd's database. Blocks while that is defragmented. Called by one
-   * thread at a time.
+   * Maintains the space in etcd's database. Blocks during a defragmentation. Called by one thread
+   * at a time.
    */
   public void lookAfterSpace() {
     space.maintain();
@@ -348,12 +353,14 @@ public final class ClusterManagerService implements ClusterManager {
     return operations.newerBackups(backup);
   }
 
-  /** Waits for the current step first, because that may be starting etcd. */
+  /**
+   * Shuts the node down. Waits for the current step first, because that step may be starting etcd.
+   */
   @Override
   public void shutdown() throws E2dException {
     boolean machineGoes = NodeShutdown.depart(engine);
 
-    // A node that says it is stopping records no changes any more.
+    // Store the changes first, because a node that reports that it is stopping does not record any.
     snapshots.get().ifPresent(Snapshots::storeChanges);
     stopping = true;
     operations.close();
@@ -372,7 +379,10 @@ public final class ClusterManagerService implements ClusterManager {
     end.run();
   }
 
-  /** A node that has only waited took no writes, and its data may be outdated. */
+  /**
+   * Whether the member may have writes that are not backed up. A node that has only waited took no
+   * writes, and its data may be outdated.
+   */
   private boolean mayHaveUnsavedWrites() {
     return parts.process().state().lastExit().isPresent()
         && snapshots.get().filter(Snapshots::isScheduled).isPresent();

@@ -26,7 +26,7 @@ import sh.crit.e2d.internal.runtime.Loop;
 public final class HealthReport {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** The health problems with which a member is not merely slow. */
+  /** The health problems that disable a member, rather than only slow it down. */
   private static final Set<HealthProblem.Cause> DISABLING =
       Set.of(
           HealthProblem.Cause.DATA_DIFFERS,
@@ -92,8 +92,8 @@ public final class HealthReport {
   }
 
   /**
-   * Names all health problems of the cluster. Supervisors restart a node that fails a check, so
-   * slowness, warnings and the health problems of other members pass.
+   * Lists all health problems of the cluster. Supervisors restart a node that fails a check, so the
+   * check passes despite slowness, warnings and the health problems of other members.
    */
   public static HealthChecksView.Check healthProblems(NodeStatusView status) {
     List<String> all = status.ailments().stream().map(HealthProblem::summary).toList();
@@ -111,7 +111,10 @@ public final class HealthReport {
         state.running() ? "pid " + state.pid() : "the local etcd is stopped");
   }
 
-  /** Passes, because all nodes may share the file, and no restart by a supervisor fixes that. */
+  /**
+   * Reports refused flags. Always passes, because all nodes may share the configuration file, and a
+   * restart by a supervisor would not fix it.
+   */
   private HealthChecksView.Check flags() {
     return new HealthChecksView.Check(
         "etcd-flags",
@@ -173,7 +176,10 @@ public final class HealthReport {
         full.isEmpty() ? "no shortage of free space detected" : String.join("; ", full));
   }
 
-  /** Passes, because the restart by a supervisor would lose the very change that it tells of. */
+  /**
+   * Reports unsaved settings. Always passes, because a restart by a supervisor would lose those
+   * very settings.
+   */
   public static Optional<HealthChecksView.Check> settings(NodeStatusView status) {
     return status.warnings().stream()
         .filter(line -> line.startsWith(EffectiveConfiguration.UNSAVED))

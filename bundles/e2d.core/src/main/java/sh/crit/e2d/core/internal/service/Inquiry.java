@@ -11,8 +11,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * A question to etcd that an operator waits for. Each has a thread of its own and is given up at
- * its deadline, because a login or the resolution of a name may outlast the call.
+ * A request to etcd that an operator is waiting for. Each runs on its own thread and is abandoned
+ * at its deadline, because a login or a name lookup may take longer than the call's own deadline.
  */
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);

@@ -37,7 +37,7 @@ public final class MemberReport {
    * Lists the members in the cluster's order. Asks all at once, so that one dead member costs
    * little time.
    *
-   * @param adminStates the operator's orders for each member's node, where known
+   * @param adminStates the mode that the operator has set on each member's node, where known
    */
   public List<MemberView> of(
       ClusterReading reading, Function<Member, Optional<Stance>> adminStates) {
@@ -51,7 +51,7 @@ public final class MemberReport {
     return members;
   }
 
-  /** Gives each member its own health problem, or else one that names nobody. */
+  /** Gives each member its own health problem, or else one that is not tied to a member. */
   public static List<MemberView> withHealthProblems(
       List<MemberView> members, List<HealthProblem> healthProblems) {
     return members.stream()
@@ -81,8 +81,8 @@ public final class MemberReport {
   }
 
   /**
-   * Whether a quorum of several voters would include some that did not answer. Members that have
-   * not started yet are not asked, and do not count as silent.
+   * Whether too few voters answered for a quorum, in a cluster of several voters. Members that have
+   * not started yet are not asked, and do not count as unreachable.
    */
   static boolean isMajorityUnreachable(List<MemberView> members) {
     List<MemberView> voters =
@@ -142,7 +142,10 @@ public final class MemberReport {
     return urls.isEmpty() ? "" : urls.get(0);
   }
 
-  /** Members that do not answer still count for the quorum. */
+  /**
+   * Returns a warning about the voters that do not answer, because they still count toward the
+   * quorum size.
+   */
   public static Optional<String> unreachable(
       List<MemberView> members, boolean cutOff, boolean standby) {
     List<MemberView> voters =
@@ -168,7 +171,10 @@ public final class MemberReport {
                 + consequence(answering, voters.size(), cutOff, standby));
   }
 
-  /** On a standby, e2d serves the client port, so silence there says nothing about the quorum. */
+  /**
+   * Describes the effect on the quorum. On a standby, e2d serves the client port, so no answer
+   * there says nothing about the quorum.
+   */
   private static String consequence(long answering, long voters, boolean cutOff, boolean standby) {
     if (standby) {
       return "a standby's member does not answer without its e2d, although its etcd may still"

@@ -19,17 +19,20 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 final class NodeShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
 
-  /** The engine gives up earlier, unless it hangs. */
+  /** How long to wait for the node to leave. The engine gives up earlier, unless it hangs. */
   private static final Duration LEAVING = Duration.ofSeconds(40);
 
   private static final Duration READ_DEADLINE = Duration.ofSeconds(2);
 
-  /** A store that hangs must not keep the node from stopping. */
+  /**
+   * How long to wait for the last backup, because a hanging store must not keep the node from
+   * stopping.
+   */
   private static final Duration STORING = Duration.ofSeconds(40);
 
   private boolean stored;
 
-  /** Leaves the cluster if the machine goes, and returns whether it does. */
+  /** Leaves the cluster if the machine is being terminated, and returns whether it is. */
   static boolean depart(Engine engine) {
     try {
       return engine.depart().get(LEAVING.toSeconds(), TimeUnit.SECONDS);
@@ -70,8 +73,8 @@ final class NodeShutdown {
   }
 
   /**
-   * Stores what the stopped member has, unless the others still have a quorum. The one that answers
-   * then has all of it, and will do the same.
+   * Backs up the stopped member's last writes, unless the others still have a quorum. In that case
+   * the member that answers has all those writes, and will do the same when it stops.
    */
   private static void storeRemains(EngineParts parts, EngineState last) throws E2dException {
     if (!parts.preChangeBackup().configured()

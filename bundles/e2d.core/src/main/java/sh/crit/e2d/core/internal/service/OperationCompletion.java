@@ -26,7 +26,10 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 final class OperationCompletion {
   private static final long LOOK_MILLIS = 250;
 
-  /** The engine has begun within a round, or the operation was withdrawn. */
+  /**
+   * How many polls to wait for the operation to begin. The engine begins it within one round,
+   * unless it was withdrawn.
+   */
   private static final int LOOKS_TO_BEGIN = 40;
 
   private static final int LOOKS_BETWEEN_LINES = 20;
@@ -38,10 +41,10 @@ final class OperationCompletion {
   private final OperationWait wait;
 
   /**
-   * Creates it.
+   * Creates the waiter.
    *
-   * @param state what the engine knows at present; empty when changed settings of etcd have
-   *     replaced it
+   * @param state the engine's current state; empty once the engine has been replaced because etcd's
+   *     settings changed
    */
   OperationCompletion(
       Supplier<Optional<EngineState>> state,
@@ -57,8 +60,8 @@ final class OperationCompletion {
    *
    * @param begun whether the engine has begun to carry it out
    * @param done whether it has ended, once it has begun
-   * @param longest how long to wait for that
-   * @param result what to say then, from the states in which it began and ended
+   * @param longest how long to wait for the end
+   * @param result builds the final message from the states in which it began and ended
    */
   private record Ending(
       Predicate<EngineState> begun, Predicate<EngineState> done, Duration longest, Result result) {}
@@ -94,7 +97,10 @@ final class OperationCompletion {
     };
   }
 
-  /** The nodes may have given the restore up, and then the cluster is what it was. */
+  /**
+   * Returns the final message of a restore. Fails if the nodes have abandoned the restore, so that
+   * the cluster is unchanged.
+   */
   private static String restored(EngineState first, EngineState last) throws E2dException {
     long previous =
         first.seen().state().inPlaceRestore().map(InPlaceRestoreRecord::clusterId).orElse(0L);
@@ -119,7 +125,10 @@ final class OperationCompletion {
     return state.decision().status() == NodeStatus.RUNNING;
   }
 
-  /** Returns the operation with how it ended; a plan as it is. */
+  /**
+   * Waits for an accepted operation, and adds its outcome. An unconfirmed plan is returned
+   * unchanged.
+   */
   OperationView await(Operation operation, OperationView accepted, Consumer<String> progress)
       throws E2dException {
     Optional<Ending> ending = accepted.done() ? ending(operation.kind()) : Optional.empty();

@@ -16,8 +16,8 @@ final class PeerAddressCheck {
   private PeerAddressCheck() {}
 
   /**
-   * The problem in one line. Empty if there is none, or if no etcd runs here: data that is not
-   * started may belong to another node, and then the list is right.
+   * Returns the problem in one line. Empty if there is none, or if no etcd runs here: data that was
+   * not started may belong to another node, and then the member list is correct.
    */
   static Optional<String> problem(Observation seen) {
     String configured = seen.self().peerUrl();

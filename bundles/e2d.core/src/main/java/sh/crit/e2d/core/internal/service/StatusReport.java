@@ -64,8 +64,8 @@ final class StatusReport {
   }
 
   /**
-   * @param cutOff whether the cluster was just seen to have a quorum of members that do not answer
-   *     this node
+   * @param cutOff whether the cluster was just seen to have a quorum, although its members do not
+   *     answer this node
    */
   NodeStatusView of(
       EngineState snapshot, List<MemberView> members, boolean cutOff, boolean stopping) {
@@ -73,7 +73,7 @@ final class StatusReport {
     return view(snapshot, members, cutOff, stopping, alarms);
   }
 
-  /** Asks no etcd. */
+  /** Builds the status without contacting any etcd. */
   NodeStatusView local(EngineState snapshot, boolean stopping) {
     return view(snapshot, List.of(), false, stopping, List.of());
   }
@@ -127,7 +127,7 @@ final class StatusReport {
         updates.waiting());
   }
 
-  /** Before the first decision. */
+  /** Builds the status before the engine's first decision. */
   NodeStatusView starting() {
     String problem = engine.startProblem();
     if (problem.isEmpty()) {
@@ -256,7 +256,10 @@ final class StatusReport {
     return warnings(warnings, alarms);
   }
 
-  /** A difference is healed within seconds, but its cause remains, so it is shown for a day. */
+  /**
+   * Warns for a day after this member's data differed. The difference is healed within seconds, but
+   * its cause remains.
+   */
   static Optional<String> healedData(List<ExplanationView> decisions, Instant now) {
     return HealingCause.DATA_DIFFERS
         .lastIn(decisions)

@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 
 /**
- * Finds members that are far behind by their revisions alone, so also those whose node measures
- * nothing or is down. The measure is time, because under load a healthy member trails by many
- * revisions for a moment. Any thread.
+ * Finds members that are far behind by their revisions alone, so it also finds those whose node
+ * measures nothing or is down. The lag is measured in time, because under load a healthy member
+ * briefly trails by many revisions. Thread-safe.
  */
 public final class Stragglers {
   private static final Duration MAX_LAG = Duration.ofSeconds(10);
@@ -30,7 +30,7 @@ public final class Stragglers {
   private long clusterId;
   private List<HealthProblem> found = List.of();
 
-  /** For members that nodes of e2d run. */
+  /** For members that are run by e2d. */
   Stragglers() {
     this(", and that e2d runs there");
   }
@@ -42,7 +42,7 @@ public final class Stragglers {
     this.remedy = remedy;
   }
 
-  /** Takes note that a member of the cluster has this revision by now. */
+  /** Records that some member of the cluster has reached this revision. */
   synchronized void note(long cluster, long revision, long now) {
     if (cluster != clusterId) {
       clusterId = cluster;
@@ -54,14 +54,15 @@ public final class Stragglers {
             && revision > reached.lastEntry().getValue())) {
       reached.put(now, revision);
     }
-    // A question that is under way is judged by a revision from before it began.
+    // Keep older entries too, because a request in progress is compared with a revision from before
+    // it began.
     Long needed = reached.floorKey(now - 2 * MAX_LAG.toNanos());
     if (needed != null) {
       reached.headMap(needed).clear();
     }
   }
 
-  /** Judges the answers to questions that began at {@code asked} and have ended {@code now}. */
+  /** Evaluates the answers to requests that began at {@code asked} and ended at {@code now}. */
   synchronized void judge(ClusterReading reading, List<MemberView> members, long asked, long now) {
     long best =
         members.stream().mapToLong(MemberView::revision).reduce(reading.revision(), Math::max);

@@ -11,12 +11,17 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Finds members whose etcd answers while their e2d does not. */
 final class UnreachableNodes {
-  /** Longer than a restart of e2d by systemd. */
+  /**
+   * How long a node may be unreachable without a warning. Longer than a restart of e2d by systemd.
+   */
   private static final long GRACE_NANOS = Duration.ofSeconds(15).toNanos();
 
   private UnreachableNodes() {}
 
-  /** One warning for each such member. A node that has just started has not heard everyone yet. */
+  /**
+   * Returns one warning for each such member. A node that has just started returns none, because it
+   * has not received gossip from all nodes yet.
+   */
   static List<String> warnings(EngineState snapshot, List<MemberView> members) {
     if (snapshot.atNanos() - snapshot.decision().memory().startedNanos() < GRACE_NANOS) {
       return List.of();

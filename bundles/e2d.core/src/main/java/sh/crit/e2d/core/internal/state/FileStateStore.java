@@ -53,7 +53,10 @@ public final class FileStateStore implements StateStore {
       String promisedTo,
       List<Placement> placements) {}
 
-  /** Gson reports content that does not fit a record with several kinds of unchecked exceptions. */
+  /**
+   * Loads the state. Any RuntimeException counts as invalid content, because Gson throws several
+   * kinds for content that does not fit a record.
+   */
   @Override
   public synchronized NodeState load() throws E2dException {
     try {
@@ -88,7 +91,10 @@ public final class FileStateStore implements StateStore {
         Objects.requireNonNullElse(document.placements(), List.of()));
   }
 
-  /** An unknown value may mean that this node must not take part, so it is refused. */
+  /**
+   * Parses the node's mode. An unknown value is refused, because it may mean that this node must
+   * not participate.
+   */
   private Stance stance(String word) throws E2dException {
     try {
       return word == null ? Stance.ACTIVE : Stance.valueOf(word);

@@ -29,8 +29,8 @@ public final class LostFiles {
   private volatile List<String> warnings = List.of();
 
   /**
-   * Whether the data was missing at the last check. Once is no loss, because an etcd that
-   * bootstraps or joins a cluster creates its directory itself.
+   * Whether the data was missing at the last check. A single miss is not a loss, because an etcd
+   * that bootstraps or joins a cluster creates its directory itself.
    */
   private boolean missing;
 

@@ -5,16 +5,18 @@ import java.util.Set;
 /** What a node must know of its store's owner before it can read the store. Calls block. */
 public interface OwnerMemory {
   /**
-   * The content.
+   * The saved knowledge.
    *
    * @param store a digest of the store's URL; empty without a store
-   * @param cluster that of this node's data
+   * @param cluster the cluster ID of this node's data
    * @param servedMillis see {@link sh.crit.e2d.internal.owner.Claimant.Past}
    * @param startedMillis likewise
-   * @param replacedBy the owner that keeps this data from starting until a command; or empty
+   * @param replacedBy the owner that keeps this data from starting until an operator intervenes; or
+   *     empty
    * @param stopped whether a majority of the voters has found that the cluster must stop
    * @param home the address and fingerprint with which this data last owned the store; or empty
-   * @param outranked the clusters beside whose nodes this one has served as the owner
+   * @param outranked the other clusters whose nodes were reachable while this cluster served as the
+   *     owner
    * @param coldStartMillis when etcd last started without a running quorum, if the store is a
    *     directory; or 0. A directory that has allowed the start may have been an empty mount point
    */
@@ -84,7 +86,9 @@ public interface OwnerMemory {
           millis);
     }
 
-    /** Without anything that speaks against the cluster. */
+    /**
+     * Returns a copy without the times and the successor that would keep the cluster from starting.
+     */
     public Content cleared() {
       return withTimes(0, 0).withSuccessor("", false);
     }
@@ -98,7 +102,7 @@ public interface OwnerMemory {
   boolean isStartedFirst();
 
   /**
-   * Saves it. A failure is only logged, because the store is then asked again.
+   * Saves the content. A failure is only logged, because the store is then asked again.
    *
    * @param startedFirst whether {@link #isStartedFirst} still holds
    */

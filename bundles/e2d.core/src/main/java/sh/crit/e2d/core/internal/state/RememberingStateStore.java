@@ -31,7 +31,10 @@ public record RememberingStateStore(StateStore store, NodeMemory.Fact data) impl
     remember(state);
   }
 
-  /** The launcher has warned if there is no writable place for the memory. */
+  /**
+   * Records whether the node has data. A failure is logged only at debug level, because the
+   * launcher has already warned if there is no writable location.
+   */
   private void remember(NodeState state) {
     try {
       if (state.heldData()) {

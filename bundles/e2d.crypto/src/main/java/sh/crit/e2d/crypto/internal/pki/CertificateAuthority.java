@@ -43,12 +43,10 @@ import sh.crit.e2d.internal.crypto.NodeCertificates;
  * @param key its private key
  */
 record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
-  /**
-   * Certificates become valid slightly earlier, because the clocks of other machines may be behind.
-   */
+  /** How far certificates are backdated, because the clocks of other machines may be behind. */
   private static final Duration BEFORE = Duration.ofMinutes(5);
 
-  /** More than the rules for public CAs require. */
+  /** The random bits of a serial number; more than the rules for public CAs require. */
   private static final int SERIAL_BITS = 127;
 
   private static final int SIGNS_LEAVES_ONLY = 0;
@@ -121,9 +119,10 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   }
 
   /**
-   * Names an address from which nobody connects. etcd's peer port compares the caller's address
-   * with those in its certificate, but admits a certificate without any. The client port does not
-   * compare. Under a CA with name constraints, the address could make the certificate invalid.
+   * Bars a client certificate from the peer port by adding an address from which nobody connects.
+   * etcd's peer port compares the caller's address with those in its certificate, but admits a
+   * certificate without any. The client port does not compare. This is skipped under a CA with name
+   * constraints, where the address could make the certificate invalid.
    */
   private void barFromPeerPort(X509v3CertificateBuilder builder) {
     if (certificate.getExtensionValue(Extension.nameConstraints.getId()) == null) {
@@ -152,7 +151,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     return builder;
   }
 
-  /** Whether it has signed a certificate; dates are ignored. */
+  /** Whether this CA has signed a certificate; dates are ignored. */
   boolean signed(X509Certificate other) {
     return isSigner(certificate, other);
   }
@@ -234,7 +233,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     return key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "Ed25519";
   }
 
-  /** Without the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "Authority " + certificate.getSubjectX500Principal();

@@ -110,7 +110,10 @@ public final class CertificateInit implements CertificateFiles {
     return new CertificateAuthority(certificate, read.key());
   }
 
-  /** Existing certificates need their CA: a new one beside them would look like their issuer. */
+  /**
+   * Returns the CA of an existing certificate, and fails if it is missing. A new CA in the same
+   * directory would look like the certificate's issuer.
+   */
   private static CertificateAuthority signer(
       Optional<CertificateAuthority> found, CertificatePair pair, CertificatePair ca)
       throws E2dException {

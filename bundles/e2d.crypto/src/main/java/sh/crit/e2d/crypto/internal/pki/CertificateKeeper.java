@@ -31,12 +31,18 @@ final class CertificateKeeper {
    */
   private static final Duration LEAF_NOTICE = Duration.ofDays(30);
 
-  /** Replacing a CA takes several steps on all nodes. */
+  /**
+   * How long before its expiry a CA is reported. This is longer because replacing a CA takes
+   * several steps on all nodes.
+   */
   private static final Duration CA_NOTICE = Duration.ofDays(90);
 
   private static final int PARTS = 3;
 
-  /** With a new certificate, members and clients would reject this node at once. */
+  /**
+   * Explains why a certificate is not renewed: members and clients would reject one from the new CA
+   * at once.
+   */
   private static final String UNKNOWN_CA =
       "is not renewed, although caKey belongs to another CA: etcd was started without"
           + " that CA; list the old and the new certificate in caCert, and the old key"
@@ -50,7 +56,7 @@ final class CertificateKeeper {
   private volatile List<CertificateView> state = List.of();
 
   /**
-   * Creates it; it does nothing before {@link #update}.
+   * Creates a keeper, which does nothing before {@link #update}.
    *
    * @param caKey empty if this node issues no certificates
    * @param trusted whether the running etcd trusts a CA of {@code caCert}
@@ -118,7 +124,10 @@ final class CertificateKeeper {
     }
   }
 
-  /** A certificate that cannot be renewed is used until its end. */
+  /**
+   * Issues or renews a certificate if necessary. One that cannot be renewed is used until it
+   * expires.
+   */
   private CertificateView issued(
       KeptCertificate leaf, Optional<X509Certificate> found, CertificateAuthority ca, Instant now)
       throws E2dException {

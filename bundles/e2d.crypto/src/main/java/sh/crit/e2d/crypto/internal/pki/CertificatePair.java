@@ -71,7 +71,7 @@ record CertificatePair(Path certificate, Path key) {
 
   /** A certificate and its key. */
   record Read(X509Certificate certificate, PrivateKey key) {
-    /** Without the key. */
+    /** Omits the private key. */
     @Override
     public String toString() {
       return "Read " + certificate.getSubjectX500Principal();

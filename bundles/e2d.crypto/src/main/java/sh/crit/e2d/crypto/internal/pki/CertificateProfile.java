@@ -4,9 +4,12 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 
 /** The certificates that a CA issues, and their permitted use. */
 enum CertificateProfile {
-  /** Also for clients, because etcd's gateway connects to its own server with it. */
+  /**
+   * Also valid for client authentication, because etcd's gateway connects to its own server with
+   * it.
+   */
   SERVER("server", true, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
-  /** For both, because members connect to each other. */
+  /** Valid for both server and client authentication, because members connect to each other. */
   PEER("peer", true, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
   CLIENT("client", false, KeyPurposeId.id_kp_clientAuth);
 

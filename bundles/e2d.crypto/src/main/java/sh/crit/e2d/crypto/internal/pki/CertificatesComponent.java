@@ -185,7 +185,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     return WarningCode.CERTIFICATE.all(warnings());
   }
 
-  /** Most problems contain the file already. */
+  /** Formats a problem, and adds the file's path unless the problem already contains it. */
   private static String line(CertificateView view) {
     String problem = view.problem().isEmpty() ? "is not valid" : view.problem();
     return view.use()

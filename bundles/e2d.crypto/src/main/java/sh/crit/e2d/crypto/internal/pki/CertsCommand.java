@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
-/** The commands about the certificates of clients that the cluster remembers. */
+/** The commands for the client certificates that the cluster tracks. */
 @Component
 @CommandSpec(name = "certs", unavailable = CertsCommand.NONE, ownCluster = true, shellOnly = true)
 @CommandSpec(
@@ -78,7 +78,10 @@ public final class CertsCommand implements Command {
     };
   }
 
-  /** The command line sends the content. In the node's shell, people type a path. */
+  /**
+   * Returns the certificate's content. The command-line client sends the content itself; in the
+   * node's shell, the user types a path.
+   */
   private static byte[] content(Call call) throws E2dException {
     try {
       if (call.argument().startsWith(Call.CONTENT)) {
@@ -113,7 +116,7 @@ public final class CertsCommand implements Command {
     return page.table(table).text();
   }
 
-  /** One line. */
+  /** Formats the result of {@code certs forget} as one line. */
   public static String forgotten(Forgotten answer, TextLayout screen) {
     ClientCertificateView gone = answer.forgotten();
     return new TextBuilder(screen)

@@ -24,16 +24,19 @@ public interface Discovery {
   default void confirmAddress() throws E2dException {}
 
   /**
-   * Finds out what runs at one of these addresses.
+   * Finds out what runs at a discovered address.
    *
-   * @param peerPort of this node; discovery does not tell that of the others, which is mostly the
-   *     same
+   * @param peerPort this node's peer port; discovery does not report the other nodes' peer ports,
+   *     which are usually the same
    */
   default Occupant probe(HostPort gossip, int peerPort) {
     return Occupant.UNKNOWN;
   }
 
-  /** Returns at once, and always the same; empty if there is nobody to ask about machines. */
+  /**
+   * Returns the platform, without blocking and always the same one; empty if there is no provider
+   * to ask about machines.
+   */
   default Optional<Platform> platform() {
     return Optional.empty();
   }

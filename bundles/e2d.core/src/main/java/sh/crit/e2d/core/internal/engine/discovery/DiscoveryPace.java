@@ -19,18 +19,24 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
 /**
  * Keeps a waiting node within its cloud's rate limit. The node polls every five seconds for a
  * minute after each change, and then at the provider's longer interval. Without a quorum it never
- * acts on an answer that this has left stale. Used on the decision thread only.
+ * acts on an answer that is stale because of this slowdown. Used on the decision thread only.
  */
 public final class DiscoveryPace {
   public static final Duration BUSY = Duration.ofSeconds(5);
   public static final Duration IDLE = Duration.ofMinutes(1);
 
-  /** The rules ignore a list that is older than 30 seconds. */
+  /**
+   * The longest polling interval, because the decision rules ignore a list that is older than 30
+   * seconds.
+   */
   private static final Duration LONGEST = Duration.ofSeconds(25);
 
   private static final long BURST_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** A state that returns within this time is no change, so a crash loop uses up no rate limit. */
+  /**
+   * A state that recurs within this time does not count as a change, so that a crash loop does not
+   * use up the rate limit.
+   */
   private static final long REPEAT_NANOS = Duration.ofMinutes(20).toNanos();
 
   private final Map<Circumstances, Long> lastSeen = new HashMap<>();
@@ -53,7 +59,7 @@ public final class DiscoveryPace {
     }
   }
 
-  /** Takes the interval that the provider asks for. */
+  /** Sets the polling interval that the provider requests. */
   public void limitTo(Duration interval) {
     waitingInterval = interval.compareTo(LONGEST) < 0 ? interval : LONGEST;
   }
@@ -65,13 +71,14 @@ public final class DiscoveryPace {
   /**
    * Sets the pace for one round.
    *
-   * @param waits whether this node is short of its goal, or misses a member
+   * @param waits whether this node has not reached its goal, or a member is unreachable
    */
   public void follow(Observation seen, List<NodeInfo> reachable, boolean waits, long now) {
     if (waits || lastSeen.isEmpty()) {
       waitedNanos = now;
     }
-    // A cluster that was healthy in between reacts to a repeated failure as fast as to the first.
+    // Forget states sooner while the cluster is healthy, so that it reacts to a repeated failure as
+    // fast as to the first.
     long kept = now - waitedNanos > BURST_NANOS ? BURST_NANOS : REPEAT_NANOS;
     lastSeen.values().removeIf(nanos -> now - nanos > kept);
     if (lastSeen.put(Circumstances.of(seen, reachable), now) == null) {
@@ -99,7 +106,7 @@ public final class DiscoveryPace {
     }
     if (next.step().isPresent()) {
       Step step = next.step().get();
-      // These are urgent, and no list of machines speaks against them.
+      // These steps are urgent, and no list of machines could rule them out.
       return !(step instanceof Step.StopReplaced || step instanceof Step.StoreRemains);
     }
     Optional<RecoveryBallot> promise = next.memory().quorumLoss().promise();

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a machine from copies of it. A copy may keep the operating system's ID, and containers have
- * none, so the address counts too.
+ * Distinguishes a machine from its clones. A clone may keep the operating system's machine ID, and
+ * containers have none, so the address is included too.
  */
 public final class MachineId {
   private static final Logger LOG = LoggerFactory.getLogger(MachineId.class);
@@ -21,8 +21,8 @@ public final class MachineId {
   private MachineId() {}
 
   /**
-   * Tells this machine from one with the same address, which may come from the same image. If the
-   * result changes, the node has to ask the store's owner first.
+   * Distinguishes this machine from another with the same address, which may come from the same
+   * image. If the result changes, the node has to ask the store's owner first.
    */
   public static String fingerprint() {
     String card = "";
@@ -43,7 +43,10 @@ public final class MachineId {
     return read(Path.of("/etc/machine-id"), read(Path.of("/proc/sys/kernel/hostname"), card));
   }
 
-  /** Makes a hash, because the operating system's ID must not become known to others. */
+  /**
+   * Returns a hash of the file's content and the host, because the operating system's machine ID
+   * must not be disclosed.
+   */
   public static String read(Path file, String host) {
     String id = "";
     try {

@@ -14,8 +14,8 @@ import sh.crit.e2d.core.internal.engine.observe.FactPoller;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Looks up the machines that the store's record names and the platform's list lacks. Used on the
- * decision thread only.
+ * Looks up the machines that are in the store's owner record but not in the platform's list. Used
+ * on the decision thread only.
  */
 final class MachineLookups {
   /**
@@ -23,12 +23,15 @@ final class MachineLookups {
    */
   private static final Duration INTERVAL_PER_MACHINE = Duration.ofSeconds(30);
 
-  /** Shorter than the time that the store's owner has to answer, which passes meanwhile. */
+  /** Shorter than the time that the store's owner has to answer, which runs concurrently. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
 
-  /** A platform calls a machine running long before its node can answer in the store. */
+  /**
+   * The time allowed for booting. A platform reports a machine as running long before its node can
+   * answer in the store.
+   */
   private static final Duration BOOT_TIME = Duration.ofMinutes(5);
 
   private final Scheduler scheduler;
@@ -48,7 +51,7 @@ final class MachineLookups {
     this.onNews = onNews;
   }
 
-  /** Selects the machines. No new lookup begins while the platform lists nothing. */
+  /** Selects the machines to look up. No new lookup begins while the platform's list is empty. */
   void follow(StoreStanding store, List<CloudMachine> listed) {
     List<String> ids =
         store.machines().stream()
@@ -57,7 +60,8 @@ final class MachineLookups {
     lookups.keySet().retainAll(ids);
     boolean free = store.verdict() == StoreStanding.Verdict.FREE;
     if (free && !storeWasFree) {
-      // The owner may be silent because its machines were stopped after the last lookup.
+      // Look up running machines again: the owner may have stopped answering because they were
+      // stopped after the last lookup.
       lookups.values().removeIf(lookup -> lookup.state == State.RUNNING && !lookup.mayReturn());
     }
     storeWasFree = free;
@@ -99,7 +103,7 @@ final class MachineLookups {
     private long pendingUntil = scheduler.nanos() + ANSWER_TIMEOUT.toNanos();
     private long bootsUntil = scheduler.nanos();
 
-    /** The last answer, which outlasts failures. GONE also stands for an unknown machine. */
+    /** The state from the last successful lookup. GONE also stands for an unknown machine. */
     private State state = State.GONE;
 
     Lookup(String id) {

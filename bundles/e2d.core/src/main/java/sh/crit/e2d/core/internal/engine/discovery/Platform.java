@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
  * Blocks, so it is not called on the decision thread.
  */
 public interface Platform {
-  /** Hosts have the form in which their nodes announce them. */
+  /** Lists the machines. Their hosts have the form in which their nodes announce them. */
   Optional<List<CloudMachine>> machines(Set<String> ids) throws E2dException;
 
   Optional<CloudMachine.State> state(String id) throws E2dException;

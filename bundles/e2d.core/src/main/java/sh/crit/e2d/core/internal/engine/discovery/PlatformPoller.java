@@ -26,17 +26,18 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Keeps up to date what the platform says about this machine and the others. Used on the decision
- * thread only.
+ * Polls the platform for the state of this machine and the others. Used on the decision thread
+ * only.
  */
 public final class PlatformPoller {
   private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(2);
 
-  /** A node that is told to stop waits so long for the platform to say why. */
+  /** How long a stopping node waits for the platform to report the reason. */
   private static final Duration LAST_QUESTION = Duration.ofSeconds(3);
 
   /**
-   * It then has so long to leave, so that there is still time to stop etcd and store its writes.
+   * How long the node may take to leave the cluster, so that there is still time to stop etcd and
+   * back up its writes.
    */
   private static final Duration LAST_CHANCE = Duration.ofSeconds(35);
 
@@ -58,7 +59,7 @@ public final class PlatformPoller {
   private Optional<CompletableFuture<Boolean>> shutdown = Optional.empty();
   private long shutdownNanos;
 
-  /** The time of the last answer of discovery that a request for the machines has followed. */
+  /** The time of the last discovery answer that has triggered a request for the machines. */
   private long followedNanos;
 
   public PlatformPoller(
@@ -91,7 +92,10 @@ public final class PlatformPoller {
     return tells() && (machines.isStale() || lookups.isStale());
   }
 
-  /** Selects the machines to look up. Precedes a decision, which must know what is pending. */
+  /**
+   * Selects the machines to look up. Called before a decision, which must know which lookups are
+   * pending.
+   */
   public void follow(Fact<StoreStanding> store, Fact<DataDescriptor> data, boolean hasCluster) {
     if (hasCluster || data.value().filter(DataDescriptor::isIntact).isPresent()) {
       lookups.clear();
@@ -117,7 +121,10 @@ public final class PlatformPoller {
         list, own, notice(list.value().orElse(List.of())), shutdown.isPresent(), lookups.report());
   }
 
-  /** A machine that is called gone while it runs believes that only when it is shut down. */
+  /**
+   * Returns the notice for this machine. If the platform lists the machine as gone while it runs,
+   * that counts as a termination only once the node is shutting down.
+   */
   private MachineNotice notice(List<CloudMachine> list) {
     boolean terminates =
         own.filter(m ->
@@ -136,7 +143,10 @@ public final class PlatformPoller {
     findOwn();
   }
 
-  /** A machine that is being terminated may be listed without its address. */
+  /**
+   * Finds this machine in the list by address, or else by its known ID, because a terminating
+   * machine may be listed without its address.
+   */
   private void findOwn() {
     PlatformReport now = report();
     own =
@@ -161,7 +171,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * Asks again at once. After a failure the provider may be there now, so its answer is awaited.
+   * Polls again at once. After a failure the answer counts as pending again, because the provider
+   * may have become available.
    */
   public void refresh() {
     if (machines.fact().value().isEmpty()) {
@@ -207,7 +218,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * A provider with a rate limit is asked right after discovery, so that it can reuse that list.
+   * Polls the machines. A rate-limited provider is asked right after discovery, so that it can
+   * reuse the list that it fetched for discovery.
    */
   private void pollMachines(boolean idle, Callable<Optional<List<CloudMachine>>> question) {
     if (pace.isLimited()) {
@@ -235,7 +247,7 @@ public final class PlatformPoller {
     return unrecorded && seen.cluster().value().isEmpty() ? recorded : Set.of();
   }
 
-  /** If the machines of the store's owner are gone, it need not be asked. */
+  /** Returns the machines of the store's owner. If they are gone, the owner need not be asked. */
   private static Set<String> ownerMachines(Observation seen) {
     return seen.peers()
         .signs()
@@ -247,7 +259,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * Lists the machines again when the store names an owner's machine that it has not named before.
+   * Lists the machines again when the store's record has an owner's machine that it did not have
+   * before.
    */
   private void refreshForNews(Set<String> owners) {
     if (!knownOwners.containsAll(owners)) {

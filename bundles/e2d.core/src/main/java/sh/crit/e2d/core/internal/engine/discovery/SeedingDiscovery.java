@@ -10,10 +10,11 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Lets gossip contact the peers of a partial answer, beside those of the last complete one, so that
- * a node can join their cluster. If discovery has never answered, gossip also contacts the members
- * in this node's data, because discovery may depend on their cluster. The question fails all the
- * same: to the rules, who else there is stays unknown. One question at a time.
+ * Seeds gossip with the peers of a partial discovery answer, in addition to those of the last
+ * complete one, so that a node can join their cluster. If discovery has never answered, the members
+ * in this node's data are seeds too, because discovery may depend on their cluster. The request
+ * still fails, so the decision rules treat the set of peers as unknown. Only one request may run at
+ * a time.
  */
 public final class SeedingDiscovery implements Discovery {
   private final Discovery discovery;
@@ -27,7 +28,10 @@ public final class SeedingDiscovery implements Discovery {
     this.seeds = seeds;
   }
 
-  /** Tells the members in this node's data, whose nodes mostly have the same port as this one. */
+  /**
+   * Sets the members in this node's data. Their nodes usually have the same gossip port as this
+   * node.
+   */
   public void members(List<Member> inData, int ownPort) {
     gossipPort = ownPort;
     members = inData;

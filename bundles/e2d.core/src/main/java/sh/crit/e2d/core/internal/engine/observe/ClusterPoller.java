@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 final class ClusterPoller {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** A slow quorum must not look like a lost one. */
+  /** A longer deadline, so that a slow quorum does not look like a lost one. */
   private static final Duration PATIENT_DEADLINE = Duration.ofSeconds(9);
 
   private final EtcdCluster client;
@@ -71,7 +71,7 @@ final class ClusterPoller {
     boolean wasLate = running && fact().problem().equals(clientUrl + ": no answer in time");
     boolean reconnects = wasLate || (hasServed && !serves);
     if (!knowsMember && !Endpoints.of(running, clientUrl, members, data, reachable).isEmpty()) {
-      // The readings so far had no member to ask, so there is no reason to pause after them.
+      // The earlier readings had no member to ask, so read again without waiting for the interval.
       knowsMember = true;
       watch.refresh();
     }
@@ -104,15 +104,19 @@ final class ClusterPoller {
     return read(endpoints, reconnects);
   }
 
-  /** A learner has no client URL until it has started. */
+  /**
+   * Whether the local member may be a learner. A learner has no client URL until it has started, so
+   * it cannot be matched by URL.
+   */
   private boolean isLearner(List<Member> members) {
     return members.stream().anyMatch(Member::learner)
         && members.stream().noneMatch(m -> !m.learner() && m.isServedAt(clientUrl));
   }
 
   /**
-   * A late answer costs its connection. On a busy machine a new one takes longer than one member's
-   * share of the usual deadline, and the node would stay unready beside a healthy etcd.
+   * Reads the cluster, with a longer deadline when reconnecting. A late answer closes the
+   * connection. On a busy machine a new connection takes longer than one member's share of the
+   * usual deadline, so the node would stay unready although its etcd is healthy.
    */
   private ClusterReading read(List<String> endpoints, boolean reconnects) throws E2dException {
     if (endpoints.isEmpty()) {

@@ -9,13 +9,13 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Finds a node that should continue a cluster instead of this one. Of any two nodes that hear each
- * other, at most one may continue, so that the cluster never splits in two.
+ * Finds a node that should continue a cluster instead of this one. Of any two nodes that can reach
+ * each other, at most one may continue, which prevents split brain.
  */
 public final class CompetingNodes {
   private CompetingNodes() {}
 
-  /** The nodes heard at that time or later. */
+  /** The nodes from which gossip was received at or after the given time. */
   public static List<NodeInfo> seenSince(long nanos, List<PeerSighting> sightings) {
     return sightings.stream()
         .filter(s -> s.lastSeenNanos() >= nanos)
@@ -24,11 +24,11 @@ public final class CompetingNodes {
   }
 
   /**
-   * Finds a node that forbids it, without comparing the logs, which is possible only after the
-   * local etcd has stopped.
+   * Finds a node that forbids this node to continue the cluster. Does not compare the logs, which
+   * is possible only after the local etcd has stopped.
    *
-   * @param peerUrl this node's own
-   * @return one line with what to do; empty if there is none
+   * @param peerUrl this node's peer URL
+   * @return one line with what to do; empty if there is no such node
    */
   public static Optional<String> inTheWay(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
@@ -36,11 +36,12 @@ public final class CompetingNodes {
   }
 
   /**
-   * Finds a node that forbids it, and also compares the logs. The local data must be read from
-   * disk, because a running etcd does not report the term of its last entry.
+   * Finds a node that forbids this node to continue the cluster, and also compares the logs. The
+   * local data must be read from disk, because a running etcd does not report the term of its last
+   * entry.
    *
-   * @param peerUrl this node's own
-   * @return one line with what to do; empty if there is none
+   * @param peerUrl this node's peer URL
+   * @return one line with what to do; empty if there is no such node
    */
   public static Optional<String> fresher(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
@@ -49,9 +50,9 @@ public final class CompetingNodes {
   }
 
   /**
-   * Excludes messages of this node's earlier instances, which peers may pass on. They have this
-   * node's address. The address at which the member is listed does not help, because the data here
-   * may be a copy.
+   * Excludes messages of this node's earlier instances, which peers may relay. They are recognized
+   * by this node's address. The address at which the member is listed cannot be used, because the
+   * local data may be a copy.
    */
   private static Stream<NodeInfo> others(String peerUrl, List<NodeInfo> present) {
     return present.stream().filter(p -> !p.peerUrl().equals(peerUrl));

@@ -42,7 +42,10 @@ public final class DataPoller {
     this.answeredNanos = scheduler.nanos();
   }
 
-  /** Reads again what looks corrupt, because a disk or a network may fail for a moment. */
+  /**
+   * Inspects the data directory, and a second time if it looks corrupt, because a disk or a network
+   * may fail briefly.
+   */
   public static DataDescriptor inspect(DataDirectory directory) {
     DataDescriptor found = directory.inspect();
     return found.state() == DataDescriptor.State.CORRUPT ? directory.inspect() : found;
@@ -61,12 +64,12 @@ public final class DataPoller {
     watch.reset(new Fact.Known<>(read, "data directory", scheduler.nanos()));
   }
 
-  /** When etcd last answered, or else when this watch began. */
+  /** When etcd last answered, or else when this poller was created. */
   long answeredNanos() {
     return answeredNanos;
   }
 
-  /** The leader that etcd named when it last answered; 0 for none. */
+  /** The leader that etcd reported when it last answered; 0 for none. */
   long leaderId() {
     return leaderId;
   }
@@ -122,17 +125,17 @@ public final class DataPoller {
   }
 
   /**
-   * Reads what an ordinary start would have read. etcd adds nothing to its log before it has a
-   * quorum.
+   * Reads the data directory as an ordinary start would have done before starting etcd. This is
+   * still valid, because etcd adds nothing to its log before it has a quorum.
    */
   private Optional<DataDescriptor> beforeQuorum() {
     return Optional.of(directory.inspect()).filter(DataDescriptor::isIntact);
   }
 
   /**
-   * Without a quorum, the membership known to this etcd counts, because it waits for the votes of
-   * those members. What the cluster last reported may have been decided by members that are lost
-   * now.
+   * Returns the members that the local etcd knows. Without a quorum these count, because etcd waits
+   * for their votes. The membership that the cluster last reported may have been decided by members
+   * that are lost.
    */
   private List<Member> ownMembers(DataDescriptor before) {
     try {
@@ -144,7 +147,7 @@ public final class DataPoller {
 
   /**
    * Detects a new member that got the ID of a previous one, because the member that it asked had
-   * missed the last changes. Its etcd would hang forever. Of the files of a running etcd only the
+   * missed the last changes. Its etcd would hang forever. In the files of a running etcd only the
    * IDs are reliable: they are written once, before anything else.
    */
   private Optional<DataDescriptor> unlisted(List<Member> members) {
@@ -164,7 +167,7 @@ public final class DataPoller {
     watch.reset(keeps ? before : unknown("etcd has just started"));
   }
 
-  /** etcd has stopped, or the directory was changed, so only a new reading counts. */
+  /** Discards the last reading. To be called when etcd has stopped or the directory was changed. */
   void changed() {
     watch.reset(unknown("being read after a change"));
   }

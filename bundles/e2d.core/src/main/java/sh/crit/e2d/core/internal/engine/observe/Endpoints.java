@@ -18,7 +18,10 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 public final class Endpoints {
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-  /** All endpoints share one deadline, so those of replaced machines must not pile up. */
+  /**
+   * Limits how many endpoints of last-seen peers are tried. All endpoints share one deadline, so
+   * those of replaced machines must not pile up.
+   */
   private static final int LAST_SEEN = 5;
 
   private Endpoints() {}
@@ -35,8 +38,8 @@ public final class Endpoints {
   }
 
   /**
-   * Adds where this node reaches its own etcd. When the machine gets another address, the cluster
-   * lists the previous one until etcd restarts, and nobody answers there.
+   * Adds the URL at which this node reaches its own etcd. When the machine's address changes, the
+   * cluster lists the previous, unreachable address until etcd restarts.
    */
   public static ClusterReading withOwn(
       ClusterReading read, boolean running, Optional<DataDescriptor> data, String ownUrl) {

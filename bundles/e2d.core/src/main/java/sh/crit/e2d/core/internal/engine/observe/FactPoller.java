@@ -8,9 +8,8 @@ import sh.crit.e2d.core.internal.engine.EngineErrors;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 
 /**
- * Keeps one fact up to date. It asks outside the decision thread, one question at a time, again
- * after an interval or on request, and drops answers that are outdated. Used on the decision thread
- * only.
+ * Keeps one fact up to date. It polls outside the decision thread, one request at a time, after an
+ * interval or on demand, and drops outdated answers. Used on the decision thread only.
  *
  * @param <T> the type of the fact
  */
@@ -37,7 +36,9 @@ public final class FactPoller<T> {
     this.fact = Fact.Unknown.failed("not checked yet", source, scheduler.nanos());
   }
 
-  /** Says that an answer takes as long as the data is large. */
+  /**
+   * Declares that a request may take long, because its duration grows with the size of the data.
+   */
   public FactPoller<T> lasting() {
     lasting = true;
     return this;
@@ -92,7 +93,7 @@ public final class FactPoller<T> {
     return !asking && (again || scheduler.nanos() - askedNanos >= interval.toNanos());
   }
 
-  /** A fact is dated by its question, so its age is never understated. */
+  /** Handles an answer. The fact gets the time of the request, so its age is never understated. */
   private void answer(long asked, long since, Scheduler.Result<T> result, boolean awaited) {
     asking = false;
     postponed = false;

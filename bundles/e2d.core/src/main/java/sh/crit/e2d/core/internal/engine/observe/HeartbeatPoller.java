@@ -14,8 +14,9 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Records when each member's etcd last answered. The leader's node asks all in turn, and other
- * nodes ask those whose node they do not hear. Used on the decision thread only.
+ * Records when each member's etcd last answered. The leader's node probes all members one at a
+ * time; other nodes probe only the members whose node is unreachable by gossip. Used on the
+ * decision thread only.
  */
 final class HeartbeatPoller {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -38,7 +39,7 @@ final class HeartbeatPoller {
     return heartbeats;
   }
 
-  /** Asks the members if it is time to. */
+  /** Probes the members if the interval has passed. */
   void poll(Optional<ClusterReading> cluster, Optional<DataDescriptor> own, List<Member> unseen) {
     long self = own.filter(DataDescriptor::isIntact).map(DataDescriptor::memberId).orElse(0L);
     boolean leads = cluster.filter(c -> self != 0 && c.leaderId() == self).isPresent();
@@ -58,8 +59,8 @@ final class HeartbeatPoller {
   }
 
   /**
-   * Asks one by one, because a cluster is small. A member that does not answer takes a full
-   * timeout.
+   * Probes the members one at a time, because a cluster is small. A member that does not answer
+   * takes a full timeout.
    */
   private Map<Long, Long> ask(MemberProbe probe, List<Member> members) {
     Map<Long, Long> alive = new TreeMap<>();

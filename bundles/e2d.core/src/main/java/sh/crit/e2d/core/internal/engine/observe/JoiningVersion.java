@@ -23,7 +23,7 @@ public final class JoiningVersion {
 
   private JoiningVersion() {}
 
-  /** Tells the version with which this node would join a cluster of a version. */
+  /** Returns the etcd version with which this node would join a cluster of a given version. */
   public interface Offer {
     String versionToJoin(String clusterVersion) throws E2dException;
   }

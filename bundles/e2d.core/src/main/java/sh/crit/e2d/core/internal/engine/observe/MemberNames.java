@@ -18,8 +18,9 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Finds out whether the members and a new address among them can resolve each other's names. A
- * member that others cannot find would count for the quorum and do nothing for it.
+ * Checks that the existing members and a member with a new address can resolve each other's host
+ * names. A member that the others cannot resolve would count toward the quorum size without being
+ * able to vote.
  */
 public final class MemberNames {
   /** The question whether a node can resolve a host name; the answer is yes or no. */
@@ -28,22 +29,25 @@ public final class MemberNames {
   private static final String NO = "no";
   private static final int PEER_PORT = 2380;
 
-  /** Name servers that do not answer are asked several times. */
+  /**
+   * The timeout of a request. It is long because unresponsive name servers are retried several
+   * times.
+   */
   private static final Duration ANSWER = Duration.ofSeconds(15);
 
   private MemberNames() {}
 
-  /** The answer to another node. */
+  /** Answers another node's question whether this machine can resolve a host. */
   public static String answer(String host) {
     return resolves(host) ? "yes" : NO;
   }
 
   /**
-   * Checks this machine and the nodes of the members. Nodes that are silent or do not know the
-   * question are no obstacle.
+   * Checks name resolution on this machine and on the members' nodes. Nodes that are unreachable or
+   * do not support the question are skipped.
    *
    * @param peerUrl the new address of this node's member
-   * @param reachable the nodes that are present
+   * @param reachable the nodes that are reachable
    * @throws E2dException REFUSED_FOR_NOW with the names, and the nodes that cannot resolve them
    */
   public static void require(
@@ -97,7 +101,10 @@ public final class MemberNames {
     return address(url).host();
   }
 
-  /** Names may have underscores, with which Java's URIs have no host. */
+  /**
+   * Returns the host and port of a URL. Java's URI is not used, because it has no host if the name
+   * contains an underscore.
+   */
   public static HostPort address(String url) {
     return HostPort.parse(url.substring(url.indexOf("://") + 3), PEER_PORT);
   }

@@ -16,13 +16,13 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** The members of this node's cluster, and what their nodes say of the store's owner. */
+/** The members of this node's cluster, and what their nodes announce about the store's owner. */
 public final class MemberNodes {
   private final EngineState at;
   private final long cluster;
   private final long presentSince;
 
-  /** For the cluster of this node's data, which is 0 without data. */
+  /** Creates the view for the cluster ID in this node's data, which is 0 without data. */
   public MemberNodes(EngineConfig config, EngineState at, long cluster) {
     this.at = at;
     this.cluster = cluster;
@@ -75,12 +75,12 @@ public final class MemberNodes {
         || (node.data().state() == DataDescriptor.State.UNKNOWN && member.isAt(node.peerUrl()));
   }
 
-  /** All nodes that were heard lately, whatever data they have. */
+  /** All nodes that were recently reachable, whatever data they have. */
   public Stream<NodeInfo> present() {
     return CompetingNodes.seenSince(presentSince, at.seen().peers().sightings()).stream();
   }
 
-  /** The other members' nodes that were heard lately. */
+  /** The other members' nodes that were recently reachable. */
   public Stream<NodeInfo> others() {
     return members().stream().flatMap(member -> presentAs(member).stream());
   }
@@ -92,7 +92,7 @@ public final class MemberNodes {
         .filter(node -> node.data().isOf(cluster));
   }
 
-  /** The first text of this kind that another member sends. */
+  /** Returns the first non-empty value of this field that another member announces. */
   public Optional<String> told(Function<OwnerInfo, String> what) {
     return others()
         .flatMap(node -> node.owner().stream())
@@ -105,7 +105,7 @@ public final class MemberNodes {
     return others().flatMap(node -> node.owner().stream()).anyMatch(info -> info.state() == state);
   }
 
-  /** Whether most voters are in one of these states, given this node's own. */
+  /** Whether a majority of the voters is in one of these states, given this node's own state. */
   public boolean isMajority(Set<OwnerInfo.State> states, OwnerInfo.State own) {
     List<Member> voters = members().stream().filter(member -> !member.learner()).toList();
     long count =
@@ -120,7 +120,7 @@ public final class MemberNodes {
     return count > voters.size() / 2;
   }
 
-  /** The other clusters whose data the present nodes have. */
+  /** The IDs of the other clusters whose data the reachable nodes have. */
   public Stream<Long> strangers() {
     return present()
         .map(NodeInfo::data)

@@ -22,7 +22,10 @@ public record MemberProbe(EtcdCluster client, long clusterId, boolean proxied) {
     return new MemberProbe(parts.cluster(), clusterId, parts.process().isReadOnly());
   }
 
-  /** The peer port does not tell which member answers, so it is asked last. */
+  /**
+   * Whether the member is alive. The peer port is tried last, because it does not show which member
+   * answers.
+   */
   public boolean answers(Member member) {
     List<Long> found =
         member.clientUrls().stream().flatMap(url -> memberAt(url, member.id()).stream()).toList();
@@ -31,7 +34,10 @@ public record MemberProbe(EtcdCluster client, long clusterId, boolean proxied) {
         : found.contains(member.id());
   }
 
-  /** Returns who answers at a client URL. An error counts as an answer of the expected member. */
+  /**
+   * Returns the ID of the member that answers at a client URL. An error response counts as an
+   * answer of the expected member.
+   */
   private Optional<Long> memberAt(String url, long expected) {
     try {
       return Optional.of(client.status(url, DEADLINE).memberId());

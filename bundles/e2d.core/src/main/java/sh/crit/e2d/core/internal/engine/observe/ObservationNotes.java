@@ -12,7 +12,8 @@ public final class ObservationNotes {
   public static NodeState of(NodeState state, Observation seen) {
     boolean held =
         seen.etcd().data().value().filter(d -> d.isIntact() && d.index() > 0).isPresent();
-    // A removal, or an operation to bootstrap an empty cluster, concerns only a node without data.
+    // A recorded removal, or a request to bootstrap an empty cluster, applies only to a node
+    // without data, so both are cleared.
     NodeState noted =
         held ? state.withHeldData(true).withRemovedBy(0).withStartEmpty(false) : state;
     return Recoveries.newlyReported(noted, seen).map(noted::withRecoveries).orElse(noted);

@@ -96,7 +96,9 @@ public final class Observer {
     this.process = refusals.judge(found, found.sinceNanos());
   }
 
-  /** The observer for a configuration in which etcd may have another address. */
+  /**
+   * Returns the observer for a changed configuration: a new one if etcd's client URL has changed.
+   */
   public Observer at(EngineConfig changed) {
     if (changed.clientUrl().equals(clientUrl)) {
       return this;
@@ -125,7 +127,8 @@ public final class Observer {
     if (now.running()) {
       data.started();
       storeFailed = false;
-      // From now on there are new backups, so the store must be read again when one is needed.
+      // A running etcd produces new backups, so the store must be read again when a backup is
+      // needed.
       backup.reset(Fact.Unknown.failed("not checked yet", "backup store", now.sinceNanos()));
     } else {
       data.changed();
@@ -216,7 +219,10 @@ public final class Observer {
     pace.hurry();
   }
 
-  /** An owner that lived until now may have stored more since the last reading. */
+  /**
+   * Rereads the store when its owner has just stopped answering, because the owner may have stored
+   * more since the last reading.
+   */
   private void rereadAfterOwner(Fact<StoreStanding> standing) {
     boolean lived = ownerLives;
     ownerLives =
@@ -255,7 +261,10 @@ public final class Observer {
     }
   }
 
-  /** A state that waits for the operator is announced, so that no node restores a lesser one. */
+  /**
+   * Reads the newest backup. A backup that awaits the operator's choice is still announced, so that
+   * no node restores an inferior one.
+   */
   private BackupState readStore() throws E2dException {
     Restorer restorer = parts.restorer();
     try {
@@ -277,8 +286,7 @@ public final class Observer {
   }
 
   /**
-   * The store is read only when this node has no data to continue with, or the nodes have too
-   * little.
+   * Polls the store, but only if this node has no data to continue with, or the majority is lost.
    */
   private void pollBackup(EngineConfig config, boolean majorityLost) {
     boolean nothingElse =
@@ -324,7 +332,7 @@ public final class Observer {
     discovered.poll(usual, waits ? pace.stretch(usual) : usual, discovery::ask);
   }
 
-  /** Asks for the facts that this decision waits for, and tells the platform its result. */
+  /** Polls the facts that this decision waits for, and reports the result to the platform. */
   public void pollAfter(EngineConfig config, EngineState at) {
     successors.poll(config, at);
     owner.poll(config, at);
@@ -339,7 +347,7 @@ public final class Observer {
     return platform;
   }
 
-  /** Frequent enough that a reading never expires. */
+  /** The interval for reading a healthy cluster, short enough that a reading never expires. */
   private static Duration idleInterval(EngineConfig config) {
     Duration most = Duration.ofNanos(config.spec().readingLifetime().toNanos() / 3);
     return config.healthCheckInterval().compareTo(most) < 0 ? config.healthCheckInterval() : most;

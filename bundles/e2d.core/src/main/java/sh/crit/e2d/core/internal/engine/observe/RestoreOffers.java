@@ -18,15 +18,15 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * Checks the orders to restore that other nodes tell of. Such an operation stops this node's etcd,
- * and on gossip that is not secured anybody can tell of one. There it counts only while the
- * cluster's lock is held for it, which takes the right to write to etcd.
+ * Verifies the restore operations that other nodes announce. Such an operation stops this node's
+ * etcd, and on unsecured gossip anybody can announce one. There it counts only while the cluster's
+ * lock is held for it, which requires write access to etcd.
  *
- * <p>Without a caKey, a node accepts only the orders restore, follow and defrag --all from other
- * nodes, and a stranger can still interfere with a real one. A cluster with an alarm cannot record
- * the order. With TLS, it is then refused. Without TLS, or in a fenced cluster, the nodes obey it
- * unchecked. A node that restarts in the meantime may be unable to check the order, which is then
- * withdrawn after a minute.
+ * <p>Without a caKey, a node accepts only restore, follow and defrag --all from other nodes, and an
+ * outsider can still interfere with a real operation. A cluster with an alarm cannot record the
+ * operation. With TLS, it is then refused. Without TLS, or in a fenced cluster, the nodes obey it
+ * unchecked. A node that restarts in the meantime may be unable to check the operation, which is
+ * then withdrawn after a minute.
  */
 public final class RestoreOffers {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreOffers.class);
@@ -53,8 +53,9 @@ public final class RestoreOffers {
   }
 
   /**
-   * Whether an operation needs no lock, in a cluster that can write none. A fenced cluster must be
-   * able to follow its successor, and without TLS the ports of etcd are as open as the gossip.
+   * Whether an operation may proceed without the lock, because the cluster cannot write one. A
+   * fenced cluster must be able to follow its successor, and without TLS etcd's ports are as open
+   * as gossip.
    */
   public static boolean needsNoLock(EtcdCluster cluster, EngineConfig config) throws E2dException {
     List<String> problems = cluster.status(config.clientUrl(), DEADLINE).problems();
@@ -63,7 +64,10 @@ public final class RestoreOffers {
         || (open && problems.stream().anyMatch(problem -> problem.contains("alarm:")));
   }
 
-  /** What the peers say, without the orders that this node's running etcd has not confirmed. */
+  /**
+   * Returns the peers' announcements, without the restore operations that this node's running etcd
+   * has not confirmed.
+   */
   List<PeerSighting> believed(List<PeerSighting> reachable, NodeState state, EngineConfig config) {
     if (parts.gossip().state().secured()) {
       return reachable;

@@ -21,9 +21,9 @@ public final class StaleMemberCheck {
   private final List<NodeInfo> reachable;
 
   /**
-   * Checks the current state.
+   * Creates a check against the current state.
    *
-   * @param reachable the nodes heard lately; messages from the member's peer URL came from an
+   * @param reachable the recently reachable nodes; messages from the member's peer URL came from an
    *     earlier instance of this node
    */
   public StaleMemberCheck(MemberProbe probe, List<NodeInfo> reachable) {
@@ -32,8 +32,8 @@ public final class StaleMemberCheck {
   }
 
   /**
-   * Returns when the member may be removed. Takes three seconds for each member that does not
-   * answer.
+   * Returns normally if the member may be removed. Takes three seconds for each member that does
+   * not answer.
    *
    * @throws E2dException PRECONDITION_FAILED when the member is alive, or too few of the others
    *     answer

@@ -5,11 +5,14 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.step.Restorer;
 
 /**
- * Tells a backup store that takes long to read from one that hangs. All nodes wait for the first,
- * because it may have the newest backup. Used on the decision thread only.
+ * Distinguishes a backup store that is slow to read from one that hangs. All nodes wait for a slow
+ * store, because it may have the newest backup. Used on the decision thread only.
  */
 final class StoreReading {
-  /** Generous, because going on without a store may lose the writes that only it has. */
+  /**
+   * How long a read may make no progress. Generous, because continuing without the store may lose
+   * writes that exist only there.
+   */
   static final Duration SILENCE = Duration.ofMinutes(30);
 
   static final String HANGS = "it has not answered for " + HumanText.duration(SILENCE);
@@ -19,7 +22,7 @@ final class StoreReading {
   private long movedNanos;
 
   /**
-   * Whether the store is being read, and has been silent for too long.
+   * Whether the store is being read, and has made no progress for too long.
    *
    * @param current see {@link Restorer#progress}
    */

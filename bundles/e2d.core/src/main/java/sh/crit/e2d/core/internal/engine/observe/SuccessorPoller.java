@@ -20,12 +20,16 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Looks for signs of a successor while a start waits for them. Used on the decision thread only.
+ * Probes for signs of a successor cluster while the start of etcd waits for that check. Used on the
+ * decision thread only.
  */
 public final class SuccessorPoller {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** Each has a thread while it is asked. Further ones count as silent. */
+  /**
+   * The most addresses that are probed, because each probe takes a thread. Further addresses count
+   * as unreachable.
+   */
   private static final int MAX_ADDRESSES = 64;
 
   private final EngineParts parts;
@@ -33,7 +37,7 @@ public final class SuccessorPoller {
   private final LoadingPause loading;
   private final Map<HostPort, FactPoller<Occupant>> addresses = new LinkedHashMap<>();
 
-  /** Whether discovery has answered. The nodes that it names get their time from then on. */
+  /** Whether discovery has answered. The timeout for the discovered nodes starts at that moment. */
   private boolean answered;
 
   private OptionalLong since = OptionalLong.empty();
@@ -48,7 +52,7 @@ public final class SuccessorPoller {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
-    // Loading can delay discovery, a probe and gossip. It does not make a probe time out.
+    // Class loading can delay discovery, a probe and gossip, but it does not make a probe time out.
     boolean pending =
         !answered
             || found.size() < addresses.size()
@@ -82,13 +86,16 @@ public final class SuccessorPoller {
     }
   }
 
-  /** The node waits for something else now, so these findings will be old when they are needed. */
+  /**
+   * Drops the findings when the node waits for something else, because they would be stale by the
+   * time they are needed.
+   */
   private void forget() {
     since = OptionalLong.empty();
     addresses.clear();
   }
 
-  /** Whether discovery has answered, and all the nodes that it names have been heard. */
+  /** Whether discovery has answered, and gossip has been received from all discovered nodes. */
   public static boolean hasSeenAll(Observation seen) {
     return seen.peers().discovered().value().isPresent() && unseen(seen).isEmpty();
   }

@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /**
- * Finds out which members could call another one with TLS. Those that serve their clients with TLS
- * were started with certificates.
+ * Finds out which members could connect to another member with TLS. A member that serves its
+ * clients with TLS was started with certificates, so it can.
  */
 public final class TlsMembers {
   private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -33,9 +33,10 @@ public final class TlsMembers {
   }
 
   /**
-   * Checks that the members can reach a new one. Members that use TLS among themselves can.
+   * Checks that the members can connect to a new member that uses TLS. Members that already use TLS
+   * among themselves can.
    *
-   * @throws E2dException REFUSED_FOR_NOW when a member could not call it
+   * @throws E2dException REFUSED_FOR_NOW when a member could not connect
    */
   public static void require(EtcdCluster client, String peerUrl, List<Member> members)
       throws E2dException {

@@ -27,9 +27,9 @@ import sh.crit.e2d.internal.owner.Party;
 /** Describes this node to the owner of its store. */
 record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
   /**
-   * Returns what this node is.
+   * Describes this node as a claimant of the store.
    *
-   * @param lastTerm counts while an etcd without a quorum does not tell its term
+   * @param lastTerm the term to use while an etcd without a quorum does not report one
    */
   Claimant of(OwnerKnowledge known, long lastTerm) {
     long cluster = known.saved().cluster();
@@ -56,7 +56,10 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
         known.past(nodes, parts.home(config.peerUrl())));
   }
 
-  /** A node that is about to join must not take its own cluster's answer for that of a rival. */
+  /**
+   * Chooses the intent of the next turn. A node that is about to join must not mistake its own
+   * cluster's answer for that of a competing cluster.
+   */
   private Intent intent(OwnerMemory.Content known) {
     if (known.stopped()) {
       return Intent.WATCH;
@@ -71,7 +74,10 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
     return asks ? Intent.ASK : Intent.WATCH;
   }
 
-  /** Where a member runs. The member list of a clone still has the addresses of its original. */
+  /**
+   * Where a member actually runs. The member list of a disk clone still has the addresses of the
+   * original.
+   */
   private record Host(String address, String fingerprint, String machine) {}
 
   private List<Host> hosts() {
@@ -128,7 +134,8 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
         .filter(p -> p.data().isIntact() || (p.data().isAbsent() && !p.etcdRunning()))
         .forEach(p -> data.put(address(p), Party.of(p.data().clusterId(), 0, "").cluster()));
     data.put(own().address(), Party.of(cluster, 0, "").cluster());
-    // A volume that is kept may run on another machine by now.
+    // If volumes are kept, no machine counts as gone, because its volume may be in use on another
+    // machine.
     Set<String> gone =
         at.seen().peers().platform().machines().value().orElse(List.of()).stream()
             .filter(m -> m.state() == CloudMachine.State.GONE && !config.spec().keepsVolume())

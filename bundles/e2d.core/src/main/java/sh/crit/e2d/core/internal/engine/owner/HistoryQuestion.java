@@ -16,8 +16,8 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Tells a joining node whether its cluster {@link BinaryManager#keepsHistory keeps its history}.
- * Any member that compacts would do so for the whole cluster once it leads.
+ * Lets a joining node ask whether its cluster {@link BinaryManager#keepsHistory keeps its history}.
+ * A single member that compacts would do so for the whole cluster once it becomes the leader.
  */
 public final class HistoryQuestion {
   private static final String TOPIC = "keeps-history";
@@ -52,7 +52,7 @@ public final class HistoryQuestion {
   }
 
   /**
-   * A node that does not know the question compacts.
+   * Evaluates the replies. A node that does not support the question is taken to compact.
    *
    * @throws E2dException REFUSED_FOR_NOW if all nodes fail to answer
    */

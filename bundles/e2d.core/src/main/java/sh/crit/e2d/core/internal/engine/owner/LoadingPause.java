@@ -10,7 +10,10 @@ import sh.crit.e2d.core.internal.engine.Scheduler;
  * looked for its successor. Used on the decision thread only.
  */
 public final class LoadingPause {
-  /** A plugin that keeps loading classes must not hold up a start forever. */
+  /**
+   * The longest total pause, so that a plugin that keeps loading classes cannot delay a start
+   * forever.
+   */
   private static final Duration LONGEST = Duration.ofMinutes(10);
 
   private final Scheduler scheduler;

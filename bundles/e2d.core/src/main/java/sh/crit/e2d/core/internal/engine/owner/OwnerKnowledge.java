@@ -21,12 +21,16 @@ import sh.crit.e2d.internal.owner.Claimant.Mark;
  * What a node knows about a replacement of its cluster, and how each event changes that. All
  * methods are pure.
  *
- * @param saved the part that outlasts a restart
- * @param unlisted whether etcd was started on the owner's record alone
+ * @param saved the part that survives a restart
+ * @param unlisted whether etcd was started based on the owner's record alone, without a listing of
+ *     the backups
  * @param outdated whether this node has found that it started after the replacement
  */
 record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
-  /** The home of a new member until the store confirms it, because it may have joined a clone. */
+  /**
+   * The placeholder for a new member's home (address and fingerprint) until the store confirms it,
+   * because the member may have joined a clone.
+   */
   private static final String JOINED = "joined";
 
   static OwnerKnowledge of(Content saved) {
@@ -37,7 +41,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return new OwnerKnowledge(next, unlisted, outdated);
   }
 
-  /** Whether the record and the listing of backups both name this cluster. */
+  /** Whether both the owner's record and the listing of backups show this cluster as the owner. */
   static boolean isOwner(StoreStanding standing) {
     return standing.verdict() == Verdict.OWNER && standing.finding() != Finding.UNLISTED;
   }
@@ -50,12 +54,15 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return saved.startedMillis() != 0;
   }
 
-  /** The start that a replacement is compared with; 0 if there is none. */
+  /** The start time that is compared with the time of a replacement; 0 if there is none. */
   long startMillis() {
     return isUnchecked() ? saved.startedMillis() : saved.coldStartMillis();
   }
 
-  /** For another store or other data. A clone that restores in place is still a clone. */
+  /**
+   * Returns fresh knowledge for another store or other data. The home is kept for the same store,
+   * because a clone that restores in place is still a clone.
+   */
   OwnerKnowledge startingOver(String store, long cluster) {
     boolean keepsHome =
         store.equals(saved.store())
@@ -72,7 +79,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return with(saved.servedAt(home, saved.outranked()));
   }
 
-  /** After a turn in the store. */
+  /** Returns the knowledge after a turn of the ownership protocol in the store. */
   OwnerKnowledge after(StoreStanding standing) {
     if (isOwner(standing)) {
       return cleared();
@@ -94,12 +101,12 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     };
   }
 
-  /** After the store or the operator has confirmed this cluster. */
+  /** Returns the knowledge after the store or the operator has confirmed this cluster. */
   OwnerKnowledge cleared() {
     return of(saved.cleared());
   }
 
-  /** After the operator has given this cluster the store. */
+  /** Returns the knowledge after the operator has given the store to this cluster. */
   OwnerKnowledge ordered() {
     return of(saved.cleared().withColdStart(0));
   }
@@ -115,7 +122,9 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
         && !saved.hasServedThrough();
   }
 
-  /** After a start without a running quorum, given what the store had said. */
+  /**
+   * Returns the knowledge after a start without a running quorum, given the store's last answer.
+   */
   OwnerKnowledge startedAt(long millis, Optional<StoreStanding> standing, boolean directory) {
     long start = Math.max(1, millis);
     Content next = saved.withColdStart(directory ? start : 0);
@@ -125,14 +134,14 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * After a start by the launcher, which counts as later than any replacement that the next turn
-   * finds.
+   * Returns the knowledge after the launcher has started etcd. That start counts as later than any
+   * replacement that the next turn finds.
    */
   OwnerKnowledge startedFirst() {
     return new OwnerKnowledge(saved.withTimes(0, Long.MAX_VALUE), true, outdated);
   }
 
-  /** After the clock was set, so that the same start has another time. */
+  /** Returns the knowledge with a corrected start time, after the wall clock was set. */
   OwnerKnowledge redated(long millis) {
     long start = Math.max(1, millis);
     return with(
@@ -142,8 +151,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * After hearing the other members. One node's finding never stops a cluster, because that node
-   * may have restarted while the others served.
+   * Returns the knowledge after the other members' announcements. A single node's finding never
+   * stops a cluster, because that node may have restarted while the others served.
    */
   OwnerKnowledge among(MemberNodes nodes, Optional<StoreStanding> standing) {
     if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
@@ -171,7 +180,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return !isUnchecked() && nodes.isMajority(Set.of(State.UNCHECKED, State.OUTDATED), State.NONE);
   }
 
-  /** While the cluster has a quorum. */
+  /** Returns the knowledge after a round in which the cluster has a quorum. */
   OwnerKnowledge servingAt(String home, MemberNodes nodes, StoreStanding standing) {
     if (!isOwner(standing)) {
       return standing.verdict() == Verdict.VACANT && saved.home().equals(JOINED) ? at(home) : this;
@@ -183,7 +192,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
                 .collect(Collectors.toUnmodifiableSet())));
   }
 
-  /** What the other members are told, given the store's present answer. */
+  /** Returns the state to announce to the other members, given the store's current answer. */
   State state(Optional<StoreStanding> standing) {
     if (outdated || saved.stopped()) {
       return State.OUTDATED;
@@ -198,8 +207,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * What the protocol is told. A node that joined an unchecked majority does not know when that
-   * started, and assumes the worst.
+   * Returns this node's history for the ownership protocol. A node that joined an unchecked
+   * majority does not know when that majority started, and assumes the worst.
    */
   Claimant.Past past(MemberNodes nodes, String home) {
     Set<Mark> marks = EnumSet.noneOf(Mark.class);

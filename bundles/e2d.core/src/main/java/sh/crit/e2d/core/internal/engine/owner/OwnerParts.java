@@ -11,11 +11,11 @@ import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /**
- * What the engine needs to learn whose its store is.
+ * The dependencies that the engine needs to find out which cluster owns its store.
  *
  * @param service empty until the bundle for backups has started
- * @param site tells networks apart that have the same addresses; may be empty
- * @param fingerprint of this machine, where there is no site; may be empty
+ * @param site distinguishes networks that have the same addresses; may be empty
+ * @param fingerprint identifies this machine if there is no site; may be empty
  * @param boot identifies the running kernel; may be empty
  * @param loadedClasses counts the classes that this process has loaded
  */
@@ -29,7 +29,7 @@ public record OwnerParts(
   private static final Path KUBERNETES =
       Path.of("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
 
-  /** For the machine on which this runs. */
+  /** Creates the parts for the local machine. */
   public static OwnerParts ofThisMachine(
       Supplier<Optional<StoreOwnership>> service, OwnerMemory memory, String peerUrl) {
     String site = siteOf(peerUrl);
@@ -47,14 +47,15 @@ public record OwnerParts(
     return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
   }
 
-  /** Tells this node from a clone of its disk. */
+  /** Returns this node's address and fingerprint, which distinguish it from a clone of its disk. */
   String home(String peerUrl) {
     return address(peerUrl) + " " + fingerprint;
   }
 
   /**
-   * Every machine has the same loopback addresses, and the pods of a chart have the same names in
-   * every Kubernetes cluster.
+   * Returns an ID of the site if the address alone is ambiguous: every machine has the same
+   * loopback addresses, and the pods of a Helm chart have the same names in every Kubernetes
+   * cluster.
    */
   private static String siteOf(String peerUrl) {
     if (peerUrl.matches(".*://(127\\.[\\d.]+|localhost|\\[::1]):\\d+")) {

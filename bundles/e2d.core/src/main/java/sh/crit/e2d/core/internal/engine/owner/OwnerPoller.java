@@ -34,7 +34,10 @@ public final class OwnerPoller {
   /** A larger difference between the two clocks means that the wall clock was set. */
   private static final long CLOCK_STEP_MILLIS = 2000;
 
-  /** As long as an ordinary start waits for discovery, and then for the nodes that it names. */
+  /**
+   * How long to listen for a successor after the launcher's start: as long as an ordinary start
+   * waits for discovery, and then for the discovered nodes.
+   */
   private static final Duration LISTENING = Duration.ofSeconds(20);
 
   private final OwnerParts parts;
@@ -46,8 +49,8 @@ public final class OwnerPoller {
   private boolean startedFirst;
 
   /**
-   * The first quorum after the launcher's start, or the last sign of a restore on other nodes
-   * since.
+   * The time of the first quorum after the launcher's start, or of the latest sign since then that
+   * other nodes are restoring.
    */
   private OptionalLong listeningSince = OptionalLong.empty();
 
@@ -56,13 +59,19 @@ public final class OwnerPoller {
   /** Whether a failover overrides the store, until the cluster serves. */
   private boolean ordered;
 
-  /** The failover that this node has received itself. The other members repeat it once. */
+  /**
+   * The ID of the failover command that this node received directly. The other members repeat it
+   * once.
+   */
   private String ownFailover = "";
 
   private String repeatedFailover = "";
   private boolean saving;
 
-  /** A file that could not be saved gets another try with each answer. */
+  /**
+   * Whether to save even without a change. Each answer of the store sets this, so that a failed
+   * save is retried.
+   */
   private boolean saveDue;
 
   private Content saved = Content.NONE;
@@ -76,7 +85,7 @@ public final class OwnerPoller {
     forget();
   }
 
-  /** Takes what the last run has left. */
+  /** Initializes the poller with what the last run has saved. */
   public void begin(Content content, boolean first) {
     known = OwnerKnowledge.of(content);
     saved = content;
@@ -120,7 +129,10 @@ public final class OwnerPoller {
     return known.saved().cluster() == 0 && turns.is(Verdict.TAKEN) ? turns.last() : turns.current();
   }
 
-  /** Nodes that restore in place answer for their cluster until they have the data of the next. */
+  /**
+   * Returns this node's cluster ID. A node that restores in place represents its old cluster until
+   * it has the data of the new one.
+   */
   private long cluster(NodeState state, Fact<DataDescriptor> data) {
     return data.value()
         .filter(d -> d.state() != DataDescriptor.State.UNKNOWN)
@@ -131,7 +143,7 @@ public final class OwnerPoller {
         .orElse(known.saved().cluster());
   }
 
-  /** Starts over with another store or other data. */
+  /** Resets the knowledge if the store or the cluster has changed. */
   private void follow(EngineConfig config, long cluster) {
     String store =
         config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
@@ -157,12 +169,14 @@ public final class OwnerPoller {
     }
   }
 
-  /** The clusters beside whose nodes this one has served as the owner. */
+  /**
+   * The other clusters whose nodes were reachable while this cluster served as the store's owner.
+   */
   public Set<Long> outranked() {
     return known.saved().outranked();
   }
 
-  /** What this node tells its peers. */
+  /** Returns the ownership information that this node gossips to its peers. */
   public OwnerInfo announcement(EngineConfig config) {
     return new OwnerInfo(
         parts.address(config.peerUrl()),
@@ -172,7 +186,7 @@ public final class OwnerPoller {
         ownFailover);
   }
 
-  /** Notes what a round has shown, and takes a turn if one is due. */
+  /** Records the results of a round, and takes a turn in the store if one is due. */
   public void poll(EngineConfig config, EngineState at) {
     if (startedFirst) {
       noteEarlyStart(config, at);
@@ -193,8 +207,8 @@ public final class OwnerPoller {
   }
 
   /**
-   * The launcher's start lasts until etcd has a quorum, because the cluster can be replaced until
-   * then.
+   * Tracks an etcd that the launcher has started. That start counts as ongoing until etcd has a
+   * quorum, because the cluster can be replaced until then.
    */
   private void noteEarlyStart(EngineConfig config, EngineState at) {
     EtcdProcessState etcd = at.seen().etcd().process();
@@ -234,8 +248,8 @@ public final class OwnerPoller {
   }
 
   /**
-   * A machine that boots without its uplink often sets its clock later, so the time of the start
-   * follows the monotonic clock.
+   * Records the time of a start without a quorum, and corrects it by the monotonic clock. A machine
+   * that boots without its uplink often sets its wall clock later.
    */
   private void noteStart(EngineConfig config, EngineState at, MemberNodes nodes) {
     boolean starts =
@@ -261,7 +275,10 @@ public final class OwnerPoller {
     }
   }
 
-  /** The launcher's start gets its real time when the record has named the serving cluster. */
+  /**
+   * Whether the start has a real time. The launcher's start gets one when the owner's record has
+   * confirmed the serving cluster.
+   */
   private boolean isStartDated() {
     return known.startMillis() == Long.MAX_VALUE
         ? listeningSince.isPresent() && turns.is(Verdict.OWNER)
@@ -281,7 +298,10 @@ public final class OwnerPoller {
     }
   }
 
-  /** Each member may have a directory of its own, or no access to the store. */
+  /**
+   * Repeats a failover that another member announces, because each member may have its own store
+   * directory, or no access to the store.
+   */
   private void repeatFailover(MemberNodes nodes) {
     if (known.isReplaced() || turns.is(Verdict.ASKING)) {
       nodes
@@ -312,7 +332,9 @@ public final class OwnerPoller {
     saveDue = false;
   }
 
-  /** Takes the store by a command, which counts even if the store fails. */
+  /**
+   * Takes over the store at the operator's request. The takeover counts even if the store fails.
+   */
   public void takeOver(EngineConfig config, CompletableFuture<Void> done) {
     order(() -> {
       ownFailover = config.instance() + "-" + scheduler.nanos();

@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.owner.Claimant;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /**
- * Takes this node's turns in its store, and tells when the store counts as silent. Used on the
- * decision thread only.
+ * Runs this node's turns of the ownership protocol in its store, and decides when the store counts
+ * as unreachable. Used on the decision thread only.
  */
 final class OwnerTurns {
   static final String SOURCE = "owner of the store";
@@ -55,7 +55,7 @@ final class OwnerTurns {
     forget();
   }
 
-  /** Drops all answers, because the store or the data is another one now. */
+  /** Drops all answers. To be called when the store or the data has changed. */
   void forget() {
     answeredNanos = scheduler.nanos();
     loading.restart();
@@ -107,7 +107,7 @@ final class OwnerTurns {
     return last;
   }
 
-  /** The last verdict, unless the store has been silent since. */
+  /** The last verdict, unless the store has since become unreachable. */
   Fact<StoreStanding> current() {
     if (!isUnresponsive()) {
       return last;
@@ -129,8 +129,8 @@ final class OwnerTurns {
   }
 
   /**
-   * Takes a turn if one is due, or if this node has something new to say. A node at rest is
-   * described only when its turn is due, because that costs time.
+   * Takes a turn if one is due, or if this node's description has changed. An idle, healthy node
+   * builds its description only when a turn is due, because that takes time.
    */
   void poll(Claimants self, OwnerKnowledge known) {
     Duration interval = isAwaited() ? StoreOwnership.ASKING_INTERVAL : StoreOwnership.INTERVAL;

@@ -18,15 +18,15 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 
 /**
- * Lets the member start again at once after an interruption, as long as all is well. Each step and
- * each order ends that, before it does anything.
+ * Permits the member to restart at once after an interruption, as long as the cluster is healthy.
+ * Every step and every operation revokes the permit before it does anything.
  */
 public final class RestartPermits {
   private static final Logger LOG = LoggerFactory.getLogger(RestartPermits.class);
 
   private final EngineParts parts;
 
-  /** Steps run on another thread, but never while a permit is granted. */
+  /** The current permit. Steps run on another thread, but never while a permit is being granted. */
   private volatile Optional<RestartPermit> current = Optional.empty();
 
   private int configurationStamp;
@@ -36,10 +36,11 @@ public final class RestartPermits {
   }
 
   /**
-   * Grants a permit if there is a new one, or a new configuration.
+   * Grants a permit if the permit or the configuration has changed.
    *
-   * @param then called on the decision thread when it is granted; no step may begin before
-   * @return whether one is being granted
+   * @param then called on the decision thread when the permit is granted; no step may begin before
+   *     that
+   * @return whether a permit is being granted
    */
   public boolean grant(EngineState at, Runnable then) {
     Optional<RestartPermit> next = of(at);
@@ -66,15 +67,16 @@ public final class RestartPermits {
     return true;
   }
 
-  /** Ends the permit. */
+  /** Revokes the permit. */
   public void end() throws E2dException {
     current = Optional.empty();
     parts.process().forbidRestart();
   }
 
   /**
-   * The permit for a healthy voter whose node waits for nothing; empty for all others. One that
-   * went on without its cluster's majority must look first whether that has come back.
+   * Returns the permit for a healthy voter whose node waits for nothing; otherwise empty. A node
+   * that continued without its cluster's majority gets none, because it must first check whether
+   * that majority has come back.
    */
   static Optional<RestartPermit> of(EngineState at) {
     Observation seen = at.seen();
@@ -98,7 +100,7 @@ public final class RestartPermits {
         .map(others -> new RestartPermit(data.clusterId(), data.memberId(), peerUrl, others));
   }
 
-  /** Empty unless the node of each member is reachable. */
+  /** Returns the other members; empty unless the node of each one is reachable. */
   private static Optional<List<RestartPermit.Other>> others(
       Observation seen, ClusterReading cluster, Member me) {
     List<RestartPermit.Other> others = new ArrayList<>();

@@ -16,17 +16,23 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
  * the current members: two changes that are safe one after the other could together cost the
  * quorum.
  *
- * <p>The lock is the key {@code /_e2d/lock/orders} with a lease. etcd's lock service does not fit,
- * because its callers queue up instead of being told that the lock is taken. A full database
- * refuses writes, so most orders then proceed without the lock: {@code defrag} must work.
+ * <p>The lock is the key {@code /_e2d/lock/orders} with a lease. etcd's lock service is unsuitable,
+ * because it queues its callers instead of reporting that the lock is taken. A full database
+ * refuses writes, so most operations then proceed without the lock: {@code defrag} must work.
  */
 public final class ClusterChangeLock {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterChangeLock.class);
 
-  /** Longer than a membership change takes. The lock of a dead node expires after this time. */
+  /**
+   * The lock's TTL for a membership change, longer than such a change takes. The lock of a dead
+   * node expires after this time.
+   */
   public static final Duration A_CHANGE = Duration.ofSeconds(30);
 
-  /** The lock is renewed every few seconds, for as long as the restart makes progress. */
+  /**
+   * The lock's TTL for a restart. The lock is renewed every few seconds, for as long as the restart
+   * makes progress.
+   */
   public static final Duration A_RESTART = Duration.ofSeconds(90);
 
   /** For changes that continue without the lock. */
@@ -38,7 +44,7 @@ public final class ClusterChangeLock {
   private final InstantSource clock;
 
   /**
-   * @param scheduler its wall clock gives the time that the lock's text shows
+   * @param scheduler provides the wall clock for the time in the lock's text
    */
   public ClusterChangeLock(EtcdLock lock, Scheduler scheduler) {
     this(lock, (InstantSource) scheduler::wallClock);
@@ -65,8 +71,8 @@ public final class ClusterChangeLock {
    *
    * @param endpoints client URLs of the cluster's members
    * @param node the name of this node
-   * @param what names the change, shown to other nodes that want the lock
-   * @param life longer than each part of the work takes
+   * @param what describes the change, shown to other nodes that want the lock
+   * @param life the lock's TTL, which must be longer than any one part of the work takes
    * @throws E2dException REFUSED_FOR_NOW when another change is in progress; also failures of the
    *     cluster and of the work
    */
@@ -82,7 +88,7 @@ public final class ClusterChangeLock {
           "order",
           what,
           "refused: another change of the cluster is in progress, "
-              // Any client can write this key, also in several lines.
+              // Any client can write this key, so its value may have several lines.
               + other.claim().replaceAll("\\s+", " ")
               + "; nothing was changed. Try again when it is done. If"
               + " that node died, the lock expires within "
@@ -99,7 +105,7 @@ public final class ClusterChangeLock {
     return work.run(NO_LEASE);
   }
 
-  /** How the claim of a change begins. */
+  /** Returns the prefix of the lock's value for a change. */
   public static String beginOfClaim(String what) {
     return "'" + what + "' on ";
   }

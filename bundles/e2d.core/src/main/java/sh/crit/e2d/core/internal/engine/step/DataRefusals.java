@@ -8,16 +8,17 @@ import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 /**
- * Decides when data that etcd refuses is corrupt. A disk, or the network before it, may fail for a
- * moment, and etcd then ends as it does on corrupt data. If that happened to a majority of the
- * members, the rest would continue without them and could lose acknowledged writes. So only what is
- * refused again is corrupt, and what the disk does not return only if it stays so. For one thread.
+ * Decides when data that etcd refuses counts as corrupt. A disk, or the network to it, may fail
+ * briefly, and etcd then exits as it does on corrupt data. If that happened to a majority of the
+ * members, the rest would continue without them and could lose acknowledged writes. So data counts
+ * as corrupt only if etcd refuses it a second time, and after an I/O error only if the error
+ * persists. Not thread-safe.
  */
 public final class DataRefusals {
   private static final Pattern UNREADABLE =
       Pattern.compile("SIGBUS|input/output error|stale file handle", Pattern.CASE_INSENSITIVE);
 
-  /** Storage in a network may be gone for minutes. */
+  /** How long I/O errors are tolerated, because network storage may be unavailable for minutes. */
   private static final long DISK_TIMEOUT = Duration.ofMinutes(10).toNanos();
 
   private boolean refused;
@@ -25,7 +26,8 @@ public final class DataRefusals {
   private Optional<EtcdProcessState> before = Optional.empty();
 
   /**
-   * The state with the last exit as it counts. One that was seen before is not judged again.
+   * Returns the process state, with an unconfirmed corruption exit treated as a crash. An exit that
+   * was seen before is not judged again.
    *
    * @param answeredNanos when etcd last answered, which it does only when it has read its data
    */

@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
 /**
- * Stops etcd and starts it again. A new version is watched until it serves. If it stops instead,
- * the same step starts the previous one again. Otherwise the next decision would take the data for
- * corrupt, only because the new version cannot read it.
+ * Stops etcd and starts it again. A new version is watched until it serves. If it exits instead,
+ * the same step starts the previous version again. Otherwise the next decision would treat the data
+ * as corrupt, only because the new version cannot read it.
  */
 final class EtcdRestart {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdRestart.class);
@@ -33,7 +33,7 @@ final class EtcdRestart {
   private final Duration haltTimeout;
 
   /**
-   * For one step.
+   * Creates the restart for one step.
    *
    * @param haltTimeout how long etcd may take to stop
    */
@@ -45,7 +45,8 @@ final class EtcdRestart {
   /**
    * Restarts etcd.
    *
-   * @throws E2dException FAILED when the previous version runs again; otherwise why none runs
+   * @throws E2dException FAILED if the previous version was started again; otherwise with the
+   *     reason why no etcd runs
    */
   void run(Step.RestartEtcd renew, String name) throws E2dException {
     parts.process().stop(renew.atOnce() ? Duration.ZERO : haltTimeout);
@@ -64,7 +65,8 @@ final class EtcdRestart {
   }
 
   /**
-   * The database is intact however this ends, and etcd must outlive an e2d process that detaches.
+   * Defragments, and starts etcd even after a failure or an interrupt. The database stays intact in
+   * any case, and etcd must keep running if the e2d process detaches.
    */
   private void defragmentAndStart(String name) throws E2dException {
     try {
@@ -85,7 +87,10 @@ final class EtcdRestart {
     parts.process().start(new EtcdLaunch(name, EtcdLaunch.Mode.RESTART, List.of(), "", false, ""));
   }
 
-  /** Why the new version does not start. Empty when it serves, or runs and makes no progress. */
+  /**
+   * Starts the new version, and returns why it failed. Empty if it serves, or if it runs but makes
+   * no progress.
+   */
   private Optional<String> tried(Step.RestartEtcd renew, String name) {
     try {
       start(name);

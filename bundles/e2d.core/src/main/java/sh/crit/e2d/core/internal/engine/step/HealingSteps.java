@@ -13,13 +13,16 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
-/** Carries out the steps against an unhealthy leader and a hung etcd. */
+/** Carries out the steps that deal with an unhealthy leader or a hung etcd. */
 final class HealingSteps {
   private static final Logger LOG = LoggerFactory.getLogger(HealingSteps.class);
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
   private static final Duration MOVE_DEADLINE = Duration.ofSeconds(10);
 
-  /** Leases run out meanwhile, and an etcd that can hand over needs a fraction of this. */
+  /**
+   * A short deadline, because leases expire in the meantime, and an etcd that can transfer
+   * leadership needs only a fraction of it.
+   */
   private static final Duration HURRIED = Duration.ofSeconds(1);
 
   private final EngineParts parts;
@@ -34,7 +37,10 @@ final class HealingSteps {
     table.on(Step.AbortEtcd.class, (step, run) -> abort(step));
   }
 
-  /** Only the unhealthy leader is asked, so a late successor cannot depose an earlier one. */
+  /**
+   * Requests the transfer only from the unhealthy leader, so that a late successor cannot depose an
+   * earlier one.
+   */
   private void takeLeadership(Step.TakeLeadership take) throws E2dException {
     EtcdCluster.MemberStatus own = parts.cluster().status(take.clientUrl(), STATUS_DEADLINE);
     if (own.term() != take.term() || own.leaderId() != take.from().id()) {
@@ -45,7 +51,8 @@ final class HealingSteps {
 
   private void giveUp(Step.GiveUpLeadership give) throws E2dException {
     Member successor = successor(give);
-    // After one long request to all members, a follower may merely have finished a moment sooner.
+    // Check once more whether the leader serves. After one long request to all members, a follower
+    // may merely have finished a moment sooner.
     if (reading(List.of(give.clientUrl()), HURRIED).isPresent()) {
       throw EngineErrors.outdated("etcd serves again");
     }
@@ -71,7 +78,10 @@ final class HealingSteps {
         == give.memberId();
   }
 
-  /** A member that serves a read has applied the whole log, so it is not stuck alike. */
+  /**
+   * Picks a successor that serves a read. Such a member has applied the whole log, so it is not
+   * stuck like the leader.
+   */
   private Member successor(Step.GiveUpLeadership give) throws E2dException {
     for (Member member : give.successors()) {
       if (reading(member.clientUrls(), STATUS_DEADLINE)

@@ -11,7 +11,9 @@ import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
-/** Carries out the steps of a restore in place. Each saves before it acts. */
+/**
+ * Carries out the steps of an in-place restore. Each step saves the node's state before it acts.
+ */
 final class InPlaceRestoreSteps {
   private final EngineParts parts;
 
@@ -35,15 +37,15 @@ final class InPlaceRestoreSteps {
   }
 
   /**
-   * Saves the decision before it moves the data. This ends the promises for the old cluster, so
-   * that no node can bootstrap that again.
+   * Saves the decision to restore, and then moves the data aside. Saving drops the promises for the
+   * old cluster, so that no node can bootstrap it again.
    */
   private void moveDataAside(InPlaceRestoreRecord inPlaceRestore, StepRun run) throws E2dException {
     Optional<InPlaceRestoreRecord> before = run.state().inPlaceRestore();
     if (before.filter(inPlaceRestore::isSame).isEmpty()) {
       throw refused("the restore command has not been saved");
     }
-    // After the decision no etcd may acknowledge anything, including this node's.
+    // Once the restore is decided, no etcd may acknowledge any write, including this node's.
     parts.process().stop(StepRunner.STOP_TIMEOUT);
     if (!before.get().decided()) {
       confirm(inPlaceRestore, parts.reachable());
@@ -58,8 +60,8 @@ final class InPlaceRestoreSteps {
   }
 
   /**
-   * Checks that the restore is decided already, or that all other members have just said that they
-   * accept it and have stopped their etcds.
+   * Checks that the restore is already decided, or that all other members have just announced that
+   * they accept it and have stopped their etcds.
    *
    * @throws E2dException PRECONDITION_FAILED, naming a member that has not
    */
@@ -94,7 +96,7 @@ final class InPlaceRestoreSteps {
         && peer.rewind().filter(inPlaceRestore::isSame).isPresent();
   }
 
-  /** Data of another cluster is never moved aside. */
+  /** Refuses if the data belongs to another cluster, because such data is never moved aside. */
   static void confirmData(InPlaceRestoreRecord inPlaceRestore, DataDescriptor data)
       throws E2dException {
     Optional<Long> other =

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Carries out the changes of membership. Each reads the cluster again right before it acts. Joins
- * take no lock, so that a start never waits, and no order relies on a stale member.
+ * Carries out membership changes. Each one reads the cluster again right before it acts. Joins take
+ * no lock, so that a start never waits; no operation relies on a stale member.
  */
 final class MembershipSteps {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
@@ -58,7 +58,10 @@ final class MembershipSteps {
         });
   }
 
-  /** A removal and an operator's operation must not both rely on the same voters. */
+  /**
+   * Runs an action under the cluster's lock, so that a removal and an operator's operation cannot
+   * both rely on the same voters.
+   */
   private <S extends Step.MembershipChange> StepTable.Action<S> locked(StepTable.Action<S> action) {
     return (step, run) ->
         lock.whileHeld(
@@ -137,7 +140,10 @@ final class MembershipSteps {
     parts.cluster().remove(endpoints(evict), evict.member().id(), CHANGE_DEADLINE);
   }
 
-  /** A member that has left hangs for a moment, and the lock must not be given back through it. */
+  /**
+   * Returns the endpoints, with a leaving member last. A member that has left hangs briefly, so the
+   * lock must not be released through it.
+   */
   private static List<String> endpoints(Step.MembershipChange change) {
     return Endpoints.of(change.basis()).stream()
         .sorted(
@@ -147,8 +153,8 @@ final class MembershipSteps {
   }
 
   /**
-   * Reads the cluster now, and requires the same cluster with the same members in the same roles.
-   * Names may have been added.
+   * Reads the cluster again, and requires the same cluster with the same members in the same roles.
+   * Members may have got their names in the meantime.
    */
   private ClusterReading confirm(Step.MembershipChange change) throws E2dException {
     ClusterReading basis = change.basis();
@@ -163,7 +169,10 @@ final class MembershipSteps {
     return now;
   }
 
-  /** Gossip alone removes nobody: the member must also fail a client's read. */
+  /**
+   * Checks that the member also fails a client's read, because no member is removed based on gossip
+   * alone.
+   */
   private void confirmUseless(Step.RemoveUseless useless) throws E2dException {
     try {
       parts.cluster().read(useless.member().clientUrls(), USELESS_DEADLINE);
@@ -173,7 +182,10 @@ final class MembershipSteps {
     throw doubt(useless.removal(), "the member still serves reads");
   }
 
-  /** Leadership may have moved while this process was suspended, and the member may be back. */
+  /**
+   * Checks the removal again: leadership may have moved while this process was suspended, and the
+   * member may be back.
+   */
   private void confirmEviction(Step.RemoveMember evict, ClusterReading now) throws E2dException {
     if (now.leaderId() != evict.basis().leaderId()) {
       throw doubt(evict, "another member leads the cluster now");

@@ -9,9 +9,9 @@ public interface PreChangeBackup {
   boolean configured();
 
   /**
-   * Ensures that a verified backup holds everything that the local etcd holds now. Makes one,
-   * unless the newest is of the same revision. Blocks until then, and ends soon after its thread is
-   * interrupted.
+   * Ensures that a verified backup holds everything that the local etcd currently holds. Takes a
+   * backup unless the newest one has the same revision. Blocks until it is done, and returns soon
+   * after its thread is interrupted.
    *
    * @param progress receives one line at a time, on the calling thread
    */
@@ -20,11 +20,14 @@ public interface PreChangeBackup {
   /**
    * An existing backup.
    *
-   * @param id names it in its store
+   * @param id identifies the backup in its store
    * @param revision the backup holds at least everything up to this revision
    */
   record Made(String id, long revision) {}
 
-  /** Puts into the store what the stopped local member has beyond it. Blocks until then. */
+  /**
+   * Backs up the writes that the stopped local member has and the store lacks. Blocks until it is
+   * done.
+   */
   void storeRemains() throws E2dException;
 }

@@ -14,16 +14,19 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Makes a backup before a voter is removed. It runs in the background while the step is retried: a
- * step that waited for it would keep the node from watching the other members. The removal restores
- * redundancy, so it waits for at most a minute, and happens without a backup if none can be made. A
- * backup that takes longer is not stopped: it holds the data from before the removal.
+ * Takes a backup before a voter is removed. The backup runs in the background while the step is
+ * retried, because a blocked step would keep the node from watching the other members. The removal
+ * restores redundancy, so it waits at most a minute, and proceeds without a backup if none can be
+ * taken. A slower backup is not stopped, because it holds the data from before the removal.
  */
 final class PreRemovalBackup {
   /** The longest time that a removal waits. */
   static final Duration BOUND = Duration.ofMinutes(1);
 
-  /** A removal that is retried after its own failure needs no other backup. */
+  /**
+   * How long a backup stays valid for a removal, so that retrying a failed removal needs no new
+   * backup.
+   */
   static final Duration COUNTS = Duration.ofMinutes(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(PreRemovalBackup.class);
@@ -51,9 +54,9 @@ final class PreRemovalBackup {
   }
 
   /**
-   * Returns when the member may be removed.
+   * Returns normally if the member may be removed.
    *
-   * @throws E2dException REFUSED_FOR_NOW while the backup is being made
+   * @throws E2dException REFUSED_FOR_NOW while the backup is being taken
    */
   void before(Step.RemoveMember evict) throws E2dException {
     Member member = evict.member();
@@ -76,7 +79,10 @@ final class PreRemovalBackup {
     }
   }
 
-  /** Starts no second backup while one hangs. */
+  /**
+   * Returns the current attempt, or begins a new one. No second backup is started while one is
+   * still running.
+   */
   private Attempt attempt(Member member) {
     Optional<Attempt> standing =
         last.filter(a -> !a.over || (a.memberId == member.id() && age(a) < COUNTS.toNanos()));

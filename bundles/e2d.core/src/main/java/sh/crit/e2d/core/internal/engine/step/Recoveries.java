@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
 public final class Recoveries {
   private Recoveries() {}
 
-  /** The recoveries that still count when the cluster continues with this data. */
+  /** Returns the recoveries that still apply if the cluster continues with this data. */
   static List<RecoveryRecord> of(NodeState state, DataDescriptor data) {
     return state.recoveries().stream()
         .filter(r -> r.clusterId() == data.clusterId() && !r.gaveUp(data))
@@ -27,8 +27,8 @@ public final class Recoveries {
   }
 
   /**
-   * All known recoveries, if the other members know more than this node; otherwise empty. A member
-   * that no quorum lists learns only of those that gave it up.
+   * Returns all known recoveries if the other members know more than this node; otherwise empty. A
+   * member that no quorum lists learns only of the recoveries that abandoned it.
    */
   public static Optional<List<RecoveryRecord>> newlyReported(NodeState state, Observation seen) {
     Optional<ClusterReading> cluster = seen.cluster().value();
@@ -47,7 +47,10 @@ public final class Recoveries {
     return all.equals(state.recoveries()) ? Optional.empty() : Optional.of(all);
   }
 
-  /** Such data must not start again, even if the node that has recovered falls silent. */
+  /**
+   * Adds a newly announced recovery that abandoned this node's data. Such data must not start
+   * again, even if the recovered node becomes unreachable.
+   */
   private static Optional<List<RecoveryRecord>> newlyGivenUp(
       NodeState state, Observation seen, DataDescriptor own) {
     return seen.peers().sightings().stream()
@@ -57,7 +60,10 @@ public final class Recoveries {
         .map(r -> Stream.concat(state.recoveries().stream(), Stream.of(r)).toList());
   }
 
-  /** A saved promise ends with the data that it is about, or when that data serves again. */
+  /**
+   * Updates the saved promise. It is dropped when the data that it refers to is gone, or serves
+   * again.
+   */
   public static NodeState withPromise(NodeState state, Observation seen, QuorumLossState loss) {
     Optional<ClusterReading> cluster = seen.cluster().value().filter(c -> seen.etcd().running());
     boolean ended =

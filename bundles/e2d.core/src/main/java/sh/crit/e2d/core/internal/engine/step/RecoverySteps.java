@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Carries out the steps of a node that has lost its cluster: it goes on alone, or gives up its
+ * Carries out the steps of a node that has lost its cluster: it continues alone, or gives up its
  * data.
  */
 final class RecoverySteps {
@@ -65,7 +65,7 @@ final class RecoverySteps {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
-      // The store has a history that outranks this member's, so no attempt can ever succeed.
+      // The store has a history that takes precedence over this member's, so no retry can succeed.
       LOG.warn("{}", e.getMessage());
     }
   }
@@ -76,8 +76,8 @@ final class RecoverySteps {
   }
 
   /**
-   * Saves the members that are given up, and the last entry, before the recovery. If the recovery
-   * does not happen, the record does not count, because those members are still in the data.
+   * Saves the abandoned members and the last log entry, and then starts the recovery. If the
+   * recovery does not happen, the record is ignored, because those members are still in the data.
    */
   private void recoverAlone(DataDescriptor data, boolean ordered, StepRun run) throws E2dException {
     if (ordered || !isMajorityHere(data)) {
@@ -94,9 +94,9 @@ final class RecoverySteps {
   }
 
   /**
-   * The freshest copy of a majority has all that clients have seen, as after a change of addresses,
-   * so their watches can go on. A recovery that is repeated has only one voter left, and keeps what
-   * its first attempt has prepared.
+   * Whether the data of a majority of the voters is reachable, as after a change of addresses. The
+   * freshest copy then has everything that clients have seen, so their watches can continue. A
+   * repeated recovery has only one voter left, and keeps what its first attempt has prepared.
    */
   private boolean isMajorityHere(DataDescriptor own) {
     List<DataDescriptor> copies =
@@ -109,7 +109,9 @@ final class RecoverySteps {
     return here > voters.size() / 2;
   }
 
-  /** All nodes agreed on exactly this data, so no other may be used. */
+  /**
+   * Checks that the data is exactly what all nodes agreed on, because no other data may be used.
+   */
   private DataDescriptor confirmUnchanged(RecoveryBallot ballot) throws E2dException {
     DataDescriptor now = parts.data().inspect();
     boolean same =
@@ -125,8 +127,8 @@ final class RecoverySteps {
   }
 
   /**
-   * The end of the log of a running etcd is known only after it has stopped, so the data is
-   * compared with that of the other nodes here.
+   * Checks that no other node has fresher data. This is done here because the end of etcd's log is
+   * known only after etcd has stopped.
    */
   private DataDescriptor confirmFreshest(Step.GoOnAlone alone) throws E2dException {
     DataDescriptor now = parts.data().inspect();
@@ -147,10 +149,10 @@ final class RecoverySteps {
   }
 
   /**
-   * First saves that there is no data any more. After a crash in between, the data is found again;
-   * in the opposite order, the node would wait for data that it had moved aside itself. A node that
-   * was removed by a cluster that still exists remembers that, so that it does not found another
-   * one.
+   * First saves that the node has no data, and then moves the data aside. After a crash in between,
+   * the data is found again; in the opposite order, the node would wait for data that it had moved
+   * aside itself. A node that was removed by a cluster that still exists records that, so that it
+   * does not bootstrap another one.
    */
   private void moveAside(Step.MoveAside aside, StepRun run) throws E2dException {
     NodeState next =
@@ -158,7 +160,8 @@ final class RecoverySteps {
             ? run.state().withRemovedBy(aside.removedBy())
             : run.state().withHeldData(false);
     if (aside.reason().equals(Step.MoveAside.BEHIND_BACKUP)) {
-      // The initial members of the lost cluster may have been replaced long ago.
+      // Drop the promises, because the initial members of the lost cluster may have been replaced
+      // long ago.
       next = next.withoutPromises();
     }
     if (!next.equals(run.state())) {

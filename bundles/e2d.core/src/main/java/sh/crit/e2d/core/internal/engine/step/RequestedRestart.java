@@ -40,12 +40,12 @@ public final class RequestedRestart {
     return new EngineState(restarting, before.seen(), before.atNanos());
   }
 
-  /** Whether the local node is in such a restart, which includes the shutdown of its etcd. */
+  /** Whether the local node is in a requested restart, which includes the shutdown of its etcd. */
   public static boolean isRunning(EngineState state) {
     return isRestart(state.decision().reason());
   }
 
-  /** The waits of a node for those of its peers that report a restart. */
+  /** Returns a waiting notice for each peer that reports a restart. */
   public static List<Notice> waitsFor(List<NodeInfo> peers) {
     return peers.stream()
         .filter(peer -> isRestart(peer.reason()))

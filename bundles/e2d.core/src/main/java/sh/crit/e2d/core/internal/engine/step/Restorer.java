@@ -22,33 +22,37 @@ public interface Restorer {
   /** A number that changes while {@link #newest} makes progress. Does not block. */
   long progress();
 
-  /** How far the restore is that this node works on. Does not block. */
+  /** The progress of the restore that this node is working on. Does not block. */
   Optional<RestoreView> underWay();
 
   /**
-   * What {@link #newest} offers only after an operation: a backup that is not encrypted, or, as
-   * ID@REVISION, the last state before changes that cannot be applied.
+   * The backup that {@link #newest} offers only after an operator's command: an unencrypted backup,
+   * or, as ID@REVISION, the last state before changes that cannot be applied.
    */
   Optional<String> withheld();
 
-  /** The choice of a state that the operator was last given. Does not block. */
+  /** The last choice of a state to restore that was presented to the operator. Does not block. */
   Optional<BackupState.Choice> choice();
 
-  /** Lets {@link #newest} offer the backup that was {@link #withheld}, or makes the choice. */
+  /**
+   * Lets {@link #newest} offer the backup that was {@link #withheld}, or records the operator's
+   * choice.
+   */
   void release(String backup) throws E2dException;
 
-  /** Whether backups can be read at all; not before the bundle for it has started. */
+  /** Whether backups can be read at all; false until the backup bundle has started. */
   boolean isReady();
 
   /**
-   * Returns the ballot of a restore as this node promises it, with all that shapes the database.
+   * Returns the ballot of a restore as this node promises it, with all settings that affect the
+   * restored database.
    *
    * @throws E2dException if that cannot be decided now, or the restore would do harm
    */
   Ballot withTerms(Ballot ballot) throws E2dException;
 
   /**
-   * Fetches the backup of the ballot and prepares this initial member's data from it, beside the
+   * Fetches the backup of the ballot and prepares this initial member's data from it, next to the
    * data directory. Replaces leftovers of an earlier attempt.
    */
   void prepare(Ballot ballot, String name) throws E2dException;
@@ -63,13 +67,13 @@ public interface Restorer {
   /**
    * A backup as operators see it.
    *
-   * @param id names it permanently in the store
+   * @param id identifies it permanently in the store
    * @param time when it was made, ISO-8601 in UTC
    * @param revision the backup holds everything up to this revision
    * @param bytes the size of its database
    * @param verified whether it was read back successfully
-   * @param problem what speaks against it, one line; or empty
-   * @param etcdVersion that of the member that it was taken from; empty if it is unknown
+   * @param problem what is wrong with it, in one line; or empty
+   * @param etcdVersion the version of the member that it was taken from; empty if unknown
    * @param found how the store describes it
    */
   record Known(
@@ -83,9 +87,9 @@ public interface Restorer {
       Optional<Snapshots.Target> found) {
 
     /**
-     * Returns the lines of a plan that say whose data it is.
+     * Returns the lines of a plan that say which cluster the backup comes from.
      *
-     * @param running the ID of the cluster that it replaces; empty for none
+     * @param running the ID of the cluster that the backup replaces; empty for none
      */
     public List<String> whose(String running) {
       return Stream.concat(
@@ -105,10 +109,10 @@ public interface Restorer {
    */
   List<String> newerElsewhere(List<NodeInfo> others, Known chosen);
 
-  /** Tells what an ordered restore or recovery with these other members means for clients. */
+  /** Describes what a requested restore or recovery with these other members means for clients. */
   List<String> effectsOnClients(List<NodeInfo> members);
 
-  /** Sees to it that the clients of a cluster go on working when this member continues alone. */
+  /** Ensures that the clients of a cluster keep working when this member continues alone. */
   void prepareRecovery(long clusterId, boolean ordered) throws E2dException;
 
   /** Reads a backup to its end and verifies it. Keeps nothing of it. */
@@ -131,8 +135,8 @@ public interface Restorer {
   void adopt(Ballot ballot) throws E2dException;
 
   /**
-   * Deletes what a finished or abandoned restore left beside the data. Ignores files that cannot be
-   * deleted.
+   * Deletes what a finished or abandoned restore left next to the data. Ignores files that cannot
+   * be deleted.
    */
   void tidy();
 

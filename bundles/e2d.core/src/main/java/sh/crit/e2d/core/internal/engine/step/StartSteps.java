@@ -52,8 +52,8 @@ final class StartSteps {
   }
 
   /**
-   * Saves the commitment before etcd can write anything. This ends an operation to bootstrap an
-   * empty cluster.
+   * Bootstraps the cluster. The commitment is saved before etcd can write anything, and saving it
+   * completes a request to bootstrap an empty cluster.
    */
   private void found(Ballot ballot, StepRun run) throws E2dException {
     NodeState before = run.state();
@@ -122,9 +122,9 @@ final class StartSteps {
   }
 
   /**
-   * A new etcd takes its member ID from the first member that answers. A member that missed the
-   * last changes would give it the ID of a previous member at its address, whose acknowledged
-   * entries it does not have.
+   * Checks that all members already list the new member. A new etcd takes its member ID from the
+   * first member that answers. A member that missed the last changes would give it the ID of a
+   * previous member at its address, whose acknowledged entries it does not have.
    */
   private void mustBeKnown(Step.Join join) throws E2dException {
     for (Member member : join.basis().members()) {
@@ -140,7 +140,10 @@ final class StartSteps {
     }
   }
 
-  /** A member that does not answer now is unlikely to be the first to answer the new etcd. */
+  /**
+   * Whether the member at this URL lists the new member. An unreachable member passes, because it
+   * is unlikely to be the first to answer the new etcd.
+   */
   private boolean knows(String url, long memberId) throws E2dException {
     try {
       return parts.cluster().known(url, READ_DEADLINE).stream().anyMatch(m -> m.id() == memberId);

@@ -6,7 +6,7 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.internal.cluster.Member;
 
-/** One run of a step. It knows what was saved last, because a step may fail between two saves. */
+/** One run of a step. It tracks the last saved state, because a step may fail between two saves. */
 final class StepRun {
   private final StateStore store;
   private final String name;

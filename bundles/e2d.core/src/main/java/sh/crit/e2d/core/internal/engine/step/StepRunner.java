@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.cluster.Member;
 public final class StepRunner {
 
   /**
-   * Until etcd is killed, which loses nothing. It may wait for peers that are gone, and nobody is
-   * served meanwhile.
+   * How long etcd may take to stop before it is killed, which loses no data. A stopping etcd may
+   * wait for peers that are gone, and serves no client meanwhile.
    */
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -87,7 +87,10 @@ public final class StepRunner {
     }
   }
 
-  /** The outcome of a call that could not return one. What it had saved must not be forgotten. */
+  /**
+   * Returns the outcome for a call that failed without returning one. It keeps the state that the
+   * call had saved.
+   */
   Outcome lost(NodeState before, Exception failure) {
     return new Outcome(last == null ? before : last.state(), Optional.empty(), failure);
   }

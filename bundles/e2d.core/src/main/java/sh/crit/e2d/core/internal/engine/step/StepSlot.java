@@ -11,9 +11,9 @@ import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.step.StepRunner.Outcome;
 
 /**
- * The one step, or change of the saved state, that an engine has in progress. Wherever the heap
- * runs full, the slot is taken only by work that runs, and that work's outcome is not lost. Used on
- * the decision thread only.
+ * Holds the single step, or change of the saved state, that an engine has in progress. Even if the
+ * heap runs out at any point, the slot is occupied only by work that really runs, and that work's
+ * outcome is not lost. Used on the decision thread only.
  */
 public final class StepSlot {
   private final Scheduler scheduler;
@@ -72,7 +72,7 @@ public final class StepSlot {
     current = next;
   }
 
-  /** The others may read, copy or load the whole database. */
+  /** Whether a step is brief. All other steps may read, copy or load the whole database. */
   private static boolean isBrief(Step step) {
     return (step instanceof Step.Vote vote && !vote.ballot().restores())
         || step instanceof Step.Uncommit

@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Keeps two nodes from taking votes away at once, also when an alarm of etcd keeps them from the
- * cluster's lock. A node first notes that it wants to, and then asks the others whether they do. Of
- * two that overlap at least one sees the other, and refuses. Any thread.
+ * Keeps two nodes from taking voters out of service at the same time, even when an etcd alarm makes
+ * the cluster's lock unavailable. A node first records its intent, and then asks the others about
+ * theirs. If two nodes overlap, at least one sees the other and refuses. Thread-safe.
  */
 public final class Turn {
   private static final String TOPIC = "restarting";
@@ -29,7 +29,7 @@ public final class Turn {
     this.questions = questions;
   }
 
-  /** What a node does in its turn. */
+  /** The work that a node does while it holds its turn. */
   public interface Work<T> {
     T run() throws E2dException;
   }
@@ -39,7 +39,7 @@ public final class Turn {
     return questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> taken.toString());
   }
 
-  /** Does the work, and tells everybody who asks meanwhile. */
+  /** Does the work, and meanwhile reports this node as busy to every node that asks. */
   public <T> T during(Work<T> work) throws E2dException {
     if (!taken.compareAndSet(false, true)) {
       throw refused("this node is " + BUSY + " already");
@@ -52,10 +52,11 @@ public final class Turn {
   }
 
   /**
-   * Refuses unless the nodes of these members leave their etcds running. Called {@link #during}.
+   * Refuses if the node of any of these members is taking its own turn. Called inside {@link
+   * #during}.
    *
-   * @param locked whether this node holds the lock. It still asks, because another may have begun
-   *     during an alarm, but it does not insist on an answer
+   * @param locked whether this node holds the lock. It still asks, because another node may have
+   *     begun during an alarm, but it does not require an answer
    */
   public void requireFree(List<NodeInfo> present, List<Member> others, boolean locked)
       throws E2dException {

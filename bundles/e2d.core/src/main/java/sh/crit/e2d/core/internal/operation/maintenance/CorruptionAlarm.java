@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.KeysHash;
 
 /**
- * Disarms etcd's alarm CORRUPT when the voters agree again, which etcd never does by itself. Only
- * the leader's node does this. It goes by etcd's own hashes, because they have raised the alarm.
+ * Disarms etcd's alarm CORRUPT when the voters agree again, which etcd never does automatically.
+ * Only the leader's node does this. It compares etcd's own hashes, because they raised the alarm.
  */
 public final class CorruptionAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionAlarm.class);
@@ -68,7 +68,10 @@ public final class CorruptionAlarm {
     }
   }
 
-  /** A member that is known to differ is replaced first. */
+  /**
+   * Whether this node is responsible for the alarm. It is not while a member is known to differ,
+   * because that member is replaced first.
+   */
   private boolean isInCharge() {
     return control.config().spec().heals()
         && engine.healthProblems().stream()
@@ -86,8 +89,9 @@ public final class CorruptionAlarm {
   }
 
   /**
-   * A voter that is down must not keep all clients from writing. It is compared within seconds of
-   * its return. One whose etcd is known to run is waited for.
+   * Returns the voters to compare. A voter that is down is left out, so that it does not keep all
+   * clients from writing; it is compared within seconds of its return. A voter whose etcd is known
+   * to run is waited for.
    */
   private List<Member> answering(CurrentCluster cluster) throws E2dException {
     List<Member> voters = new ArrayList<>();

@@ -28,10 +28,10 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
  * The operation to defragment this node's member, or all members with the leader last, so that
- * leadership moves once. Each node defragments its own. The node that got the operation holds the
- * cluster's lock in that member's name meanwhile. On gossip that is not secured, this lock shows
- * that the request comes from somebody who may write to etcd. A member that cannot be stopped is
- * defragmented while it runs.
+ * leadership moves only once. Each node defragments its own member, while the node that received
+ * the operation holds the cluster's lock on that member's behalf. On unsecured gossip, this lock
+ * proves that the requester has write access to etcd. A member that cannot be stopped is
+ * defragmented online.
  */
 public final class DefragOperation implements AutoCloseable {
   private static final String TOPIC = "defrag";
@@ -40,7 +40,10 @@ public final class DefragOperation implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
-  /** The other node gives up when it makes no progress, and the question ends if that node does. */
+  /**
+   * Effectively unlimited, because the other node gives up when it makes no progress, and the
+   * request ends if that node stops.
+   */
   private static final Duration RUN_TIMEOUT = Duration.ofDays(1);
 
   private final NodeControl control;
@@ -157,7 +160,8 @@ public final class DefragOperation implements AutoCloseable {
       result = text(member, control.reply(control.ask(node, TOPIC, RUN, RUN_TIMEOUT), renewal));
     }
     long back = control.nanos();
-    // Its clients have just moved to other members, so few of them notice this.
+    // Defragment again, online. The member's clients have just moved to other members, so few of
+    // them notice.
     if (online.hasLeadersFile(member, before)) {
       result =
           online.run(
@@ -166,8 +170,8 @@ public final class DefragOperation implements AutoCloseable {
               lease,
               progress);
     }
-    // The longer a member was away, the later clients try it again. They must have found it before
-    // they lose the last member that they are connected to.
+    // Pause before the next member. The longer a member was away, the later clients retry it, and
+    // they must have reconnected to it before they lose their last connected member.
     Duration rest = last ? Duration.ZERO : Duration.ofNanos(back - begin).dividedBy(4);
     while (!control.isOver(back, rest)) {
       renewal.run();
@@ -223,10 +227,13 @@ public final class DefragOperation implements AutoCloseable {
     return own.locked(ClusterChangeLock.NO_LEASE, line -> {});
   }
 
-  /** A full database has no space for the lock. There it counts that the work is needed. */
+  /**
+   * Whether the request to defragment can be trusted. A full database has no space for the lock, so
+   * there it is enough that the database is fragmented.
+   */
   private boolean isRequested() throws E2dException {
     String url = control.config().clientUrl();
-    // After a read through the quorum this member knows of the lock.
+    // A quorum read ensures that this member has seen the lock.
     control.client().read(List.of(url), DEADLINE);
     var status = control.client().status(url, DEADLINE);
     String claim = ClusterChangeLock.beginOfClaim(change(status.memberId()));

@@ -22,23 +22,23 @@ import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
 /**
  * Defragments the database of this node's member, as part of a restart. An etcd that defragments
- * while it runs holds the requests of its clients, and as the leader it lets their leases run out.
- * One that stops sends them to the other members.
+ * online blocks the requests of its clients, and as the leader it lets their leases expire. An etcd
+ * that stops makes its clients move to the other members.
  *
- * <p>It is not done at each start, because that would delay etcd when it is needed most. A member
- * is defragmented while it runs if the quorum needs it, etcd's tool is missing, its node is paused
- * or does not answer, or a restart is pending. So is one that was away for so long that it got the
- * leader's file with all its free space, if the operator ordered the work.
+ * <p>This is not done at every start, because it would delay etcd when it is needed most. A member
+ * is defragmented online if the quorum needs it, etcd's tool is missing, its node is paused or does
+ * not answer, or a restart is pending. If the operator requested the work, so is a member that was
+ * away for so long that it received the leader's file with all its free space.
  */
 public final class Defragmentation {
   private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
   private static final String STOPPING = "this node is stopping";
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  /** So long an etcd that stops in order waits for open watches. */
+  /** How long a gracefully stopping etcd waits for open watches. */
   private static final Duration ORDERLY_END = Duration.ofSeconds(7);
 
-  /** Enough for etcd to end and to be started again. */
+  /** Long enough for etcd to stop and be started again. */
   private static final long CLOSE_SECONDS = 12;
 
   private final NodeControl control;
@@ -60,11 +60,11 @@ public final class Defragmentation {
   }
 
   /**
-   * Tells what keeps the member from being stopped and defragmented now, and changes nothing.
+   * Returns what prevents the member from being stopped and defragmented now, and changes nothing.
    *
    * @return empty if nothing does
-   * @throws E2dException if it cannot be defragmented while it runs either; REFUSED_FOR_NOW while a
-   *     backup is read from it
+   * @throws E2dException if it cannot be defragmented online either; REFUSED_FOR_NOW while a backup
+   *     is read from it
    */
   Optional<String> obstacle() throws E2dException {
     if (control.seen().state().inPlaceRestore().isPresent()) {
@@ -76,13 +76,16 @@ public final class Defragmentation {
     } catch (E2dException e) {
       return switch (e.code()) {
         case REFUSED_FOR_NOW, STORAGE_UNUSABLE, UNREACHABLE, NO_QUORUM -> throw e;
-        // What follows the cause is a remedy, which nobody needs here.
+        // Keep only the cause. The remedy after the semicolon is not needed here.
         default -> Optional.of(e.getMessage().replaceFirst(";.*", ""));
       };
     }
   }
 
-  /** What rules out both ways to defragment comes first. */
+  /**
+   * Checks the preconditions, starting with those that rule out both offline and online
+   * defragmentation.
+   */
   private RollingChange.Others check() throws E2dException {
     requireNoBackup();
     binaryManager.defragmenter().check(file().inUse());
@@ -123,9 +126,9 @@ public final class Defragmentation {
   }
 
   /**
-   * Describes a lease that its client may give up. etcd's Go client does when it hears nothing for
-   * the lease's time. A third of that may be over when the pause begins, and after the pause the
-   * client waits nearly as long again before it connects.
+   * Describes a lease that its client may give up. etcd's Go client gives up a lease when it gets
+   * no response for the lease's TTL. A third of the TTL may have passed when the pause begins, and
+   * after the pause the client waits nearly as long again before it reconnects.
    */
   Optional<String> endangeredLease() throws E2dException {
     Duration longest = outage().multipliedBy(3);
@@ -142,9 +145,9 @@ public final class Defragmentation {
   /**
    * Takes the cluster's lock and defragments.
    *
-   * @param full whether etcd takes no writes, which is worse than to be defragmented while it runs
-   * @param progress is told just before it begins
-   * @return what was gained, when the member serves again
+   * @param full whether etcd rejects writes, which is worse than an online defragmentation
+   * @param progress is notified just before the defragmentation begins
+   * @return the space gained, once the member serves again
    */
   String run(boolean full, Consumer<String> progress) throws E2dException {
     CurrentCluster cluster = control.cluster();
@@ -153,7 +156,7 @@ public final class Defragmentation {
     if (why.isPresent() && own.isPresent()) {
       return change(cluster, lease -> online.run(own.get(), why.get(), lease, progress));
     }
-    // Before the lock too, which is a write.
+    // Also check before taking the lock, because taking it is a write.
     check();
     return change(cluster, lease -> locked(lease, progress));
   }
@@ -192,7 +195,10 @@ public final class Defragmentation {
         : sizes;
   }
 
-  /** Nobody is served if another member fails while this one is away, so it returns at once. */
+  /**
+   * Aborts the defragmentation if this node is stopping, or if the other members have lost their
+   * quorum, because no client is served until this member returns.
+   */
   private void abandonIfNeeded(List<Member> others) {
     List<String> urls = others.stream().flatMap(member -> member.clientUrls().stream()).toList();
     if (closed) {
@@ -203,8 +209,8 @@ public final class Defragmentation {
   }
 
   /**
-   * Ends a defragmentation in progress, and any that begins later. Waits until etcd is started
-   * again, because it must outlive an e2d process that detaches.
+   * Aborts a defragmentation in progress, and any that begins later. Waits until etcd is started
+   * again, because etcd must keep running if the e2d process detaches.
    */
   public void close() {
     closed = true;

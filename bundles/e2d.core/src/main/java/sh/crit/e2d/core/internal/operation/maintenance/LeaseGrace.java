@@ -11,10 +11,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
 
 /**
- * Keeps the leases of clients alive across a restart of the only voter. No lease runs out while
- * etcd is stopped, and it gives each its full time when it starts. But a client that has failed to
- * connect for a while waits nearly as long again before its next attempt, so short leases are
- * renewed for it until then.
+ * Keeps the leases of clients alive across a restart of the only voter. No lease expires while etcd
+ * is stopped, and etcd resets each to its full TTL when it starts. But a client that has failed to
+ * connect for a while waits nearly as long again before its next attempt, so e2d renews short
+ * leases on its behalf until then.
  */
 public final class LeaseGrace {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseGrace.class);
@@ -32,7 +32,7 @@ public final class LeaseGrace {
     this.leases = leases;
   }
 
-  /** Notes the short leases while etcd still serves; empty if it does not list them. */
+  /** Records the short leases while etcd still serves; empty if etcd does not list them. */
   public static Optional<LeaseGrace> read(NodeControl control) {
     try {
       String url = control.config().clientUrl();

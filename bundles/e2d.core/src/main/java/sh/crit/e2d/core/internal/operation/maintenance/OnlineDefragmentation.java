@@ -16,8 +16,9 @@ import sh.crit.e2d.core.internal.operation.restart.RollingChange;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Has a member that cannot be stopped defragment itself. It holds the requests of its own clients
- * meanwhile, but goes on voting. It hands over first, because a leader would let leases run out.
+ * Defragments a member online if it cannot be stopped. The member blocks its own clients' requests
+ * meanwhile, but keeps voting. Leadership is transferred first, because a leader would let leases
+ * expire.
  */
 public final class OnlineDefragmentation {
   private static final Logger LOG = LoggerFactory.getLogger(OnlineDefragmentation.class);
@@ -55,8 +56,8 @@ public final class OnlineDefragmentation {
    * Defragments any member of the cluster. The caller has taken the lock.
    *
    * @param why what keeps the member from being stopped
-   * @param progress is told the cost beforehand
-   * @return what was gained
+   * @param progress receives the impact on clients beforehand
+   * @return the space gained
    */
   String run(Member member, String why, Lease lease, Consumer<String> progress)
       throws E2dException {
@@ -83,7 +84,7 @@ public final class OnlineDefragmentation {
     }
     Duration longest = before.onlineTimeout();
     control.client().defragment(url(member), longest);
-    // It answers such a read only when it has caught up.
+    // Wait for the member to catch up: only then does it answer a quorum read.
     control.client().read(List.of(url(member)), longest);
     return before.size() + " bytes before, " + file(member).size() + " after";
   }
@@ -96,7 +97,10 @@ public final class OnlineDefragmentation {
         + (alone ? ", and shorter leases may expire" : ", and the other members serve meanwhile");
   }
 
-  /** Whether a member that was stopped and defragmented has got most of its free space back. */
+  /**
+   * Whether a member that was stopped and defragmented has regained most of its unused pages, which
+   * means that it received the leader's file.
+   */
   boolean hasLeadersFile(Member member, DatabaseFile before) throws E2dException {
     DatabaseFile now = file(member);
     return before.isFragmented()

@@ -15,16 +15,17 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Lifts etcd's alarm of a full database when there is space again, and explains one that returns.
+ * Disarms etcd's alarm NOSPACE when there is space again, and explains why the alarm returns if it
+ * does.
  */
 final class SpaceAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarm.class);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** The pause between two counts of what a full database has free. */
+  /** The pause between two attempts to make etcd recount the free pages of a full database. */
   private static final long COUNT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** An alarm that returns so soon was raised by a member with another quota. */
+  /** An alarm that returns within this time was raised by a member with another quota. */
   private static final long RETURNS_NANOS = Duration.ofMinutes(5).toNanos();
 
   private static final Pattern FULL = Pattern.compile("memberID:(\\d+) +alarm:NOSPACE");
@@ -38,13 +39,13 @@ final class SpaceAlarm {
     this.parts = parts;
   }
 
-  /** Forgets what was tried, because the database is another one. */
+  /** Forgets the earlier attempts. To be called when the database was replaced. */
   void reset() {
     countedNanos = Optional.empty();
     liftedNanos = Optional.empty();
   }
 
-  /** An alarm that returns while this member has no space needs no other explanation. */
+  /** Records that this member has no space, which is enough to explain an alarm that returns. */
   void noteNoSpace() {
     liftedNanos = Optional.empty();
   }
@@ -65,8 +66,8 @@ final class SpaceAlarm {
       liftedNanos = Optional.of(now);
       LOG.info("the database has free space again, so etcd accepts writes");
     } else if (countedNanos.filter(at -> now - at < COUNT_NANOS).isEmpty()) {
-      // etcd counts the pages of deleted keys with its next write, and lifting the alarm is one.
-      // The next write of a client brings the alarm back.
+      // etcd counts the pages of deleted keys only at its next write, and disarming the alarm is
+      // such a write. The next write of a client brings the alarm back.
       countedNanos = Optional.of(now);
       parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
     }
@@ -76,7 +77,10 @@ final class SpaceAlarm {
     return liftedNanos.filter(at -> now - at < RETURNS_NANOS).isPresent();
   }
 
-  /** Until version 3.6 a member does not tell its quota, but whose alarm it is. */
+  /**
+   * Returns a warning about the members with a lower quota. Before version 3.6 a member does not
+   * report its quota, but it does report which member raised the alarm.
+   */
   private String lowerQuota(CurrentCluster cluster, MemberStatus own) {
     String members =
         own.problems().stream()

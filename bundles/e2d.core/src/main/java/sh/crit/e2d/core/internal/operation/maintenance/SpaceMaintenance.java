@@ -30,19 +30,23 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
- * Looks after the space in etcd's database. Each node defragments its own member, one after the
- * other, the leader last; the leader's node lifts the alarm of a full database.
+ * Manages the space in etcd's database. The nodes each defragment their own member, one at a time
+ * and the leader last; the leader's node disarms the alarm of a full database.
  */
 public final class SpaceMaintenance implements CodedWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceMaintenance.class);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** How long the members before this one may do nothing: their nodes may be paused. */
+  /**
+   * How long to wait for members that are ahead in line but do nothing, because their nodes may be
+   * paused.
+   */
   private static final long TURN_NANOS = Duration.ofMinutes(10).toNanos();
 
   /**
-   * Members free their space at nearly the same time. The leader gives the others this long to
-   * count theirs, and the only member says so long before what it will do.
+   * How long the leader waits before it defragments. Members free their space at nearly the same
+   * time, and the others need this long to count theirs. The only member of a cluster announces its
+   * plan this far in advance.
    */
   private static final long NOTICE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -77,7 +81,10 @@ public final class SpaceMaintenance implements CodedWarnings {
     this.alarm = new SpaceAlarm(parts);
   }
 
-  /** What the only member is about to do, or why a member waits, in one line; empty for nothing. */
+  /**
+   * What the only member is about to do, or why a member waits, in one line; empty if there is
+   * nothing to report.
+   */
   public List<String> plan() {
     return planned.stream().toList();
   }
@@ -135,7 +142,10 @@ public final class SpaceMaintenance implements CodedWarnings {
     view = Optional.of(new SpaceView(own.dbSize(), own.dbInUse(), own.dbQuota(), full));
   }
 
-  /** A member whose machine is leaving needs the time that is left to hand over its seat. */
+  /**
+   * Defragments or disarms the alarm if that is due. A member whose machine is leaving defragments
+   * only if it is full, because it needs the remaining time to hand over its voting membership.
+   */
   private void act(MemberStatus own, boolean leaving) throws E2dException {
     boolean full = NodeControl.isFull(own);
     long now = parts.scheduler().nanos();
@@ -202,7 +212,10 @@ public final class SpaceMaintenance implements CodedWarnings {
         && !own.version().matches(UNSAFE);
   }
 
-  /** Only the quota is worse than the eviction of pods. */
+  /**
+   * Whether to wait because the copy would fill the disk enough to get pods evicted. Only reaching
+   * the quota is worse than that.
+   */
   private boolean waitsForSpace(DatabaseFile file, boolean full) {
     boolean waits = !full && !file.nearQuota() && parts.data().copyWouldEvict(file.inUse());
     if (waits) {
@@ -226,8 +239,9 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether no other member comes first, or those that do have done nothing for long. A member near
-   * its quota does not wait for smaller ones, which may be waiting for leases.
+   * Whether it is this member's turn: no other member comes first, or those that do have done
+   * nothing for a long time. A member near its quota does not wait for smaller ones, which may be
+   * waiting for leases.
    */
   private boolean isTurn(
       CurrentCluster cluster, Map<Member, MemberStatus> healthy, DatabaseFile own) {
@@ -250,7 +264,8 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether the clients can bear a pause of this member now. Notes what it costs, or why it waits.
+   * Whether the clients can tolerate a pause of this member now. Records the impact, or the reason
+   * for waiting.
    */
   private boolean isBearable(DatabaseFile file, boolean full, boolean alone) throws E2dException {
     if (full || isInWindow() || (alone ? !file.hasSpace() : file.nearQuota())) {
@@ -268,11 +283,12 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * A client that hears nothing for the time of its lease gives it up, although etcd still has it.
+   * Whether a client could lose a lease. A client that gets no response for its lease's TTL gives
+   * the lease up, although etcd still has it.
    */
   private boolean endangersLease() throws E2dException {
     long now = parts.scheduler().nanos();
-    // Each lease is asked for by itself, and there may be very many.
+    // Reuse a recent result, because each lease is queried separately and there may be very many.
     if (deferredNanos.filter(at -> now - at < TURN_NANOS).isPresent()) {
       return true;
     }
@@ -289,11 +305,11 @@ public final class SpaceMaintenance implements CodedWarnings {
     planned = line;
   }
 
-  /** Returns whether it was begun. */
+  /** Defragments this member, and returns whether the defragmentation was started. */
   private boolean defragment(boolean full) {
     Optional<Long> before = attemptNanos;
     try {
-      // Only an attempt that got as far as to announce itself is followed by a pause.
+      // Only an attempt that got as far as reporting progress is followed by a pause.
       String done =
           defragmentation.run(full, line -> attemptNanos = Optional.of(parts.scheduler().nanos()));
       LOG.info("defragmented the database of this member: {}", done);

@@ -166,8 +166,9 @@ public final class MemberOperations {
   }
 
   /**
-   * Transfers the leadership if this node's etcd has it. A stopping etcd does that only as it cuts
-   * off its clients, so their watches would reach the other members during the election, and end.
+   * Transfers the leadership if this node's etcd has it. A stopping etcd does that only while it
+   * disconnects its clients, so their watches would reach the other members during the election,
+   * and be canceled.
    */
   public void handOverBeforeStop() {
     String url = control.config().clientUrl();

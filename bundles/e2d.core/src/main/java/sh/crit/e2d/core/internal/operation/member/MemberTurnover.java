@@ -10,23 +10,26 @@ import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Tells whether a platform may be replacing or restarting the members one after the other. It takes
- * the next one away as soon as the last one serves, so that one must not stop for work that can
- * wait. One thread at a time.
+ * Detects whether a platform may be replacing or restarting the members one at a time. The platform
+ * takes the next member down as soon as the previous one serves, so a member must not stop then for
+ * work that can wait. Not thread-safe.
  */
 public final class MemberTurnover {
-  /** This is twice the time that an instance refresh of AWS usually gives a new machine. */
+  /**
+   * How long the members must be unchanged: twice the time that an AWS instance refresh usually
+   * gives a new machine.
+   */
   private static final long CALM_NANOS = Duration.ofMinutes(10).toNanos();
 
   private Set<Long> members = Set.of();
   private Optional<Long> changedNanos = Optional.empty();
 
-  /** Notes that this node's member has just joined or come back. */
+  /** Records that this node's member has just joined or come back. */
   public void noteArrival(long now) {
     changedNanos = Optional.of(now);
   }
 
-  /** Notes the present members. */
+  /** Records the current members. */
   public void note(ClusterReading cluster, long now) {
     Set<Long> present = cluster.members().stream().map(Member::id).collect(Collectors.toSet());
     if (!members.isEmpty() && !members.equals(present)) {
@@ -35,7 +38,10 @@ public final class MemberTurnover {
     members = present;
   }
 
-  /** Whether the members have been the same for a while, and no other machine is about to go. */
+  /**
+   * Whether the members have been the same for a while, and no other machine is about to be
+   * terminated.
+   */
   public boolean isCalm(List<MachineInfo> others, long now) {
     return changedNanos.filter(at -> now - at < CALM_NANOS).isEmpty()
         && others.stream().noneMatch(machine -> machine.tenure().ends());

@@ -106,7 +106,7 @@ public final class NodeControl {
     return serves(List.of(clientUrl), deadline);
   }
 
-  /** Whether any of these members does. */
+  /** Whether any of these members answers a read through the quorum. */
   public boolean serves(List<String> clientUrls, Duration deadline) {
     try {
       return !client.read(clientUrls, deadline).members().isEmpty();
@@ -123,8 +123,9 @@ public final class NodeControl {
   }
 
   /**
-   * Renews the lock every few seconds, however often it is run. Continuing without the lock is
-   * safe: the next node checks by itself that all others answer.
+   * Returns a task that renews the lock at most every few seconds, however often it is run.
+   * Continuing without the lock is safe, because the next node checks for itself that all others
+   * answer.
    */
   public Runnable renewal(ClusterChangeLock.Lease lease) {
     AtomicLong renewed = new AtomicLong(nanos());
@@ -175,7 +176,8 @@ public final class NodeControl {
   }
 
   /**
-   * The observation, after a short wait for the data, which is read again when etcd starts or ends.
+   * Returns the observation after a short wait for the data, which is read again whenever etcd
+   * starts or stops.
    */
   public Observation seenWithData() throws E2dException {
     for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {
@@ -219,14 +221,14 @@ public final class NodeControl {
   }
 
   /**
-   * The nodes heard lately. The last message of an unreachable node does not count: it may be the
-   * reason for the operation.
+   * The nodes that were recently reachable. The last message of an unreachable node does not count,
+   * because that node may be the reason for the operation.
    */
   public List<NodeInfo> present() throws E2dException {
     return CompetingNodes.seenSince(oldestPresence(), seen().peers().sightings());
   }
 
-  /** The last messages of the nodes that are silent now, the longest silent first. */
+  /** The last messages of the nodes that are currently unreachable, the oldest first. */
   public List<NodeInfo> unresponsive() throws E2dException {
     long oldest = oldestPresence();
     return seen().peers().sightings().stream()
@@ -292,9 +294,10 @@ public final class NodeControl {
   }
 
   /**
-   * The same for a step that may take long, and fails by itself when it makes no progress.
+   * Makes the node carry out a step that may take long. There is no timeout, because such a step
+   * fails on its own when it makes no progress.
    *
-   * @param meanwhile runs each second until then
+   * @param meanwhile runs each second until the step is done
    */
   public void perform(Step step, Runnable meanwhile) throws E2dException {
     awaitEnd(engine.perform(step), meanwhile);
@@ -384,7 +387,7 @@ public final class NodeControl {
     return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", why);
   }
 
-  /** Why a node does not act by itself. Follows the node's name. */
+  /** Describes why a node takes no automatic actions, as text that follows the node's name. */
   public static String describe(Stance stance) {
     return stance == Stance.PAUSED ? "is paused" : "is leaving, or has left";
   }

@@ -43,8 +43,9 @@ public final class NodeOperations {
   }
 
   /**
-   * Ends a pause. On a node that is already active, it withdraws the acceptance of a restore in
-   * place instead. It never does both: the operator who ends a pause may not know of the restore.
+   * Ends a pause. On a node that is already active, it instead withdraws the node's acceptance of
+   * an in-place restore. It never does both, because the operator who ends a pause may not know of
+   * the restore.
    */
   public PreparedOperation resume() throws E2dException {
     Optional<Observation> seen = control.lastSeen();
@@ -153,8 +154,8 @@ public final class NodeOperations {
   }
 
   /**
-   * Holds the lock only while it saves the operation; the steps that follow take the lock again.
-   * While another node holds the lock, the operator is told so.
+   * Saves the intent to leave. The lock is held only for that; the steps that follow take it again.
+   * If another node holds the lock, the operator gets an error that says so.
    */
   private List<String> leaving(CurrentCluster cluster, Member own) throws E2dException {
     return control.change(
@@ -169,7 +170,10 @@ public final class NodeOperations {
         });
   }
 
-  /** Data that names no member of this cluster cannot show when the node has left. */
+  /**
+   * Refuses if the data is not that of a member of this cluster, because such data cannot show when
+   * the node has left.
+   */
   private void requireOwnData(CurrentCluster cluster, Member own) throws E2dException {
     DataDescriptor data = NodeControl.data(control.seenWithData());
     if (data.isAbsent()) {
@@ -188,7 +192,7 @@ public final class NodeOperations {
     }
   }
 
-  /** A member that is listed at this address may run on another node. */
+  /** Refuses if the member that is listed at this node's address runs on another node. */
   private void requireNoOtherHolder(CurrentCluster cluster, Member listed) throws E2dException {
     Optional<String> holder =
         Stream.concat(control.present().stream(), control.unresponsive().stream())
@@ -209,8 +213,9 @@ public final class NodeOperations {
   }
 
   /**
-   * For a node whose data is lost for good. If a backup may exist, a node that was removed only
-   * forgets that cluster: with it, there may be enough nodes for a restore.
+   * Plans a bootstrap on a node whose data is permanently lost. If a backup may exist, a node that
+   * was removed only forgets that cluster, because with this node there may be enough nodes for a
+   * restore.
    */
   public PreparedOperation bootstrap() throws E2dException {
     Observation seen = control.seenWithData();
@@ -239,7 +244,10 @@ public final class NodeOperations {
         });
   }
 
-  /** As safe as a new node: it bootstraps nothing while it hears a node with data. */
+  /**
+   * Lets a removed node participate again. This is as safe as adding a new node, because it
+   * bootstraps nothing while a node with data is reachable.
+   */
   private PreparedOperation takePartAgain(Observation seen) {
     String cluster = HexId.format(seen.state().removedBy());
     List<String> effects =
@@ -300,7 +308,10 @@ public final class NodeOperations {
     return effects;
   }
 
-  /** Applies to all nodes: an empty cluster is bootstrapped only if no node can read a backup. */
+  /**
+   * Whether any node may have a backup. An empty cluster is bootstrapped only if no node can read
+   * one.
+   */
   private static boolean mayHaveBackup(Observation seen) {
     return Stream.concat(
             Stream.of(seen.backup().value().orElse(BackupState.UNKNOWN)),

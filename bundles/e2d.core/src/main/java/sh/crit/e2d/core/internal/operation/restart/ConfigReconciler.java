@@ -23,10 +23,13 @@ import sh.crit.e2d.internal.notice.Notice;
 public final class ConfigReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReconciler.class);
 
-  /** The leader restarts last, so that leadership moves once and not at each restart. */
+  /**
+   * How long the leader lets the other members restart first, so that leadership moves once and not
+   * at each restart.
+   */
   private static final long YIELD_NANOS = Duration.ofSeconds(15).toNanos();
 
-  /** The pause after a refusal, because each refused upgrade has made a backup. */
+  /** The pause after a refusal, because each refused upgrade has already taken a backup. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final Duration READ = Duration.ofSeconds(2);
@@ -39,7 +42,10 @@ public final class ConfigReconciler {
   private volatile List<Notice> waiting = List.of();
   private volatile List<String> unkept = List.of();
 
-  /** An etcd that is stopped, or does not serve yet, already differs in nothing. */
+  /**
+   * Whether a restart is in progress. An etcd that is stopped, or does not serve yet, already shows
+   * no difference from the configuration.
+   */
   private volatile boolean restarting;
 
   public ConfigReconciler(EngineParts parts, Engine engine, OperationService operations) {
@@ -50,7 +56,7 @@ public final class ConfigReconciler {
 
   /** The pending restart, in one line; empty for none. */
   public List<Notice> waiting() {
-    // An operation may have restarted etcd since the last look.
+    // An operation may have restarted etcd since the last check.
     BinaryManager.Difference difference = parts.process().binaryManager().difference();
     if (difference.wanted().isEmpty() && !restarting) {
       return List.of();
@@ -100,8 +106,8 @@ public final class ConfigReconciler {
   }
 
   /**
-   * Keeps what a return to the running program and its flags needs. Returns why that failed; empty
-   * if it did not.
+   * Preserves what is needed to roll back to the running binary and its flags. Returns why that
+   * failed; empty on success.
    */
   private List<String> preserve() {
     try {

@@ -15,10 +15,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Changes the first member of a cluster to the minor version before. All members must convert their
- * data for it first. As soon as one member runs that version, etcd keeps the cluster at it, like
- * any cluster of mixed versions. So the conversion is ended right then, because no node can join
- * while it is in effect.
+ * Downgrades the first member of a cluster to the previous minor version. All members must first
+ * convert their data for it. As soon as one member runs that version, etcd keeps the cluster at it,
+ * like any cluster of mixed versions. So etcd's downgrade mode is canceled right then, because no
+ * node can join while it is enabled.
  */
 final class Downgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Downgrade.class);
@@ -26,7 +26,10 @@ final class Downgrade {
   private static final Duration ANSWER = Duration.ofSeconds(2);
   private static final long POLL_MILLIS = 500;
 
-  /** etcd looks every four seconds whether its data has to be converted. */
+  /**
+   * How long to wait for the conversion. etcd checks every four seconds whether its data has to be
+   * converted.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final EtcdCluster client;
@@ -37,7 +40,9 @@ final class Downgrade {
     this.control = control;
   }
 
-  /** The change of this member to a version, with all that etcd requires before and after. */
+  /**
+   * Wraps the change of this member's version in the steps that etcd requires before and after it.
+   */
   RollingChange.Change around(CurrentCluster cluster, String version, RollingChange.Change change) {
     String minor = Lineage.line(version);
     return restart -> {
@@ -54,7 +59,8 @@ final class Downgrade {
     boolean enabled = false;
     List<Member> missing = cluster.reading().members();
     long since = control.nanos();
-    // A member that does not answer delays a poll, and the lock must not expire meanwhile.
+    // Limit the time and not the number of polls: a member that does not answer delays a poll, and
+    // the lock must not expire meanwhile.
     while (!control.isOver(since, TIMEOUT)) {
       if (enabled) {
         missing = missing.stream().filter(m -> !isConverted(m, minor)).toList();
@@ -80,7 +86,10 @@ final class Downgrade {
             + " later");
   }
 
-  /** Right after an upgrade, etcd refuses until the leader has seen that all members run it. */
+  /**
+   * Enables the downgrade, and returns whether etcd accepted it. Right after an upgrade, etcd
+   * refuses until the leader has seen that all members run the new version.
+   */
   private boolean enable(CurrentCluster cluster, String minor) throws E2dException {
     try {
       client.downgrade(cluster.endpoints(), minor, DEADLINE);
@@ -107,8 +116,9 @@ final class Downgrade {
   }
 
   /**
-   * Asks the other members first, because etcd 3.5 does this without an answer. If it fails, etcd
-   * ends the state by itself when all members run the lower version.
+   * Cancels etcd's downgrade mode. The other members are asked first, because etcd 3.5 cancels it
+   * without answering. If this fails, etcd cancels it automatically once all members run the lower
+   * version.
    */
   private void end(CurrentCluster cluster) {
     List<String> endpoints = new ArrayList<>(cluster.endpoints());

@@ -97,7 +97,7 @@ public final class EtcdOperations {
 
   /**
    * Describes the change of etcd's minor version that a restart would make; empty for none. Such a
-   * change limits which versions the cluster can go back to, so it needs an order of its own.
+   * change limits which versions the cluster can go back to, so it needs its own command.
    */
   private Optional<String> minorUpgrade() throws E2dException {
     String next = binaryManager.nextVersion();
@@ -144,7 +144,7 @@ public final class EtcdOperations {
     }
   }
 
-  /** Prepares the change to another etcd program. */
+  /** Prepares the change to another etcd binary. */
   public PreparedOperation upgrade(
       Operation.Upgrade operation, boolean withoutBackup, Consumer<String> progress)
       throws E2dException {
@@ -233,7 +233,7 @@ public final class EtcdOperations {
                 + ", except by restoring a backup");
   }
 
-  /** With the members that do not run the new minor version yet. */
+  /** Adds to the result the members that do not run the new minor version yet. */
   private List<String> withRest(
       List<String> done, Optional<CurrentCluster> cluster, String next, Supplier<String> backUp) {
     List<String> all = new ArrayList<>(done);
@@ -250,7 +250,8 @@ public final class EtcdOperations {
   }
 
   /**
-   * The last backup tells a restore which version the cluster ran. The upgrade stands without it.
+   * Takes a backup after the upgrade, because a restore learns the cluster's version from the last
+   * backup. The upgrade succeeds even without it.
    */
   private String backUp(boolean withoutBackup, Consumer<String> progress) {
     String risk = "until the next backup, a total loss may bring the previous version back; ";

@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Changes this member to TLS in a cluster that was bootstrapped without it. The members find its
- * peer URL in their member list, which is changed right before the etcd here is restarted. They can
- * use an https URL only if they have certificates themselves.
+ * Switches this member to TLS in a cluster that was bootstrapped without it. The other members find
+ * its peer URL in their member list, which is updated right before the local etcd is restarted.
+ * They can use an https URL only if they have certificates themselves.
  */
 final class PeerTls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -32,11 +32,11 @@ final class PeerTls {
   }
 
   /**
-   * The member of this node, if it is configured with TLS but the others still call it without. If
-   * its etcd has no certificates yet, it is first restarted with them.
+   * Returns this node's member if it is configured with TLS but the others still connect to it
+   * without. If its etcd has no certificates yet, it is first restarted with them.
    *
    * @throws E2dException PRECONDITION_FAILED while another member has no TLS, or while this one is
-   *     a learner that etcd would take for a voter afterwards
+   *     a learner that etcd would treat as a voter afterwards
    */
   Optional<Member> due(Optional<CurrentCluster> answering) throws E2dException {
     if (answering.isEmpty()) {
@@ -64,8 +64,8 @@ final class PeerTls {
   }
 
   /**
-   * A member that serves clients with TLS was started with certificates, which it also uses for its
-   * peers.
+   * Requires that these members serve clients with TLS. Such a member was started with
+   * certificates, which it also uses for its peers.
    */
   private void requireTls(Stream<Member> others) throws E2dException {
     List<Member> without = others.filter(m -> !TlsMembers.answers(client, m)).toList();

@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.cluster.PodSet.Pod;
 import sh.crit.e2d.internal.node.Orchestrator;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
-/** The StatefulSet of this node, if it has one, and what was last seen of it. Any thread. */
+/** Reads the StatefulSet of this node, if it has one, and remembers its last state. Thread-safe. */
 public final class PodSetReader {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
@@ -26,7 +26,7 @@ public final class PodSetReader {
   private volatile Optional<PodSet> last = Optional.empty();
   private volatile List<String> warnings = List.of();
 
-  /** Watches the set that the current {@code discovery.matches} name. */
+  /** Watches the StatefulSet that the current {@code discovery.matches} select. */
   public PodSetReader(
       Supplier<Optional<Orchestrator>> orchestrator,
       Supplier<Map<String, String>> matches,
@@ -36,12 +36,14 @@ public final class PodSetReader {
     this.nanos = nanos;
   }
 
-  /** For a node that is no pod. */
+  /** Returns a reader for a node that is not a pod. */
   public static PodSetReader none() {
     return new PodSetReader(Optional::empty, Map::of, () -> 0);
   }
 
-  /** Asks now. Empty without a set, and after a failure, which becomes a warning. */
+  /**
+   * Reads the StatefulSet. Empty if there is none, and after a failure, which becomes a warning.
+   */
   Optional<PodSet> read() {
     try {
       Optional<Orchestrator> service = orchestrator.get();
@@ -54,7 +56,7 @@ public final class PodSetReader {
     }
   }
 
-  /** Asks now, and falls back on the last answer. */
+  /** Reads the StatefulSet, and falls back on its last known state. */
   Optional<PodSet> readOrRecall() {
     return read().or(() -> last);
   }
@@ -75,8 +77,9 @@ public final class PodSetReader {
   }
 
   /**
-   * Why one of these members may stop soon, although it still answers. A silent Kubernetes is a
-   * reason only during an update, because the cluster must be looked after without it.
+   * Returns why one of these members may stop soon, although it still answers. An unreachable
+   * Kubernetes API is a reason only during an update, because the cluster must be maintainable
+   * without it.
    */
   Optional<String> threatTo(List<Member> members) {
     Optional<PodSet> now = read();

@@ -23,23 +23,26 @@ import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * Carries out what {@link Rollout} decides. A move is decided again under the cluster's lock, which
- * excludes restarts, defragmentations and the moves of other nodes. From the eviction on, those are
- * held back by the terminating pod, and drains by the disruption budget.
+ * excludes restarts, defragmentations and the moves of other nodes. After the eviction, the
+ * terminating pod holds those back, and the PodDisruptionBudget holds back drains.
  *
- * <p>Each node reads the set and its pods about every 10 seconds, and every 2 seconds during an
- * update.
+ * <p>Each node reads the StatefulSet and its pods about every 10 seconds, and every 2 seconds
+ * during an update.
  *
- * <p>Moving the set's {@code partition} would not do: that needs the right to change the set, and
- * the controller then ignores the budget.
+ * <p>Changing the StatefulSet's {@code partition} is no alternative: that needs permission to
+ * modify the StatefulSet, and the controller then ignores the budget.
  */
 public final class PodUpdates {
   private static final Logger LOG = LoggerFactory.getLogger(PodUpdates.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** The time between two looks while nothing is to be done, and after a refusal. */
+  /** The time between two checks while there is nothing to do, and after a refusal. */
   private static final Duration REST = Duration.ofSeconds(10);
 
-  /** Leaves etcd the time to stop in order within a grace period of 90 seconds. */
+  /**
+   * The longest delay of a stop. It leaves etcd time to shut down gracefully within a grace period
+   * of 90 seconds.
+   */
   private static final Duration LINGER = Duration.ofSeconds(45);
 
   private static final long RETRY_MILLIS = 500;
@@ -67,7 +70,7 @@ public final class PodUpdates {
     return waiting;
   }
 
-  /** Looks, and makes at most one move. Called by one thread at a time. */
+  /** Checks the pods, and makes at most one move. Called by one thread at a time. */
   public void follow() {
     if (turn.isClosed() || restingSince.filter(at -> !control.isOver(at, REST)).isPresent()) {
       return;
@@ -158,8 +161,9 @@ public final class PodUpdates {
   }
 
   /**
-   * The lock is taken at members that stay, so that it can be released. Without a quorum there is
-   * no lock, but then only pods without a running etcd are replaced.
+   * Runs the work under the lock. The lock is taken through members that stay, so that it can be
+   * released. Without a quorum there is no lock, but then only pods without a running etcd are
+   * replaced.
    */
   private void locked(
       Rollout plan, String pod, String verb, ClusterChangeLock.Work<List<String>> work)
@@ -190,7 +194,7 @@ public final class PodUpdates {
       pods.evict(pod);
     } catch (E2dException e) {
       if (e.code() == ErrorCode.UNREACHABLE) {
-        // The request may still arrive.
+        // Keep the lock until it expires, because the eviction request may still arrive.
         lease.keep();
       }
       throw e;
@@ -203,7 +207,10 @@ public final class PodUpdates {
     return List.of("pod " + pod.name() + " was evicted, because it is outdated");
   }
 
-  /** A stopping node cannot wait for Kubernetes to answer again. */
+  /**
+   * Checks that the plan still holds. A stopping node reuses the last state of the StatefulSet,
+   * because it cannot wait for Kubernetes to answer again.
+   */
   private Rollout confirm(Rollout plan) throws E2dException {
     Optional<PodSet> set = plan.stopping() ? Optional.of(plan.set()) : pods.read();
     if (set.isPresent()) {
@@ -239,7 +246,7 @@ public final class PodUpdates {
     waiting = List.of(notice);
   }
 
-  /** Answers other nodes no more. */
+  /** Stops answering other nodes. */
   public void close() {
     survey.close();
   }

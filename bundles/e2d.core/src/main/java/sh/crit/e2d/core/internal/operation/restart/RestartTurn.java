@@ -9,7 +9,10 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** This node's {@link Turn} for the restart of an etcd, which also heeds pods that are to end. */
+/**
+ * This node's {@link Turn} for the restart of an etcd, which also takes terminating pods into
+ * account.
+ */
 public final class RestartTurn implements AutoCloseable {
   private final NodeControl control;
   private final Turn turn;
@@ -29,7 +32,10 @@ public final class RestartTurn implements AutoCloseable {
     return turn.during(restart::run);
   }
 
-  /** Refuses like {@link Turn#requireFree}, and if a pod of these members is about to end. */
+  /**
+   * Refuses like {@link Turn#requireFree}, and also if the pod of one of these members is about to
+   * terminate.
+   */
   public void requireFree(List<Member> others, boolean locked) throws E2dException {
     turn.requireFree(control.present(), others, locked);
     // This comes last, because a node gives up its turn only after it has evicted a pod.

@@ -35,19 +35,25 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
  *
  * <p>The leader restarts last, and a paused node restarts nothing. With members before 3.5.26, etcd
  * 3.6 may treat voters that once joined as learners as if they had never been promoted, or bring
- * back members that an old restore left behind. A program that has failed to start is tried again
- * when its file changes. If a package manager has overwritten the old program, the node uses its
- * own copy until e2d upgrade.
+ * back members that an old restore left behind. A binary that has failed to start is tried again
+ * when its file changes. If a package manager has overwritten the old binary, the node uses its own
+ * copy until e2d upgrade.
  */
 public final class RollingChange {
   private static final Duration MOVE_LEADER = Duration.ofSeconds(10);
   private static final Duration READ = Duration.ofSeconds(3);
   private static final long POLL_MILLIS = 200;
 
-  /** Loading a database of gigabytes takes minutes, and not every part of it shows. */
+  /**
+   * How long etcd may show no progress. Loading a database of gigabytes takes minutes, and some
+   * phases show no progress.
+   */
   private static final Duration STALL = Duration.ofMinutes(15);
 
-  /** The decision loop restarts an etcd that stopped again, after a pause of seconds. */
+  /**
+   * How long etcd may stay down. If it exits again, the decision loop restarts it after a pause of
+   * some seconds.
+   */
   private static final Duration DOWN = Duration.ofSeconds(40);
 
   private final EtcdProcess process;
@@ -161,8 +167,8 @@ public final class RollingChange {
   }
 
   /**
-   * A member that is unhealthy or about to be defragmented would have to hand over again, so it
-   * comes last.
+   * Sorts the voters by their suitability as the next leader. A member that is unhealthy or about
+   * to be defragmented comes last, because it would have to transfer leadership again.
    */
   public List<Member> successors(List<Member> voters) throws E2dException {
     Set<Member> fragmented = new HashSet<>();
@@ -233,7 +239,10 @@ public final class RollingChange {
     });
   }
 
-  /** Leaves the cluster to the other voters; returns whether there are none. */
+  /**
+   * Checks that the other voters can serve, and moves leadership to one of them. Returns whether
+   * there are no other voters.
+   */
   private boolean handOver(Lease lease) throws E2dException {
     turn.requireFree(check().voters(), !lease.equals(ClusterChangeLock.NO_LEASE));
     // Another member may have been restarted or removed while this node waited for its turn.
@@ -246,14 +255,18 @@ public final class RollingChange {
   }
 
   /**
-   * An etcd that stops in order takes no new requests, but waits seconds for open watches. As the
-   * only voter it would let leases run out meanwhile, so it is killed where that loses nothing.
+   * Whether etcd can be killed without losing data. A gracefully stopping etcd takes no new
+   * requests, but waits seconds for open watches. As the only voter it would let leases expire
+   * meanwhile, so it is killed where that is safe.
    */
   public boolean mayBeKilled() throws E2dException {
     return Lineage.survivesKill(process.version());
   }
 
-  /** Another minor version is always left the data of an orderly end. */
+  /**
+   * Returns the restart step. Before a change of the minor version, etcd is always stopped
+   * gracefully.
+   */
   private Step.RestartEtcd changedBinary(boolean alone) throws E2dException {
     BinaryManager binaryManager = process.binaryManager();
     boolean same = binaryManager.difference().equals(BinaryManager.Difference.NONE);
@@ -315,7 +328,7 @@ public final class RollingChange {
     long ran = control.nanos();
     while (!loading.isStalled() && !control.isOver(ran, DOWN)) {
       boolean running = process.state().running();
-      // It answers such a read only when it has caught up with the leader.
+      // etcd answers a quorum read only when it has caught up with the leader.
       if (running && control.serves(control.config().clientUrl(), READ)) {
         return;
       }

@@ -48,7 +48,8 @@ final class RolloutSurvey implements AutoCloseable {
   }
 
   /**
-   * A node that etcd has locked out cannot tell, and the update may be what brings its password.
+   * Lists the members that this node cannot reach. A node that etcd has locked out lists none: it
+   * cannot check, and the update may be what brings its password.
    */
   private String unreached() throws E2dException {
     if (control.seen().lockout().isPresent()) {
@@ -78,7 +79,8 @@ final class RolloutSurvey implements AutoCloseable {
         }
       }
     }
-    // The links matter only before a member is stopped, which needs all others to serve.
+    // Connectivity between members matters only before a member is stopped, which requires all
+    // others to serve.
     boolean links = !stopping && cluster.isPresent() && serving.size() + 1 >= members.size();
     Map<String, Rollout.Peer> nodes = peers(links && set.isUpdating() ? serving : Set.of());
     boolean restoring =
@@ -106,7 +108,10 @@ final class RolloutSurvey implements AutoCloseable {
     }
   }
 
-  /** A node that is asked counts only if it replies. One that is starting cannot tell its links. */
+  /**
+   * Returns the state of the peers. A node that is asked counts only if it replies. A node that is
+   * starting cannot report its connectivity.
+   */
   private Map<String, Rollout.Peer> peers(Set<String> asked) throws E2dException {
     List<NodeInfo> present = control.present();
     Map<NodeInfo, CompletableFuture<Reply>> replies = new HashMap<>();
@@ -130,7 +135,10 @@ final class RolloutSurvey implements AutoCloseable {
     return peers;
   }
 
-  /** A pause outlasts a restart, so the last word of an unreachable node counts. */
+  /**
+   * Lists the paused nodes. A pause survives a restart, so the last message of an unreachable node
+   * counts.
+   */
   private List<String> paused() throws E2dException {
     List<NodeInfo> oldestFirst = new ArrayList<>(control.unresponsive());
     oldestFirst.addAll(control.present());

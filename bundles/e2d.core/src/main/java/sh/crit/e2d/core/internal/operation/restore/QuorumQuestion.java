@@ -8,12 +8,14 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 
-/** Asks through the backup store whether the members that a recovery would give up still serve. */
+/** Asks through the backup store whether the members that a recovery would abandon still serve. */
 public record QuorumQuestion(NodeControl control) {
   private static final Duration HANGING = Duration.ofSeconds(20);
   private static final Duration FAILING = Duration.ofSeconds(3);
 
-  /** A store that fails now and then makes the question start over each time. */
+  /**
+   * The overall time limit, because each intermittent failure of the store restarts the question.
+   */
   private static final Duration AT_MOST = Duration.ofMinutes(3);
 
   /**

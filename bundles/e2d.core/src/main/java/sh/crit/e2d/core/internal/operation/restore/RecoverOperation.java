@@ -116,7 +116,10 @@ public final class RecoverOperation {
         read.detail());
   }
 
-  /** The log of a running etcd can be compared only after it has stopped, so the step does that. */
+  /**
+   * Refuses if another node should recover instead. If etcd runs, the step compares the logs later,
+   * because that is possible only after etcd has stopped.
+   */
   private void requireBest(Observation seen, DataDescriptor own) throws E2dException {
     Optional<String> rival =
         seen.etcd().running()
@@ -168,7 +171,10 @@ public final class RecoverOperation {
         + ") that may be more recent; writes that only it has are lost";
   }
 
-  /** The newest message from each address, unless a node is present there again. */
+  /**
+   * Lists the unreachable nodes that have this cluster's data: the newest message from each
+   * address, unless a node is reachable there again.
+   */
   private List<NodeInfo> unreachableHolders(DataDescriptor own) throws E2dException {
     Map<HostPort, NodeInfo> last = new LinkedHashMap<>();
     for (NodeInfo peer : control.unresponsive()) {
@@ -181,7 +187,10 @@ public final class RecoverOperation {
     return List.copyOf(last.values());
   }
 
-  /** A member that this node has not heard of yet would have later entries than this node. */
+  /**
+   * Whether the other node's member was removed. It cannot be a new member that this node does not
+   * know yet, because that would have later log entries than this node.
+   */
   private static boolean wasRemoved(DataDescriptor other, DataDescriptor own) {
     return !own.members().isEmpty()
         && other.index() < own.index()

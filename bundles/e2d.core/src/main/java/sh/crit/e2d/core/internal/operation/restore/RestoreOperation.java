@@ -56,7 +56,7 @@ public final class RestoreOperation {
   /**
    * Makes the plan.
    *
-   * @param last may still refuse, after the backup is verified
+   * @param last a final check that may still refuse, after the backup is verified
    */
   public PreparedOperation prepare(String id, PreparedOperation.Action last) throws E2dException {
     if (!preChangeBackup.configured()) {
@@ -76,7 +76,7 @@ public final class RestoreOperation {
         () -> offer(backup, last));
   }
 
-  /** Whether this node has no etcd to restore in place of, nor one to back up before. */
+  /** Whether this node has no running etcd to replace, or to back up beforehand. */
   public static boolean isDown(NodeControl control) {
     return control.lacksData()
         || control
@@ -124,7 +124,10 @@ public final class RestoreOperation {
     requirePresent(cluster, own.memberId());
   }
 
-  /** Right after a start, a member answers before its node has told the others of it. */
+  /**
+   * Requires the nodes of all members to be reachable. Waits briefly, because right after a start a
+   * member answers before its node has announced it.
+   */
   private void requirePresent(CurrentCluster cluster, long self) throws E2dException {
     long begin = control.nanos();
     List<Member> missing = missing(cluster, self);
@@ -147,7 +150,10 @@ public final class RestoreOperation {
         .toList();
   }
 
-  /** The nodes agree on a restore by the peer URLs, so these must match the member list. */
+  /**
+   * Whether a member's listed peer URL differs from its node's. The nodes agree on a restore by
+   * their peer URLs, so these must match the member list.
+   */
   private static boolean isChanging(Member member, Observation seen, List<NodeInfo> present) {
     return Stream.concat(Stream.of(seen.self().peerUrl()), present.stream().map(NodeInfo::peerUrl))
         .anyMatch(url -> member.isAt(url) && !member.peerUrls().contains(url));
@@ -181,7 +187,10 @@ public final class RestoreOperation {
         .findFirst();
   }
 
-  /** Returns 0 if this node's etcd does not answer, because a restore does not need it. */
+  /**
+   * Returns the quota, or 0 if this node's etcd does not answer, because a restore does not need
+   * it.
+   */
   private long quota() {
     // A quota that still waits for a restart takes effect with the restore.
     List<String> pending = process.binaryManager().difference().wanted();
@@ -196,9 +205,12 @@ public final class RestoreOperation {
     }
   }
 
-  /** The current revision is shown, but does not make another plan. */
+  /**
+   * Lists the effects of the restore. The current revision is shown, but a change of it does not
+   * invalidate the plan.
+   */
   private List<String> effects(CurrentCluster cluster, Restorer.Known backup) throws E2dException {
-    // Of another program's snapshot little is known before it is read.
+    // Little is known about a snapshot from another tool until it is read.
     boolean isKnown = backup.revision() != 0;
     List<String> effects = new ArrayList<>();
     String size = HumanText.size(backup.bytes());
@@ -233,7 +245,10 @@ public final class RestoreOperation {
     return effects;
   }
 
-  /** The revisions of another history say nothing about this cluster's writes. */
+  /**
+   * Describes what the restore loses. The revisions of another history say nothing about this
+   * cluster's writes.
+   */
   private static String lost(Restorer.Known backup, ClusterReading cluster) {
     if (backup.found().filter(state -> !state.otherStore().isEmpty()).isPresent()) {
       return "everything written to this cluster";
@@ -247,14 +262,17 @@ public final class RestoreOperation {
         + (backup.revision() != 0 ? "revision " + backup.revision() : "that");
   }
 
-  /** A backup tells its member's version, which is ahead of its data's during an upgrade. */
+  /**
+   * Describes the etcd version after the restore. A backup records the version of its member, which
+   * during an upgrade is ahead of the version of its data.
+   */
   private String version(String ofBackup) throws E2dException {
     String now = process.version();
     String kept = process.binaryManager().versionToJoin(now);
     if (!Lineage.isSameLine(now, kept)) {
       return "etcd %s replaces %s, as it is configured".formatted(kept, now);
     }
-    // An earlier etcd will not run, so it is not asked whether it takes the flags.
+    // An earlier etcd version will not be run, so it is not checked against the flags.
     if (Lineage.isLaterLine(ofBackup, now)
         && Lineage.isLaterLine(process.binaryManager().versionToJoin(ofBackup), now)) {
       return "etcd changes from %s to the backup's version %s, unless the backup was taken during an upgrade"
@@ -282,7 +300,8 @@ public final class RestoreOperation {
   private List<String> offer(Restorer.Known backup, PreparedOperation.Action last)
       throws E2dException {
     if (backup.problem().endsWith(BackupProblems.NOT_ENCRYPTED)) {
-      // The plan has said so. The other nodes have no such operation, and get it from this one.
+      // The plan has warned of this. The other nodes have not received the command, so they get the
+      // backup from this node.
       restorer.release(backup.id());
     }
     restorer.prove(backup.id());
@@ -324,8 +343,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Whether other nodes will look for the lock, as {@link RestoreOffers} does. During a change to
-   * TLS, those of members without it may do so although this node's gossip is secured.
+   * Whether other nodes will check for the lock, as {@link RestoreOffers} does. During a change to
+   * TLS, the nodes of members without TLS may do so although this node's gossip is secured.
    */
   private boolean isCheckedInEtcd(CurrentCluster cluster) {
     List<Member> members = cluster.reading().members();
@@ -345,8 +364,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * The restore that this node has accepted, unless a node that has decided it, or still can, is
-   * present.
+   * Returns the restore that this node has accepted, if no reachable node has decided it or still
+   * can.
    */
   public static Optional<InPlaceRestoreRecord> inDoubt(Observation seen, List<NodeInfo> present) {
     return seen.state()

@@ -11,9 +11,9 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** Lets nodes go on that wait because another cluster owns their backup store. */
+/** Unblocks nodes that are waiting because another cluster owns their backup store. */
 public record StoreOperation(NodeControl control) {
-  /** Empty unless this node waits for that. */
+  /** Makes the plan; empty unless this node is waiting for the store's owner. */
   public Optional<PreparedOperation> prepare() {
     return control
         .lastSeen()

@@ -40,7 +40,7 @@ public record UndeleteTarget(EtcdCluster client, Supplier<Optional<Undeletions>>
     return new Undeletions.Target(cluster.clusterId(), cluster.revision(), endpoints, space);
   }
 
-  /** Returns the bundle that plans. */
+  /** Returns the service that plans the undelete. */
   public Undeletions planner() throws E2dException {
     return undeletions
         .get()
@@ -57,7 +57,7 @@ public record UndeleteTarget(EtcdCluster client, Supplier<Optional<Undeletions>>
     }
   }
 
-  /** A twentieth of the quota is left to the clients. */
+  /** Returns how many bytes may be written. 5% of the quota is reserved for the clients. */
   private static long space(EtcdCluster.MemberStatus status) throws E2dException {
     if (!EtcdStandby.fences(status.problems()).isEmpty()) {
       throw NodeControl.refused(

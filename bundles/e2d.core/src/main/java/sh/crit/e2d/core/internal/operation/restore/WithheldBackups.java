@@ -9,9 +9,7 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/**
- * Lets nodes without a cluster restore a backup that they refuse until an operator operations it.
- */
+/** Lets nodes without a cluster restore a backup that they refuse until an operator requests it. */
 final class WithheldBackups {
   private static final String ONE_OPERATION =
       "nothing is deleted in the store, and you do not need"
@@ -80,7 +78,7 @@ final class WithheldBackups {
   }
 
   /**
-   * Lets nodes that wait restore less than was stored.
+   * Lets waiting nodes restore an earlier state than the newest stored one.
    *
    * @param works the last state before the changes that cannot be applied
    */
