@@ -55,7 +55,7 @@ final class Announcer {
   /**
    * @param interval at which the state is sent even if it has not changed; twice as long while the
    *     node is a running member
-   * @param afterwards runs after each of these
+   * @param afterwards runs after each periodic send
    */
   void start(Duration interval, Runnable afterwards) {
     worker.runEvery(
@@ -136,7 +136,10 @@ final class Announcer {
     sendToUnjoined();
   }
 
-  /** Sends to a group and to the nodes in none; writes no message when there is nobody. */
+  /**
+   * Sends the state to the group, if given, and to the nodes that have not joined it. Encodes no
+   * message if there is no recipient.
+   */
   private void send(Optional<Group> joined) {
     Optional<Group> listening = membership.listening();
     List<InetSocketAddress> apart = listening.isPresent() ? unjoined() : List.of();
@@ -182,13 +185,17 @@ final class Announcer {
     }
   }
 
-  /** Runs on the worker only. Empty if nothing was published yet, or too much. */
+  /**
+   * Encodes this node's state; empty if none was published yet, or if it is too large. Runs on the
+   * worker only.
+   */
   private Optional<byte[]> message() {
     Optional<NodeInfo> info = self;
     if (info.isEmpty()) {
       return Optional.empty();
     }
-    // Must also grow when this bundle restarts, because the node's instance stays the same then.
+    // The sequence must also grow across restarts of this bundle, because the node's instance stays
+    // the same then.
     lastSequence = Math.max(lastSequence + 1, clock.getAsLong());
     byte[] message = written.encode(lastSequence, info.get());
     if (message.length > GossipMessage.MAX_BYTES) {

@@ -22,7 +22,7 @@ final class CaKeyCredentials implements GossipCredentials {
   private Set<String> accepted = Set.of();
   private String checked = "";
 
-  /** Finds the service that derives them, which may come and go. */
+  /** Finds the service that derives the credentials, which may come and go. */
   interface Keys {
     ClusterKeys service() throws E2dException;
   }
@@ -42,8 +42,8 @@ final class CaKeyCredentials implements GossipCredentials {
   /**
    * {@inheritDoc}
    *
-   * <p>A file without any of the previous keys was replaced too early: peers still have those, and
-   * what is connected stays connected.
+   * <p>A file without any of the previous keys does not count, because it was replaced too early:
+   * peers still have those keys, so existing connections are kept.
    */
   @Override
   public boolean isWithdrawn() {
@@ -67,7 +67,7 @@ final class CaKeyCredentials implements GossipCredentials {
         .collect(Collectors.toSet());
   }
 
-  /** Differs when the file was changed or replaced. */
+  /** Returns a stamp that differs when the file was changed or replaced. */
   private String version() {
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);

@@ -5,8 +5,8 @@ import org.jgroups.protocols.TP;
 import org.jgroups.util.MaxOneThreadPerSender;
 
 /**
- * Delivers the states of peers on the thread that has read them. To wake another one would cost
- * more than to take a state, which never blocks.
+ * Delivers the states of peers on the thread that has read them. Waking another thread would cost
+ * more than processing a state, which never blocks.
  */
 final class DirectDelivery extends MaxOneThreadPerSender {
   private DirectDelivery() {}
@@ -20,7 +20,7 @@ final class DirectDelivery extends MaxOneThreadPerSender {
 
   @Override
   public boolean process(Message message, boolean oob) {
-    // Messages of the protocols have another header beside that of the transport.
+    // Messages of JGroups' protocols have another header in addition to that of the transport.
     if (!oob || !message.isFlagSet(Message.Flag.NO_RELIABILITY) || message.getNumHeaders() > 1) {
       return super.process(message, oob);
     }
@@ -28,7 +28,7 @@ final class DirectDelivery extends MaxOneThreadPerSender {
     return true;
   }
 
-  /** JGroups lets only subclasses make one. */
+  /** JGroups lets only subclasses create this handler. */
   private final class Handler extends SingleMessageHandler {
     Handler(Message message) {
       super(message);

@@ -22,9 +22,9 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Gossip as a service. It needs {@link ClusterKeys} only if a CA key is configured, and looks for
- * them at each attempt to join. So this service stays available while that one is missing or
- * replaced.
+ * Gossip as a service. It needs {@link ClusterKeys} only if a CA key is configured, and looks that
+ * service up at each attempt to join. So gossip stays available while that service is missing or
+ * being replaced.
  */
 @Component(
     service = {Gossip.class, Questions.class},

@@ -33,7 +33,7 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
  * @param node the sender's state
  */
 record GossipMessage(int schema, long sequence, NodeInfo node) {
-  /** Written by this version. 1.1.0 puts no questions to the sender of a lower one. */
+  /** The schema that this version writes. 1.1.0 sends no questions to a node with a lower one. */
   static final int SCHEMA = 2;
 
   /** Far more than a node's state needs; limits the memory that a peer can use up here. */
@@ -55,7 +55,10 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
   private static final Type OFFER = new TypeToken<Optional<BackupState.Offer>>() {}.getType();
   private static final Type CHOICE = new TypeToken<Optional<BackupState.Choice>>() {}.getType();
 
-  /** What could forge a line of a log, or steer a terminal. Names and tokens never have it. */
+  /**
+   * Characters that could forge a log line or control a terminal. Names and tokens never contain
+   * them.
+   */
   private static final Pattern UNPRINTABLE =
       Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\u202a-\\u202e\\u2066-\\u2069]");
 
@@ -83,7 +86,10 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(MEASUREMENTS, measurements())
           .create();
 
-  /** Java looks them up again at each call, which takes longer than to parse a message. */
+  /**
+   * Caches the components of records, because Java looks them up again at each call, which takes
+   * longer than parsing a message.
+   */
   private static final ClassValue<RecordComponent[]> COMPONENTS =
       new ClassValue<>() {
         @Override
@@ -118,7 +124,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
     return (json, type, context) -> printable(json.getAsString());
   }
 
-  /** A text of a peer as one line that is safe in a log and on a terminal. */
+  /** Returns a peer's text as one line that is safe in a log and on a terminal. */
   static String printable(String text) {
     return UNPRINTABLE.matcher(text).replaceAll("?");
   }

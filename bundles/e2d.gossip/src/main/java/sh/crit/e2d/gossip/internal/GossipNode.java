@@ -132,7 +132,7 @@ final class GossipNode implements Gossip, AutoCloseable {
     return requestReply;
   }
 
-  /** Leaves the group and ends every thread. */
+  /** Leaves the group and stops every thread. */
   @Override
   public void close() {
     listeners.clear();
@@ -211,7 +211,8 @@ final class GossipNode implements Gossip, AutoCloseable {
         requestReply.received(from, message);
       }
       if (effect == PeerSightings.Effect.NEW) {
-        // It may not be in view yet, and should not have to wait for the next regular message.
+        // The new peer may not be in view yet, and should not have to wait for the next regular
+        // message.
         announcer.announceTo(from);
         membership.peersChanged();
       }

@@ -19,7 +19,7 @@ import sh.crit.e2d.api.model.HostPort;
  */
 record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, boolean plaintext) {
 
-  /** Asks no resolver, so any name but the usual one counts as open to other machines. */
+  /** Does no name lookup, so any name but "localhost" counts as open to other machines. */
   boolean isOnLoopback() {
     return bind.host().matches("localhost|127(\\.\\d{1,3}){3}|::1|(0:){7}1");
   }

@@ -133,7 +133,7 @@ final class Group implements AutoCloseable {
     checkComplete();
   }
 
-  /** Looks for other groups less often while all seeds are in this one. */
+  /** Slows down the search for other groups while all seeds are in this one. */
   void checkComplete() {
     merger.rest(discovery.isComplete());
   }
@@ -226,7 +226,8 @@ final class Group implements AutoCloseable {
     try {
       closing.join(CLOSE_MILLIS);
       if (closing.isAlive()) {
-        // Over an address that this machine has lost, writing blocks until TCP gives up.
+        // On an address that this machine has lost, writing blocks until TCP gives up, so close the
+        // connections.
         links().closeConnections();
         closing.join(CLOSE_MILLIS);
       }

@@ -52,7 +52,9 @@ final class GroupJoiner {
   private final Worker names = new Worker("e2d-gossip-names", "the lookup of peers", STALL_TIMEOUT);
   private volatile List<HostPort> seeds = List.of();
 
-  /** Addresses are needed at once, and resolving a name may take long. */
+  /**
+   * Caches resolved addresses, because they are needed at once and resolving a name may take long.
+   */
   private volatile Map<HostPort, InetSocketAddress> resolved = Map.of();
 
   private volatile String unknown = "";

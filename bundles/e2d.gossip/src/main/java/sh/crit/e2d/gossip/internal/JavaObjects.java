@@ -5,16 +5,16 @@ import org.jgroups.Global;
 import org.jgroups.util.ObjectInputStreamWithClassloader;
 
 /**
- * Serialized Java objects, which JGroups reads from every message that has one, before anybody asks
- * for it. Gossip that is not secured takes messages from strangers, and reading an object can run
- * code. No message of e2d has one.
+ * Blocks serialized Java objects, which JGroups deserializes from every message that has one, even
+ * if nobody asks for it. Unsecured gossip accepts messages from anybody, and deserializing an
+ * object can run code. No message of e2d contains one.
  */
 final class JavaObjects {
   private JavaObjects() {}
 
   /**
-   * Makes JGroups refuse them. It reads the property once, so it is set for that moment only: other
-   * bundles may have a JGroups of their own.
+   * Makes JGroups refuse serialized objects. JGroups reads the property once, so it is set for that
+   * moment only: other bundles may have their own JGroups.
    */
   static void refuse() {
     String previous = System.getProperty(Global.DESERIALIZATION_FILTER);

@@ -9,8 +9,8 @@ import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.MERGE3;
 
 /**
- * Merges groups that have formed apart. They find each other within about three seconds, unless
- * each seems to have all nodes: then it takes thirty times as long.
+ * Merges groups that have formed separately. They find each other within about three seconds,
+ * unless each seems to have all nodes: then it takes thirty times as long.
  */
 final class Merger extends MERGE3 {
   private static final long INTERVAL_MILLIS = 1_000;
@@ -22,7 +22,7 @@ final class Merger extends MERGE3 {
   private boolean resting;
 
   Merger() {
-    // For the other nodes this is the protocol of JGroups.
+    // Use the ID of MERGE3, so that other nodes see JGroups' standard protocol.
     setId(ClassConfigurator.getProtocolId(MERGE3.class));
     rest(false);
   }
@@ -44,7 +44,10 @@ final class Merger extends MERGE3 {
     }
   }
 
-  /** Checks at the pace of the search, whatever the time for answers is. */
+  /**
+   * Schedules the consistency check by the search interval, independently of the time allowed for
+   * answers.
+   */
   @Override
   protected synchronized void startViewConsistencyChecker() {
     if (!isViewConsistencyCheckerRunning()) {
@@ -59,7 +62,10 @@ final class Merger extends MERGE3 {
     }
   }
 
-  /** A node with another view needs this group's part in the merge now. */
+  /**
+   * Resumes the search when a node reports another view, because it needs this group to take part
+   * in the merge now.
+   */
   @Override
   protected void addInfo(Address sender, ViewId theirs, String name, PhysicalAddress address) {
     super.addInfo(sender, theirs, name, address);

@@ -15,8 +15,9 @@ import sh.crit.e2d.internal.gossip.Questions;
  * A question or a reply. It uses the same connections as {@link GossipMessage} and differs from one
  * in its first byte.
  *
- * <p>Later versions only add fields; a reader ignores those that it does not know. An answer of
- * bytes has them behind its fields, separated by a zero. Only who asks for bytes receives that.
+ * <p>Later versions only add fields; a reader ignores those that it does not know. In a binary
+ * answer the bytes follow the fields, separated by a zero byte. Only a node that asks for bytes
+ * receives this format.
  *
  * @param kind a question, or the outcome of one
  * @param id the asker's number of the question
@@ -24,7 +25,7 @@ import sh.crit.e2d.internal.gossip.Questions;
  *     received from the peer, which shows the peer how old the question can be at most
  * @param topic of a question: what it is about; otherwise empty
  * @param text the question, the answer, or why there is none
- * @param bytes the answer, if that is bytes; otherwise empty
+ * @param bytes the answer, if it is binary; otherwise empty
  */
 record PeerMessage(Kind kind, long id, long heard, String topic, String text, ByteBuffer bytes) {
   private static final byte MARK = '?';

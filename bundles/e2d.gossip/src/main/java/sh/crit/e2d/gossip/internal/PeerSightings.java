@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
  * The last message of every peer. Thread-safe.
  *
  * <p>An entry stays for {@link #KEPT} after the last message, so that it shows how long a peer has
- * been silent.
+ * been unreachable.
  */
 final class PeerSightings {
   /** How long the entry of an unreachable peer is kept. */
@@ -80,7 +80,7 @@ final class PeerSightings {
     return previous.sighting().info().equals(info) ? Effect.RENEWED : Effect.CHANGED;
   }
 
-  /** Removes peers that have been silent for too long; returns whether there were any. */
+  /** Removes peers that have been unreachable for too long; returns whether there were any. */
   synchronized boolean expire() {
     long now = clock.getAsLong();
     retired.values().removeIf(since -> now - since > RETIRED.toNanos());

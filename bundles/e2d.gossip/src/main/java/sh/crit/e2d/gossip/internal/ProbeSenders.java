@@ -11,11 +11,11 @@ import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 
 /**
- * Sends to addresses where there may be no node. Each has its own thread, so that one that hangs
- * delays neither the others nor the caller.
+ * Sends to addresses where there may be no node. Each address has its own thread, so that one that
+ * hangs delays neither the others nor the caller.
  *
- * <p>Of several messages that wait for an address only the newest is sent: the others would arrive
- * late and look new.
+ * <p>If several messages are queued for an address, only the newest is sent: the others would
+ * arrive late and look new.
  */
 final class ProbeSenders implements AutoCloseable {
   private static final int MAX_THREADS = 32;
@@ -60,7 +60,7 @@ final class ProbeSenders implements AutoCloseable {
     }
   }
 
-  /** Drops the messages that wait; one that is being sent ends by its own timeouts. */
+  /** Drops the queued messages; a send in progress ends when it times out. */
   @Override
   public void close() {
     senders.shutdownNow();

@@ -37,7 +37,7 @@ final class ProtocolStacks {
         new FD_ALL3().setTimeout(8_000).setInterval(2_000),
         new SuspectCheck(1_000),
         new NAKACK2().useMcastXmit(false).setXmitInterval(2_000),
-        // Each message is confirmed at once: until then the sender keeps it, and many are large.
+        // Acknowledge each message at once: until then the sender keeps it, and many are large.
         new UNICAST3().setAckThreshold(1).setXmitInterval(1_000),
         new STABLE().setDesiredAverageGossip(30_000),
         membership());
@@ -66,7 +66,7 @@ final class ProtocolStacks {
     tcp.logAcceptError(false);
     tcp.setBundlerType("no-bundler");
     tcp.getThreadPool().setMinThreads(0).setMaxThreads(24).setKeepAliveTime(60_000);
-    // This clock only tells the age of connections.
+    // This clock is only used for the age of connections.
     tcp.setTimeServiceInterval(10_000);
     tcp.setDiagnosticsHandler(new DiagnosticsHandler(null, null, null).setEnabled(false));
     return tcp;

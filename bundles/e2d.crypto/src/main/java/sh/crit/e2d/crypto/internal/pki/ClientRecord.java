@@ -16,15 +16,17 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * What the cluster remembers of a client's certificate. Nodes and etcd each hold a list of these,
+ * The cluster's record of a client certificate. Each node and etcd hold a list of these records,
  * and any two lists can be merged.
  *
- * @param id a digest of its public key, so that a renewed certificate replaces the previous one
- * @param authority the same for the CA that has signed it
+ * @param id a digest of the public key, so that a renewed certificate replaces the previous one
+ * @param authority the same digest for the CA that signed the certificate
  * @param notBefore in seconds since 1970
  * @param notAfter in seconds since 1970
- * @param version the higher one counts; {@link #FOUND} if no operator has told of it
- * @param forgotten such a record stays, because another list would bring the certificate back
+ * @param version the higher version wins a merge; {@link #FOUND} if no operator has registered the
+ *     certificate
+ * @param forgotten marks a tombstone, without which a merge with another list would bring the
+ *     certificate back
  */
 record ClientRecord(
     String id,
@@ -36,7 +38,7 @@ record ClientRecord(
     boolean forgotten) {
   static final long FOUND = 0;
 
-  /** So many fit well into one request to etcd. */
+  /** The maximum number of records in a list, which fits easily into one etcd request. */
   static final int MAX = 2000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientRecord.class);
@@ -47,7 +49,7 @@ record ClientRecord(
           .thenComparing(ClientRecord::toString);
 
   ClientRecord {
-    // Every client of etcd can write the list.
+    // Sanitize the values, because any etcd client can write the list.
     id = Subjects.printable(id);
     name = Subjects.printable(name);
     authority = Subjects.printable(authority);
@@ -77,7 +79,10 @@ record ClientRecord(
     return new ClientRecord(id, name, authority, notBefore, notAfter, newVersion, isForgotten);
   }
 
-  /** The result is the same in any order. It is sorted by the end, and the earliest give way. */
+  /**
+   * Merges two lists, with the same result in any order. The result is sorted by expiry, and the
+   * records that expire first are dropped if there are too many.
+   */
   static List<ClientRecord> merge(List<ClientRecord> some, List<ClientRecord> others) {
     Map<String, ClientRecord> all = new TreeMap<>();
     Stream.concat(some.stream(), others.stream())

@@ -31,21 +31,21 @@ import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Remembers the certificates of clients, in etcd and in a file of this node, and merges the two.
+ * Tracks client certificates in etcd and in a file on this node, and merges the two lists.
  *
- * <p>etcd brings the list to new nodes, backups and standbys. The file keeps what a restore to an
- * earlier time would drop, and what was issued while etcd took no writes.
+ * <p>The list in etcd reaches new nodes, backups and standbys. The file keeps the records that a
+ * restore to an earlier time would drop, and those issued while etcd accepted no writes.
  *
- * <p>A renewed certificate replaces the previous one in the list, whereas one that is issued under
- * the same name is listed beside it. Other nodes learn of a change within a minute.
+ * <p>A renewed certificate replaces the previous one in the list, whereas a new one with the same
+ * name is listed in addition. Other nodes see a change within a minute.
  *
- * <p>While etcd takes no writes, as on a standby, a change of the list stays on the node where it
- * was made. A certificate of tls.clients is listed only on its own node.
+ * <p>While etcd accepts no writes, as on a standby, a change stays on the node where it was made. A
+ * certificate of tls.clients is listed only on its own node.
  */
 final class ClientRegister implements ClientCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegister.class);
 
-  /** A certificate is reported for this long after its end, and for at most as long before it. */
+  /** A certificate is reported for this long after it expires, and for at most this long before. */
   private static final Duration NOTICE = Duration.ofDays(30);
 
   private static final int ATTEMPTS = 5;
@@ -167,7 +167,10 @@ final class ClientRegister implements ClientCertificates {
     publish();
   }
 
-  /** Merges file and etcd, and judges the certificates. Returns why etcd has not taken part. */
+  /**
+   * Merges the lists of the file and of etcd, and checks the certificates. Returns the reason if
+   * the merge with etcd failed.
+   */
   synchronized Optional<String> update() throws E2dException {
     try {
       saved = Files.exists(file) ? ClientRecord.parse(Files.readAllBytes(file)) : List.of();
@@ -208,12 +211,15 @@ final class ClientRegister implements ClientCertificates {
     }
   }
 
-  /** A new cluster stays empty: what was only found is stored when the other nodes have to warn. */
+  /**
+   * A record that was only discovered is not stored until the other nodes have to warn of its
+   * expiry, so that a new cluster stays empty.
+   */
   private boolean needsStoring(ClientRecord record) {
     return !stored.contains(record) && (record.version() != ClientRecord.FOUND || endsSoon(record));
   }
 
-  /** {@code certs init} makes a certificate before there is a cluster that could remember it. */
+  /** Registers the client certificate that {@code certs init} creates before a cluster exists. */
   private void findFirstClient() {
     Path first = caCert.resolveSibling("client.crt");
     if (!Files.exists(first)) {
@@ -232,7 +238,10 @@ final class ClientRegister implements ClientCertificates {
     }
   }
 
-  /** A certificate that this node has come to renew no longer ends when the cluster thinks. */
+  /**
+   * Forgets the certificates that this node renews automatically, because the cluster's record of
+   * their expiry would be wrong.
+   */
   private void dropKept() {
     for (ClientCertificateView each : kept()) {
       find(each.id())
@@ -259,7 +268,7 @@ final class ClientRegister implements ClientCertificates {
     try {
       return ClientRecord.idOf(CertificatePair.readChain(Path.of(kept.file())).get(0));
     } catch (E2dException e) {
-      // The view tells of that problem.
+      // The certificate's view already reports this problem.
       return "";
     }
   }
@@ -282,7 +291,10 @@ final class ClientRegister implements ClientCertificates {
     return records.stream().filter(each -> each.id().equals(id)).findFirst();
   }
 
-  /** The clock only orders the changes of nodes that have not heard of each other's. */
+  /**
+   * Replaces a record with a higher version. The clock is only used to order changes by nodes that
+   * have not seen each other's.
+   */
   private void supersede(ClientRecord record, boolean forgotten) {
     long known = find(record.id()).map(ClientRecord::version).orElse(ClientRecord.FOUND);
     records =
@@ -296,7 +308,7 @@ final class ClientRegister implements ClientCertificates {
     UnaryOperator<String> ofCa = shown.isEmpty() ? any -> "" : problemsOfCas();
     views = shown.stream().map(each -> view(each, ofCa.apply(each.authority()))).toList();
     try {
-      // The directory is not made, because the disk may be gone.
+      // Do not create a missing directory, because the disk may be gone.
       if (!records.equals(saved) && Files.isDirectory(file.getParent())) {
         DurableFile.replace(file, ClientRecord.json(records));
         saved = records;
@@ -306,7 +318,7 @@ final class ClientRegister implements ClientCertificates {
     }
   }
 
-  /** Gives the problem of a certificate by the ID of its CA. */
+  /** Returns a function from the ID of a CA to the problem of the certificates that it signed. */
   private UnaryOperator<String> problemsOfCas() {
     try {
       TrustedCas all = TrustedCas.read(caCert);
@@ -319,7 +331,7 @@ final class ClientRegister implements ClientCertificates {
       }
       return id -> problems.getOrDefault(id, "is from a CA that this node does not trust");
     } catch (E2dException e) {
-      // The status tells of the CA's files already.
+      // The status already reports problems with the CA's files.
       return any -> "";
     }
   }
@@ -335,7 +347,10 @@ final class ClientRegister implements ClientCertificates {
         record.name(), record.id(), record.end().toString(), "", stored.contains(record), problem);
   }
 
-  /** A short life is reported only in its last third, so that a renewal ends the warning. */
+  /**
+   * A short-lived certificate is reported only in the last third of its lifetime, so that a renewal
+   * clears the warning.
+   */
   private boolean endsSoon(ClientRecord record) {
     long third = (record.notAfter() - record.notBefore()) / KeptCertificate.PARTS;
     long notice = Math.max(0, Math.min(NOTICE.toSeconds(), third));

@@ -43,7 +43,10 @@ import sh.crit.e2d.internal.standby.StandbyView;
 public final class ClientRegisterComponent implements ClientRegister.SharedList {
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegisterComponent.class);
 
-  /** It is not below {@code /_e2d/}, which restores clear and standbys do not copy. */
+  /**
+   * The key of the list. It is outside {@code /_e2d/}, because restores clear that prefix and
+   * standbys do not copy it.
+   */
   private static final Bytes KEY = Bytes.of("/_e2d.certificates");
 
   private static final Duration FIRST = Duration.ofSeconds(5);
@@ -67,7 +70,7 @@ public final class ClientRegisterComponent implements ClientRegister.SharedList 
   private final List<ServiceRegistration<?>> services;
   private volatile boolean merged;
 
-  /** Leaves the first seconds to the start of etcd. */
+  /** Delays the first update by a few seconds, while etcd starts. */
   @Activate
   public ClientRegisterComponent(
       BundleContext context, CertificatesComponent.Config config, @Reference NodeCertificates own) {

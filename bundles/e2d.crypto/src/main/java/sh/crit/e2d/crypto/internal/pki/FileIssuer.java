@@ -122,7 +122,10 @@ public final class FileIssuer implements CertificateIssuer {
     return signed(made, ca, file.stream().toList(), content.textWith(made), "");
   }
 
-  /** In whole days, so that the minutes by which certificates are backdated do not add up. */
+  /**
+   * Returns the lifetime in whole days, so that the minutes by which certificates are backdated do
+   * not add up over renewals.
+   */
   private static Duration life(X509Certificate certificate) {
     Duration exact =
         Duration.between(

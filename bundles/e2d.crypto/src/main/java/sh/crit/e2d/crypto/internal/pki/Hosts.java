@@ -16,9 +16,9 @@ final class Hosts {
   private Hosts() {}
 
   /**
-   * Returns them sorted, so that the same hosts give the same list.
+   * Returns the hosts sorted, so that the same hosts give the same list.
    *
-   * @throws E2dException BAD_USAGE with the host that is neither a name nor an address
+   * @throws E2dException BAD_USAGE if a host is neither a name nor an address
    */
   static GeneralNames names(Collection<String> hosts) throws E2dException {
     List<GeneralName> names = new ArrayList<>();

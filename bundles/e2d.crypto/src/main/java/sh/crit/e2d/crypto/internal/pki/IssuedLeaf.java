@@ -48,8 +48,8 @@ record IssuedLeaf(
   private static final int IP = 7;
 
   /**
-   * Reads the certificate; empty if it is missing. A certificate by e2d without a key counts as
-   * missing, because an interrupted creation leaves that state.
+   * Reads the certificate; empty if it is missing. A certificate that e2d issued counts as missing
+   * if it has no key, because an interrupted creation leaves that state.
    *
    * @throws E2dException if one of the files is missing and the other does not come from e2d
    */
@@ -64,7 +64,10 @@ record IssuedLeaf(
     return pair.exists() ? Optional.of(pair.readCertificate()) : Optional.empty();
   }
 
-  /** Whether e2d has issued a certificate for this purpose, itself or by {@code certs init}. */
+  /**
+   * Whether e2d issued the certificate for this purpose, automatically or through {@code certs
+   * init}.
+   */
   @Override
   public boolean isOurs(X509Certificate certificate) {
     return certificate.getSubjectX500Principal().equals(NodeCertificates.subject(leaf.file()));

@@ -8,10 +8,10 @@ import sh.crit.e2d.api.error.E2dException;
 
 /** A certificate that this node makes if it is missing, and renews. */
 interface KeptCertificate {
-  /** A certificate is renewed in the last third of its life. */
+  /** A certificate is renewed in the last third of its lifetime. */
   int PARTS = 3;
 
-  /** Its purpose, as the status names it. */
+  /** The certificate's purpose, as shown in the status. */
   String use();
 
   CertificatePair pair();
@@ -32,7 +32,10 @@ interface KeptCertificate {
   X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
       throws E2dException;
 
-  /** Returns what will make its use or its next renewal fail; empty if nothing is known. */
+  /**
+   * Returns a problem that will make the certificate's use or its next renewal fail; empty if none
+   * is known.
+   */
   default String obstacle() {
     return "";
   }

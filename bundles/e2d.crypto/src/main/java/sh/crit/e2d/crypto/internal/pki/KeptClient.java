@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.crypto.CertificateFiles;
 import sh.crit.e2d.internal.crypto.CertificateView;
 
 /**
- * The certificate of a client on this machine, which the configuration names. One thread at a time.
+ * The certificate of a client on this machine, as specified in the configuration. Not thread-safe.
  */
 final class KeptClient implements KeptCertificate {
   private final String name;
@@ -50,7 +50,7 @@ final class KeptClient implements KeptCertificate {
     return life;
   }
 
-  /** The key is not needed, so it may belong to the client's user alone. */
+  /** Does not read the key, which may therefore be accessible only to the client's user. */
   @Override
   public Optional<X509Certificate> find() throws E2dException {
     if (Files.notExists(pair.certificate(), LinkOption.NOFOLLOW_LINKS)) {
@@ -69,7 +69,7 @@ final class KeptClient implements KeptCertificate {
     return true;
   }
 
-  /** The key is written first, and a key that is there already is used. */
+  /** Writes the key before the certificate, and reuses an existing key. */
   @Override
   public X509Certificate make(CertificateAuthority ca, Instant now) throws E2dException {
     makeDirectory(pair.certificate().getParent());
@@ -108,7 +108,10 @@ final class KeptClient implements KeptCertificate {
     }
   }
 
-  /** Whoever can write the file must not get a subject of their own choice signed. */
+  /**
+   * Keeps the old subject only if a trusted CA signed it or it is the configured one. Otherwise
+   * anyone who can write the file could get any subject signed.
+   */
   @Override
   public X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
       throws E2dException {
@@ -141,7 +144,10 @@ final class KeptClient implements KeptCertificate {
     }
   }
 
-  /** With a lost or wrong key the client fails by itself, so etcd has no rejection to report. */
+  /**
+   * Checks the key here, because a client with a lost or wrong key fails locally, and etcd has no
+   * rejection to report.
+   */
   private void checkKey() throws E2dException {
     if (Files.notExists(pair.key())) {
       throw CertificatePair.bad(

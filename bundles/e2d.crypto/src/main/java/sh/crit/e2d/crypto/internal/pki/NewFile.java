@@ -50,7 +50,7 @@ final class NewFile {
       if (replace) {
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
       } else {
-        // A rename would replace a file that appeared in the meantime.
+        // Use a hard link, because a rename would replace a file that appeared in the meantime.
         Files.createLink(file, draft);
       }
       DurableFile.sync(file.getParent());
@@ -64,7 +64,7 @@ final class NewFile {
     }
   }
 
-  /** Returns the PEM text of one of our certificates. */
+  /** Returns the DER encoding of one of our certificates. */
   static byte[] encoded(X509Certificate certificate) {
     try {
       return certificate.getEncoded();
@@ -81,7 +81,10 @@ final class NewFile {
     }
   }
 
-  /** The JDK's exceptions for files often have only the path as message. */
+  /**
+   * Includes the exception's type, because the JDK's file exceptions often have only the path as
+   * their message.
+   */
   static String reason(IOException e) {
     return e.getClass() == IOException.class ? e.getMessage() : e.toString();
   }

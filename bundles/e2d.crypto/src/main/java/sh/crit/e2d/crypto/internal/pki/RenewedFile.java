@@ -21,11 +21,11 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Replaces the certificate in a file that another program reads. Readers find the old content or
- * the new one. Owner, group, mode, extended attributes and symbolic links stay.
+ * Replaces the certificate in a file that another application reads. Readers see either the old
+ * content or the new. Owner, group, mode, extended attributes and symbolic links are preserved.
  *
- * <p>Keys, further certificates and comments in a PEM file stay, and DER stays DER. Other forms,
- * such as UTF-16, become plain PEM.
+ * <p>Keys, further certificates and comments in a PEM file are preserved, and DER stays DER. Other
+ * forms, such as UTF-16, become plain PEM.
  *
  * <p>A file with several hard links is refused.
  */
@@ -69,7 +69,10 @@ final class RenewedFile {
     }
   }
 
-  /** What decides whether a file can be replaced. While it stays equal, one rehearsal is enough. */
+  /**
+   * Returns the attributes that decide whether a file can be replaced. The dry run need not be
+   * repeated while they are unchanged.
+   */
   static List<Object> circumstances(Path file) throws E2dException {
     try {
       return List.of(

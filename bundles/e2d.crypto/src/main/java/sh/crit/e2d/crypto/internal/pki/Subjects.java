@@ -10,7 +10,7 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 
 /**
- * Whom certificates name.
+ * Builds and reads the subjects of certificates.
  *
  * <p>A name has up to 64 letters, digits and the characters {@code _ . : @ + -}.
  */

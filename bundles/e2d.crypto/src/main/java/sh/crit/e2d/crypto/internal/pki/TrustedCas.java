@@ -23,7 +23,10 @@ record TrustedCas(Path file, List<X509Certificate> certificates) {
     return new TrustedCas(file, CertificatePair.readChain(file));
   }
 
-  /** Returns the CA that has signed the first certificate, itself or through the further ones. */
+  /**
+   * Returns the CA that signed the first certificate of the chain, directly or through the
+   * intermediates that follow it.
+   */
   Optional<X509Certificate> signerOf(List<X509Certificate> chain) {
     X509Certificate first = chain.get(0);
     boolean continues =
@@ -37,8 +40,8 @@ record TrustedCas(Path file, List<X509Certificate> certificates) {
   }
 
   /**
-   * Returns the CAs that are being replaced: they are older than the signing one, whose key theirs
-   * follow.
+   * Returns the CAs that are being replaced: those that are older than the signing CA, and whose
+   * keys follow its key in the key file.
    */
   List<X509Certificate> previousOf(Path caKey) throws E2dException {
     X509Certificate signing = of(caKey).certificate();

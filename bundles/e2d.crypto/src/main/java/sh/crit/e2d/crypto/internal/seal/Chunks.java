@@ -1,17 +1,17 @@
 package sh.crit.e2d.crypto.internal.seal;
 
 /**
- * Decrypts the chunks of one object, in their order. A chunk consists of a word (its length, with
- * the top bit set in the last chunk), the encrypted bytes, and a code that authenticates both
- * together with the object and the chunk's position. So modified, moved, repeated, missing or
- * foreign chunks are detected.
+ * Decrypts the chunks of one object in order. A chunk consists of a length word (with the top bit
+ * set in the last chunk), the encrypted bytes, and an authentication code that covers both, the
+ * object and the chunk's position. This detects modified, moved, repeated, missing or foreign
+ * chunks.
  */
 interface Chunks {
   int WORD_BYTES = Integer.BYTES;
 
   int LAST = Integer.MIN_VALUE;
 
-  /** The length of the code. */
+  /** The length of the authentication code. */
   int codeBytes();
 
   /**

@@ -24,7 +24,7 @@ public final class E2dOpeningStream extends CheckedStream {
   private boolean verified;
 
   /**
-   * Creates it.
+   * Creates the stream.
    *
    * @param key 32 bytes
    * @param keyId the ID of the key

@@ -21,7 +21,7 @@ public final class E2dSealingStream extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * Creates it.
+   * Creates the stream.
    *
    * @param key 32 bytes
    * @param iv random, for this object only
@@ -79,7 +79,7 @@ public final class E2dSealingStream extends FinishingOutputStream {
     to.flush();
   }
 
-  /** Releases nothing, and writes no end. */
+  /** Neither closes the underlying stream nor writes the final authentication code. */
   @Override
   public void close() {
     finished = true;

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 
-/** The chunks of version 1, which is only read: AES-256 in counter mode with HMAC-SHA-256. */
+/**
+ * The chunks of version 1, which e2d reads but does not write: AES-256 in counter mode with
+ * HMAC-SHA-256.
+ */
 final class HmacChunks implements Chunks {
   private final byte[] headerCode;
   private final Cipher cipher;

@@ -43,12 +43,12 @@ final class ObjectKeys {
     return Primitives.hmacSha256(header).doFinal(plain);
   }
 
-  /** The chunks of the versions that are written. */
+  /** Returns the chunk cipher of the versions that e2d writes. */
   GcmChunks gcmChunks(byte[] headerCode) {
     return new GcmChunks(cipher, headerCode);
   }
 
-  /** The chunks of an object of any version. */
+  /** Returns the chunk decrypter for the object's version. */
   Chunks chunks(byte[] headerCode) {
     return version == SealHeader.VERSION_HMAC
         ? new HmacChunks(cipher, iv, chunk, headerCode)

@@ -18,9 +18,9 @@ public final class OpeningStream extends CheckedStream {
   private boolean last;
 
   /**
-   * Reads the header, which already shows a wrong key.
+   * Reads the header, which is enough to detect a wrong key.
    *
-   * @param keys possible keys
+   * @param keys the candidate keys
    */
   public OpeningStream(List<SealingKey> keys, String object, InputStream sealed)
       throws IOException {

@@ -1,20 +1,20 @@
 package sh.crit.e2d.crypto.internal.seal;
 
 /**
- * The padding of version 3. The plaintext of each chunk begins with the number of its bytes that
- * are content, and zeros fill the rest.
+ * The padding of version 3. The plaintext of each chunk begins with the number of content bytes,
+ * and zeros fill the rest.
  *
- * <p>With snapshot.compressEncrypted, a patient writer can fill an object up to the edge between
- * two padded sizes, and then learns one answer from each object. Everybody who sees the store also
- * learns roughly how well the data compresses.
+ * <p>With snapshot.compressEncrypted, a patient attacker who can write to etcd can grow an object
+ * to the boundary between two padded sizes, and then learns the answer to one guess from each
+ * object. Anyone who can see the store also learns roughly how well the data compresses.
  *
- * <p>It has its own version of the format, so that an earlier e2d takes such an object for a newer
- * one, and not for a damaged one.
+ * <p>Padded objects have their own format version, so that an older e2d reports them as newer and
+ * not as damaged.
  */
 final class Padding {
   static final int COUNT_BYTES = Integer.BYTES;
 
-  /** Padmé alone would round small sizes by only a few bytes. */
+  /** The minimum padded size. Padmé alone would round small sizes by only a few bytes. */
   private static final long FLOOR = 4096;
 
   private Padding() {}

@@ -61,7 +61,7 @@ final class SealHeader {
     return chunkBytes;
   }
 
-  /** The header without its code. */
+  /** The header without its authentication code. */
   private byte[] plain() {
     return ByteBuffer.allocate(PLAIN_BYTES)
         .put(MAGIC)
@@ -72,7 +72,7 @@ final class SealHeader {
         .array();
   }
 
-  /** The code, which the codes of all chunks include. */
+  /** The header's authentication code, which is also an input to the code of every chunk. */
   byte[] code(ObjectKeys keys) {
     return keys.headerCode(plain());
   }

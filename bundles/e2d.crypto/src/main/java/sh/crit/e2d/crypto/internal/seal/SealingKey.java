@@ -14,10 +14,10 @@ public final class SealingKey {
   private final byte[] secret;
 
   /**
-   * Creates it.
+   * Creates the key.
    *
    * @param id the ID of the key, derived separately from the secret
-   * @param secret gives the keys of each object together with the object's salt
+   * @param secret combined with an object's salt to derive the keys of that object
    */
   public SealingKey(byte[] id, byte[] secret) {
     this.id = id.clone();
@@ -41,7 +41,7 @@ public final class SealingKey {
     return new ObjectKeys(secret, salt, version);
   }
 
-  /** Without the secret. */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "SealingKey " + name();

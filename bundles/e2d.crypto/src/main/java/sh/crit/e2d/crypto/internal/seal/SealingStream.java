@@ -22,7 +22,7 @@ public final class SealingStream extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * Creates it.
+   * Creates the stream.
    *
    * @param salt random, for this object only
    * @param padded whether to add {@link Padding}
@@ -78,7 +78,7 @@ public final class SealingStream extends FinishingOutputStream {
     }
   }
 
-  /** Releases nothing, and writes no end. */
+  /** Neither closes the underlying stream nor writes the last chunk. */
   @Override
   public void close() {
     finished = true;

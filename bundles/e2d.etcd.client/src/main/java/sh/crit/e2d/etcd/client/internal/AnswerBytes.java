@@ -68,7 +68,10 @@ final class AnswerBytes extends InputStream {
     return count;
   }
 
-  /** The member may send only as much more as has been read. */
+  /**
+   * Moves to the next data, and grants the member more flow-control window only for bytes that have
+   * been read.
+   */
   private boolean fill() {
     while (!current.hasRemaining()) {
       if (!batch.hasNext()) {
@@ -129,7 +132,7 @@ final class AnswerBytes extends InputStream {
     public void channelActive(ChannelHandlerContext context) {
       stream = newStream();
       ByteBuf message = Unpooled.buffer().writeByte(0).writeInt(request.length).writeBytes(request);
-      // A failure to send ends the connection, which the reader is told.
+      // A failure to send closes the connection, and that is reported to the reader.
       ChannelFuture unusedHead =
           context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
       var _ = context.writeAndFlush(new DefaultHttp2DataFrame(message, true).stream(stream));

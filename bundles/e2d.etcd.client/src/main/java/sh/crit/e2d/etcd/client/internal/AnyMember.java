@@ -19,9 +19,9 @@ final class AnyMember {
   private final List<String> fallback;
 
   /**
-   * Creates it.
+   * Creates the runner.
    *
-   * @param fallback asked for repeatable reads when no other member was reached
+   * @param fallback the endpoints to try for repeatable reads if no other member was reachable
    */
   AnyMember(ChannelPool channels, List<String> fallback) {
     this.channels = channels;
@@ -95,7 +95,9 @@ final class AnyMember {
     }
   }
 
-  /** A failure that a member reported says more than unreachable members. */
+  /**
+   * Prefers a failure that a member reported to one that only says that a member is unreachable.
+   */
   private static E2dException moreSpecific(E2dException before, E2dException now) {
     return before == null || rank(now) > rank(before) ? now : before;
   }

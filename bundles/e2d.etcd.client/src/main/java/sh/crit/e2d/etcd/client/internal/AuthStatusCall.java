@@ -16,12 +16,15 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 /**
  * etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain.
  *
- * <p>A companion uses it although etcd passes the call through its log, because a member's file is
- * stalled while that member is down.
+ * <p>A companion uses it although etcd passes the call through the Raft log, because a member's
+ * database file is not updated while that member is down.
  */
 final class AuthStatusCall {
 
-  /** It borrows only the types of the messages: an empty request, and a response with a header. */
+  /**
+   * Borrows only the message types of {@code AuthEnable}: an empty request, and a response with a
+   * header.
+   */
   private static final MethodDescriptor<AuthEnableRequest, AuthEnableResponse> METHOD =
       AuthGrpc.getAuthEnableMethod().toBuilder()
           .setFullMethodName(
@@ -51,7 +54,9 @@ final class AuthStatusCall {
         .orElse(0L);
   }
 
-  /** In the middle of an upgrade, a member with etcd 3.4 would panic at this entry of the log. */
+  /**
+   * During an upgrade, a member that still runs etcd 3.4 would panic on the log entry of this call.
+   */
   private static boolean isKnownToAllMembers(Channel channel, String version) {
     return version.startsWith("3.5.")
         ? DowngradeCall.isOneAbove(channel, "3.4")

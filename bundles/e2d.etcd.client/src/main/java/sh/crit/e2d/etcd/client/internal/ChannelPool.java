@@ -27,18 +27,21 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.transport.EtcdUser;
 
 /**
- * The clients of members. Safe for use by several threads.
+ * A pool of clients for members. Thread-safe.
  *
- * <p>A member has one client, and further ones only when calls overlap. They cannot share it: a
- * call that is given up resets its connection, which must not end a defragmentation or a backup.
+ * <p>A member has one client, and more only when calls overlap. Calls cannot share a client: an
+ * abandoned call resets its connection, which must not abort a defragmentation or a backup.
  *
  * <p>A client that has lost its connection is replaced, because gRPC would wait up to two minutes
- * before it connects again. The new one resolves the name and reads the PEM files again.
+ * before it reconnects. The new client resolves the name and reads the PEM files again.
  */
 public final class ChannelPool implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ChannelPool.class);
 
-  /** More than a cluster has members, with space for calls at the same time. */
+  /**
+   * The maximum number of idle clients: more than a cluster has members, to allow for concurrent
+   * calls.
+   */
   private static final int KEPT = 12;
 
   private static final Duration CLOSING = Duration.ofSeconds(2);
@@ -49,7 +52,7 @@ public final class ChannelPool implements AutoCloseable {
   private final Optional<OwnListener> listener;
   private final LastStatuses statuses = new LastStatuses();
 
-  /** The one that was used last comes first. */
+  /** The idle clients, most recently used first. */
   private final Deque<Idle> idle = new ArrayDeque<>();
 
   private final Set<MemberClient> all = ConcurrentHashMap.newKeySet();
@@ -65,13 +68,16 @@ public final class ChannelPool implements AutoCloseable {
 
   private volatile boolean closed;
 
-  /** What a URL stands for. That changes when a private port or a temporary etcd comes or goes. */
+  /**
+   * The target and credentials that a URL resolves to. They change when a private port or a
+   * temporary etcd appears or disappears.
+   */
   private record Route(String url, String target, PemFiles pem) {}
 
   private record Idle(Route route, MemberClient client) {}
 
   /**
-   * Connects to nobody yet.
+   * Does not connect yet.
    *
    * @param pem for URLs that begin with https
    */
@@ -79,7 +85,7 @@ public final class ChannelPool implements AutoCloseable {
     this(pem, NOBODY, Optional.empty());
   }
 
-  /** Connects to nobody yet; logs in where etcd wants a user. */
+  /** Does not connect yet. Calls log in as the user where etcd requires it. */
   ChannelPool(PemFiles pem, EtcdUser user, Optional<OwnListener> listener) {
     this.pem = pem;
     this.user = user;
@@ -87,10 +93,10 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Makes a call, and again only after a login that etcd has asked for.
+   * Makes a call, and repeats it only after a login that etcd has demanded.
    *
-   * @param silence the code for a missed deadline
-   * @throws E2dException what the member has answered, or as {@link #open}
+   * @param silence the error code for a missed deadline
+   * @throws E2dException the member's error, or as {@link #open}
    */
   public <T> T call(
       String operation,
@@ -103,7 +109,8 @@ public final class ChannelPool implements AutoCloseable {
     try {
       requireOpen(url);
       if (deadline.hasPassed()) {
-        // After a stall, the lock that allowed a change may have expired.
+        // Do not send a late request: after a stall, the lock that allowed a change may have
+        // expired.
         throw Status.DEADLINE_EXCEEDED.asRuntimeException();
       }
       if (Thread.currentThread().isInterrupted()) {
@@ -144,7 +151,8 @@ public final class ChannelPool implements AutoCloseable {
         keep(new Idle(route, client)).ifPresent(MemberClient::close);
       } else {
         client.close();
-        // After a lost machine or a partition, each would cost another call its whole time.
+        // After a lost machine or a partition, each idle client of this route would make another
+        // call time out.
         closeIdle(each -> each.route().equals(route));
       }
     }
@@ -152,7 +160,8 @@ public final class ChannelPool implements AutoCloseable {
 
   private synchronized Optional<MemberClient> take(Route route) {
     if (transport != null && transport.hasEnded()) {
-      // Its clients may still call themselves connected, because nobody is left to tell them.
+      // The transport's clients may still report being connected, because no thread is left to
+      // update them.
       return Optional.empty();
     }
     Optional<Idle> found = idle.stream().filter(each -> each.route().equals(route)).findFirst();
@@ -160,7 +169,7 @@ public final class ChannelPool implements AutoCloseable {
     return found.map(Idle::client);
   }
 
-  /** Keeps a client for later calls; returns the one that has to go for it. */
+  /** Keeps a client for later calls; returns the client that is evicted for it, if any. */
   private synchronized Optional<MemberClient> keep(Idle used) {
     idle.addFirst(used);
     return idle.size() > KEPT ? Optional.of(idle.removeLast().client()) : Optional.empty();
@@ -203,7 +212,10 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /** Makes a client as {@link #open} does, which counts as sending until {@link #endSnapshot}. */
+  /**
+   * Creates a client as {@link #open} does. The member counts as sending a snapshot until {@link
+   * #endSnapshot}.
+   */
   MemberClient openForSnapshot(String url, Duration time) throws E2dException {
     logIn(url, time);
     MemberClient client = open(url, Deadline.after(time), NettyTransport.Use.SNAPSHOT);
@@ -234,7 +246,7 @@ public final class ChannelPool implements AutoCloseable {
         silence);
   }
 
-  /** Renews the login if necessary, before a call that cannot be repeated after it. */
+  /** Renews the login if necessary, ahead of a call that cannot be retried after a login. */
   private void logIn(String url, Duration time) throws E2dException {
     if (userAt(url).isNamed()) {
       new MemberCalls("etcd.login", url, this, Deadline.after(time)).showUser();
@@ -261,16 +273,23 @@ public final class ChannelPool implements AutoCloseable {
     return new Route(url, OwnEtcds.target(url), OwnEtcds.at(url, pem));
   }
 
-  /** The etcds that this process runs for itself know it by its certificate. */
+  /**
+   * Uses no login for the etcds that this process runs for itself, which identify it by its
+   * certificate.
+   */
   private EtcdUser userAt(String url) {
     return OwnEtcds.isAt(url) ? NOBODY : user;
   }
 
-  /** Replaces a transport of which a thread has ended, as it does for lack of memory. */
+  /**
+   * Returns the transport, and replaces it first if one of its threads has died, for example from
+   * lack of memory.
+   */
   synchronized NettyTransport transport(String url) throws E2dException {
     requireOpen(url);
     if (transport == null || transport.hasEnded()) {
-      // Without that thread, its clients can neither make a call nor finish closing.
+      // Without the dead thread, the old transport's clients can neither make a call nor finish
+      // closing.
       all.forEach(MemberClient::close);
       all.clear();
       idle.clear();
@@ -290,7 +309,7 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /** Ends all calls and connections, and then their threads. Later calls do nothing. */
+  /** Closes all calls and connections, and then stops their threads. Closing again does nothing. */
   @Override
   public void close() {
     synchronized (this) {

@@ -28,7 +28,7 @@ final class ClientUrlChooser {
   private static final Duration LONGEST_PROBE = Duration.ofSeconds(1);
   private static final ThreadFactory THREADS = DaemonThreads.named("e2d-etcd-probe");
 
-  /** Asks whoever listens at a URL for its status. */
+  /** Requests the status from whichever server listens at a URL. */
   interface Probe {
     MemberStatus status(String url, Duration deadline) throws E2dException;
   }
@@ -87,7 +87,10 @@ final class ClientUrlChooser {
             .toList();
   }
 
-  /** A member that is down keeps the URL at which it is most likely to answer again. */
+  /**
+   * Prefers a URL at which the member answered. A member that is down keeps the URL at which it is
+   * most likely to answer again.
+   */
   private Optional<String> choose(Member member, Map<String, CompletableFuture<Answer>> answers) {
     for (Map.Entry<String, CompletableFuture<Answer>> answer : answers.entrySet()) {
       if (answer.getValue().join() == Answer.MEMBER) {

@@ -30,7 +30,7 @@ final class ClusterClient implements EtcdCluster {
   private final PeerProbe peers;
 
   /**
-   * @param quota of members that do not tell theirs, 0 for none
+   * @param quota assumed for members that do not report theirs, 0 for none
    */
   ClusterClient(
       ChannelPool channels,
@@ -129,7 +129,10 @@ final class ClusterClient implements EtcdCluster {
         (url, calls, status) -> calls.promote(memberId));
   }
 
-  /** A follower of etcd 3.4 passes a promotion on without the user, and the leader refuses it. */
+  /**
+   * Returns the leader's URL if it can be found. A follower of etcd 3.4 forwards a promotion
+   * without the user, and the leader then refuses it.
+   */
   private List<String> leaderOrAll(List<String> endpoints, Duration deadline) {
     try {
       String leader =
@@ -276,7 +279,7 @@ final class ClusterClient implements EtcdCluster {
       throws E2dException {
     GetResponse proof = calls.readThroughQuorum();
     List<Member> members = calls.members();
-    // The hash is only valid if the leader's term is still the same.
+    // The leader from the status is only valid if the term has not changed since.
     boolean sameTerm = proof.getHeader().getRaftTerm() == status.getRaftTerm();
     return new ClusterReading(
         proof.getHeader().getClusterId(),

@@ -18,11 +18,11 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
  * The cluster's lock for companions, which share nothing but etcd. It also works in a full
  * database.
  *
- * <p>A full database refuses keys and leases, but still accepts alarms. There the lock is a marker:
- * one more NOSPACE alarm, for a made-up member ID that holds the expiry time. A companion raises
- * its marker, lists the alarms through raft, and withdraws if it sees another marker. So two never
- * both succeed. A marker is kept only beside a real alarm, and {@code etcdctl alarm disarm} removes
- * both.
+ * <p>A full database refuses keys and leases, but still accepts alarms. The lock is then a marker:
+ * an additional NOSPACE alarm for a made-up member ID that encodes the expiry time. A companion
+ * raises its marker, lists the alarms through Raft, and withdraws if it sees another marker, so two
+ * companions never both succeed. A marker is kept only while a real alarm is active, and {@code
+ * etcdctl alarm disarm} removes both.
  */
 final class CompanionLock implements EtcdLock {
   private static final Logger LOGGER = LoggerFactory.getLogger(CompanionLock.class);
@@ -32,7 +32,10 @@ final class CompanionLock implements EtcdLock {
   /** A marker has these 16 bits, 32 bits of epoch seconds, and 16 random bits. */
   private static final long PREFIX = 0xe2df;
 
-  /** A later expiry comes from a wrong clock, and must not keep the database full. */
+  /**
+   * A marker that expires further in the future comes from a wrong clock, and must not keep the
+   * database full.
+   */
   private static final long MAX_LIFE_SECONDS = 600;
 
   private final EtcdLock keyLock;
@@ -64,7 +67,10 @@ final class CompanionLock implements EtcdLock {
     return answer instanceof Answer.Full ? new Answer.HeldBy("'defrag' on a companion") : answer;
   }
 
-  /** Markers stay behind when their holder is gone, and each member disarms only its own alarm. */
+  /**
+   * Removes markers that outlived their holder, which is necessary because each member disarms only
+   * its own alarm.
+   */
   @Override
   public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {
     any.member(
@@ -75,7 +81,8 @@ final class CompanionLock implements EtcdLock {
         (url, calls, status) -> {
           List<Member> members = calls.knownMembers();
           List<Long> alarms = calls.spaceAlarms();
-          // Before etcd 3.6, disarming the last NOSPACE also ends the effect of CORRUPT.
+          // Before etcd 3.6, disarming the last NOSPACE alarm also cancels the effect of a CORRUPT
+          // alarm.
           if (alarms.stream().allMatch(id -> isMarker(id, members))
               && !status.getErrorsList().toString().contains("CORRUPT")) {
             for (long marker : alarms) {
@@ -101,7 +108,10 @@ final class CompanionLock implements EtcdLock {
     private final Duration life;
     private final Optional<Hold> key;
 
-    /** Includes markers whose request failed, because etcd may have applied it. */
+    /**
+     * The markers that this holder raised, including those whose request failed, because etcd may
+     * have applied it.
+     */
     private final Set<Long> raised = new HashSet<>();
 
     private boolean marked;
@@ -142,7 +152,10 @@ final class CompanionLock implements EtcdLock {
       return sweep(calls);
     }
 
-    /** Drops expired markers. Returns whether a real alarm is active, and no other marker. */
+    /**
+     * Drops expired markers. Returns whether a real alarm is active and no other holder has a
+     * marker.
+     */
     private boolean sweep(MemberCalls calls) throws E2dException {
       List<Member> members = calls.knownMembers();
       boolean full = false;
@@ -168,7 +181,7 @@ final class CompanionLock implements EtcdLock {
       }
     }
 
-    /** Any thread may call. */
+    /** Thread-safe. */
     @Override
     public synchronized void renew(Duration deadline) throws E2dException {
       if (closed || !(renewKey(deadline) || takeMarker(deadline))) {
@@ -199,7 +212,7 @@ final class CompanionLock implements EtcdLock {
     @Override
     public synchronized void close() {
       closed = true;
-      // A cancelled command must remove its marker too.
+      // Clear the interrupt for now, because a cancelled command must remove its marker too.
       boolean interrupted = Thread.interrupted();
       try {
         key.ifPresent(Hold::close);

@@ -44,7 +44,8 @@ final class ContentClient implements EtcdContent {
       try {
         return prove(calls, revision);
       } catch (E2dException e) {
-        // Compacted between hash and count, so the newest revision has changed.
+        // Retry if a compaction came between the hash and the count, because the newest revision
+        // has changed.
         if (e.code() != ErrorCode.NOT_FOUND || revision != 0 || attempt == ATTEMPTS) {
           throw e;
         }
@@ -64,8 +65,8 @@ final class ContentClient implements EtcdContent {
   }
 
   /**
-   * etcd refuses to hash at the compacted revision, although all its keys exist, but does hash the
-   * newest one. After a restore with a raised revision both are the same.
+   * etcd refuses to hash at the compacted revision, although all its keys exist, but it does hash
+   * the newest revision. After a restore with a revision bump, those two are the same.
    */
   private static HashKVResponse hash(MemberCalls calls, long revision) throws E2dException {
     try {

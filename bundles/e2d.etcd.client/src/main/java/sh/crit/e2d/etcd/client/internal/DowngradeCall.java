@@ -30,7 +30,7 @@ final class DowngradeCall {
   private static final int ENABLE = 1;
   private static final int CANCEL = 2;
 
-  /** etcd's answers when there is nothing to do. */
+  /** etcd's errors when the downgrade is already in the requested state. */
   private static final List<String> DONE_ALREADY =
       List.of("cluster has a downgrade job in progress", "no inflight downgrade job");
 
@@ -57,8 +57,8 @@ final class DowngradeCall {
   }
 
   /**
-   * Whether the version of the cluster, which is that of its oldest member, follows this minor
-   * version. It only reads. No other call of gRPC tells that version.
+   * Whether the cluster version, which is that of the oldest member, is the next after this minor
+   * version. The call changes nothing, and no other gRPC call reports the cluster version.
    */
   static boolean isOneAbove(Channel channel, String version) {
     try {
@@ -92,7 +92,9 @@ final class DowngradeCall {
         .build();
   }
 
-  /** Returns the minor version for which a member's data is; empty if it does not say. */
+  /**
+   * Returns the storage version of a member's data, as a minor version; empty if it reports none.
+   */
   static String storage(StatusResponse status) {
     return Lineage.line(last(status.getUnknownFields(), STORAGE_VERSION).toStringUtf8());
   }

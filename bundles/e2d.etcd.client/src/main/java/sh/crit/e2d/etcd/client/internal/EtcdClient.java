@@ -40,7 +40,7 @@ public final class EtcdClient implements AutoCloseable {
   private final ClusterClient cluster;
   private final Optional<RootUser> root;
 
-  /** Connects to nobody yet. */
+  /** Does not connect yet. */
   public EtcdClient(EtcdConfig config) {
     this(
         config,
@@ -64,7 +64,7 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Connects to nobody yet.
+   * Does not connect yet.
    *
    * @param pem for URLs that begin with https
    */
@@ -80,7 +80,8 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * @param otherwise answers reads of the cluster when no named member was reached
+   * @param otherwise the endpoints for reads of the cluster if none of the given members was
+   *     reachable
    * @param peer for peer URLs that begin with https
    */
   EtcdClient(
@@ -98,7 +99,8 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * The node presents its server certificate, or its peer certificate if only that is for clients.
+   * The node presents its server certificate, or its peer certificate if only that one allows
+   * client authentication.
    */
   private static PemFiles identity(EtcdConfig config) {
     String ca = text(config.caCert());
@@ -130,8 +132,8 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Returns the client for the cluster's content, over the same connections; it ends with this
-   * client.
+   * Returns the client for the cluster's content. It shares this client's connections and is closed
+   * with it.
    */
   public EtcdContent content() {
     return new ContentClient(channels, any);
@@ -168,12 +170,12 @@ public final class EtcdClient implements AutoCloseable {
     return new UsersClient(channels, new ClientTls(PemFiles.NONE, arguments));
   }
 
-  /** Returns the client for figures of members; as {@link #content}. */
+  /** Returns the client for member statistics; as {@link #content}. */
   EtcdStatistics statistics() {
     return statistics(() -> MetricsListeners.CLIENT_PORT_ONLY);
   }
 
-  /** The same for members that may serve their metrics on other ports. */
+  /** Returns the statistics client for members that may serve their metrics on other ports. */
   EtcdStatistics statistics(Supplier<MetricsListeners> listeners) {
     return new StatisticsClient(channels, cluster::convert, listeners);
   }
@@ -187,7 +189,9 @@ public final class EtcdClient implements AutoCloseable {
     return new StandbyClient(channels, any, deadline);
   }
 
-  /** Returns the client for changes of keys, which keeps large revisions in that directory. */
+  /**
+   * Returns the client for changes of keys, which spools large revisions to the given directory.
+   */
   EtcdChanges changes(Path spool) {
     return new ChangesClient(channels, spool);
   }

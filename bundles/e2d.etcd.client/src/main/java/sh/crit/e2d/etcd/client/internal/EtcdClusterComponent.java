@@ -36,7 +36,7 @@ public final class EtcdClusterComponent {
   private final EtcdClient client;
   private final List<ServiceRegistration<?>> services = new ArrayList<>();
 
-  /** Connects to no other node yet. */
+  /** Does not connect to other nodes yet. */
   @Activate
   public EtcdClusterComponent(BundleContext context, EtcdConfig config) {
     client = new EtcdClient(config);

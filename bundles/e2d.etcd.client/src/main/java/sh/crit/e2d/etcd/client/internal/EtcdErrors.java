@@ -23,12 +23,14 @@ public final class EtcdErrors {
       "etcd's authentication is enabled, and this node has no user with the role root: set"
           + " etcd.user and etcd.password, or etcd.rootPasswordFile";
 
-  /** etcd checks a password only after a read through its quorum. */
+  /**
+   * etcd checks a password only after a quorum read, so this error shows that there is a quorum.
+   */
   static final String WRONG_PASSWORD = "invalid user ID or password";
 
   private record Meaning(String words, ErrorCode code) {}
 
-  /** Longer texts come before those that they contain. */
+  /** A text must come before any shorter text that it contains. */
   private static final List<Meaning> MEANINGS =
       List.of(
           new Meaning("unhealthy cluster", ErrorCode.REFUSED_FOR_NOW),
@@ -56,7 +58,10 @@ public final class EtcdErrors {
 
   static final String ENDED = "the connection ended within the answer";
 
-  /** What gRPC says with various codes when a connection fails, and that in plain words. */
+  /**
+   * gRPC's messages for a failed connection, which come with various codes, and their plain
+   * wording.
+   */
   private static final List<Map.Entry<String, String>> BROKEN =
       List.of(
           Map.entry("channel closed", ENDED),
@@ -70,7 +75,10 @@ public final class EtcdErrors {
           Map.entry("missing GRPC status", "the member closed the stream without a status"),
           Map.entry("http2 exception", "the server does not speak HTTP/2 like etcd"));
 
-  /** etcd's answers to who may not manage a cluster with authentication, and what helps. */
+  /**
+   * etcd's errors for a caller that may not manage a cluster with authentication, and the advice
+   * for each.
+   */
   private static final Map<String, String> AUTHENTICATION =
       Map.of(
           "user name is empty",
@@ -104,9 +112,9 @@ public final class EtcdErrors {
   }
 
   /**
-   * Replaces the advice to name a user, if the node has one.
+   * Replaces the advice to configure a user, if the node already has one.
    *
-   * @param user its name; empty for none
+   * @param user the user's name; empty for none
    */
   static E2dException forUser(String user, E2dException failure) {
     if (user.isEmpty() || !failure.getMessage().endsWith("permission denied; " + NO_USER)) {
@@ -127,7 +135,10 @@ public final class EtcdErrors {
     return AUTHENTICATION.keySet().stream().anyMatch(failure.getMessage()::contains);
   }
 
-  /** Gives each failure of a connection the code UNAVAILABLE, and words that an operator knows. */
+  /**
+   * Gives each connection failure the code UNAVAILABLE and a description that an operator
+   * understands.
+   */
   private static Status plain(Status status) {
     String text = String.valueOf(status.getDescription());
     if (text.startsWith("io exception") || text.startsWith("ssl exception")) {
@@ -154,7 +165,9 @@ public final class EtcdErrors {
     return Status.fromThrowable(failure);
   }
 
-  /** Whether a call has failed by the member's answer, so that its request is not under way. */
+  /**
+   * Whether the failure is a response from the member, so that the request is not still in flight.
+   */
   static boolean isAnswer(Status failure) {
     return failure.getCause() == null
         && failure.getCode() != Status.Code.DEADLINE_EXCEEDED
@@ -162,8 +175,9 @@ public final class EtcdErrors {
   }
 
   /**
-   * Adds the likely cause to the early end of a connection with TLS. In TLS 1.3 the client is still
-   * writing when the server refuses its certificate, and after a failed write Java reads no alert.
+   * Adds the likely cause when a TLS connection closes early. In TLS 1.3 the client is still
+   * writing when the server refuses its certificate, and after a failed write Java does not read
+   * the alert.
    */
   static Status beforeFirstAnswer(Status failure) {
     String text = GrpcStatusText.of(plain(failure));

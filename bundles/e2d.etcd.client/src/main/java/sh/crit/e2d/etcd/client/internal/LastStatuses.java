@@ -5,9 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The last status of each member, so that monitoring need not ask for it again. Any thread. */
+/** The last status of each member, so that monitoring need not request it again. Thread-safe. */
 final class LastStatuses {
-  /** More than a cluster has members, with space for replaced ones. */
+  /**
+   * The maximum number of statuses: more than a cluster has members, to allow for replaced members.
+   */
   private static final int KEPT = 32;
 
   private final Map<String, StatusResponse> byUrl = new LinkedHashMap<>();

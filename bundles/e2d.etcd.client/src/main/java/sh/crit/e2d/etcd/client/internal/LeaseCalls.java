@@ -51,7 +51,7 @@ public final class LeaseCalls {
           .setResponseMarshaller(ProtoUtils.marshaller(MemberListResponse.getDefaultInstance()))
           .build();
 
-  /** The most that a lease takes in that answer, and space for its header. */
+  /** The maximum size of one lease in that response, and an allowance for the response's header. */
   private static final int LISTED_BYTES = 13;
 
   private static final int HEADER_BYTES = 64;
@@ -64,7 +64,7 @@ public final class LeaseCalls {
   private final Duration each;
 
   /**
-   * Connects to nobody yet.
+   * Does not connect yet.
    *
    * @param each the deadline of each call
    */
@@ -74,7 +74,7 @@ public final class LeaseCalls {
     this.each = each;
   }
 
-  /** Returns for how long the leases were granted that last at most so long, by their IDs. */
+  /** Returns the granted TTLs by lease ID, for the leases whose TTL is at most {@code longest}. */
   Map<Long, Duration> upTo(Duration longest) throws E2dException {
     Map<Long, Duration> found = new HashMap<>();
     for (long lease : list()) {
@@ -99,7 +99,7 @@ public final class LeaseCalls {
         .toList();
   }
 
-  /** Returns the leases that have not run out; empty if there are more than so many. */
+  /** Returns the leases that have not expired; empty if there are more than {@code most}. */
   public Optional<List<LiveLease>> living(int most) throws E2dException {
     List<Long> ids;
     try {
@@ -115,7 +115,7 @@ public final class LeaseCalls {
     }
     List<LiveLease> living = new ArrayList<>();
     for (long id : ids) {
-      // jetcd's client would log each failure.
+      // Use the stub, because jetcd's client would log each failure.
       var times =
           byStub(
               LeaseGrpc.getLeaseTimeToLiveMethod(),
@@ -134,7 +134,7 @@ public final class LeaseCalls {
     return keys(lease, key -> {});
   }
 
-  /** Passes on the keys of a lease, and returns their fingerprint. */
+  /** Passes the keys of a lease to the consumer, and returns their fingerprint. */
   public long keys(long lease, Consumer<byte[]> keys) throws E2dException {
     MessageDigest sha256 = Sha256.begin();
     AtomicLong sum = new AtomicLong();
@@ -156,7 +156,10 @@ public final class LeaseCalls {
     }
   }
 
-  /** This takes a connection of its own, which is not worth it for the usual few keys. */
+  /**
+   * Streams the keys. This needs a separate connection, which is not worthwhile for the usual few
+   * keys.
+   */
   private void streamKeys(LeaseTimeToLiveRequest request, Consumer<byte[]> keys)
       throws E2dException {
     try (StreamedCall call =
@@ -173,7 +176,7 @@ public final class LeaseCalls {
     }
   }
 
-  /** Puts the keys of a lease on another one, in order and with a revision for each. */
+  /** Attaches the keys of a lease to another lease, in key order and with one revision for each. */
   public void moveKeys(long lease, long heir) throws E2dException {
     List<byte[]> keys = new ArrayList<>();
     forEachKey(lease, keys::add);
@@ -189,7 +192,10 @@ public final class LeaseCalls {
     }
   }
 
-  /** Returns the times of a lease, and its keys if they are wanted and fit a message of 4 MiB. */
+  /**
+   * Returns the TTLs of a lease, and its keys if they are requested and fit into a message of 4
+   * MiB.
+   */
   public LeaseTimeToLiveResponse describe(long lease, LeaseOption option) throws E2dException {
     return call(
         member -> member.await(client -> client.getLeaseClient().timeToLive(lease, option)));

@@ -23,9 +23,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * A lock: a key that is bound to a lease. Renewing it binds the key to a new lease, in a
- * transaction that fails if somebody else has the key by now. Keeping the old lease alive would not
- * show that.
+ * A lock in the form of a key that is attached to a lease. A renewal attaches the key to a new
+ * lease, in a transaction that fails if somebody else holds the key. Keeping the old lease alive
+ * would not detect that.
  */
 final class LockClient implements EtcdLock {
   private static final Logger LOGGER = LoggerFactory.getLogger(LockClient.class);
@@ -55,7 +55,8 @@ final class LockClient implements EtcdLock {
   @Override
   public Answer take(List<String> members, String claim, Duration life, Duration deadline)
       throws E2dException {
-    // On a standby only this node's own member takes its writes.
+    // Try this node's own member first, because on a standby no other member accepts this node's
+    // writes.
     List<String> endpoints =
         members.stream().sorted(Comparator.comparing(url -> !OwnEtcds.isAt(url))).toList();
     return any.member(
@@ -82,7 +83,7 @@ final class LockClient implements EtcdLock {
   /** What to lock, and in which cluster. */
   private record Claim(List<String> endpoints, String claim, Duration life) {}
 
-  /** Reads first: a full database refuses writes, but still tells who holds the lock. */
+  /** Reads first: a full database refuses writes, but still shows who holds the lock. */
   private Answer take(MemberCalls calls, Claim wish) throws E2dException {
     Optional<KeyValue> before = calls.read(KEY).getKvs().stream().findFirst();
     if (before.filter(kv -> kv.getLease() != 0).isPresent()) {
@@ -117,7 +118,7 @@ final class LockClient implements EtcdLock {
         found.map(LockClient::claimOf).orElse("a node that has just released it"));
   }
 
-  /** A lease that was not used is revoked. */
+  /** Runs the transaction, and revokes the lease unless it succeeds. */
   private static TxnResponse transact(MemberCalls calls, long lease, UnaryOperator<Txn> request)
       throws E2dException {
     boolean used = false;

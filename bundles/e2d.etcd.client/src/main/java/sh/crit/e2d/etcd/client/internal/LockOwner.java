@@ -14,16 +14,19 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
  * Identifies the process that holds the cluster's lock, in a suffix of the claim. Only one e2d runs
- * on a data directory at a time, so a claim of the same node and another process is abandoned.
+ * on a data directory at a time, so a claim by another process of the same node is abandoned.
  *
- * <p>Work that such a process has left to another node may go on. That node tells everybody who
- * asks that it is busy, and each change asks before it stops or removes a member.
+ * <p>Work that such a process has delegated to another node may continue. That node reports that it
+ * is busy, and each change checks this before it stops or removes a member.
  */
 record LockOwner(String node, String process) {
   private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
   private static final Pattern SUFFIX = Pattern.compile(" \\[(\\w+)/(\\w+)]$");
 
-  /** This process. Containers tell no machine, but have their own peer URL or host name. */
+  /**
+   * Identifies this process. Containers have no machine ID, but have their own peer URL or host
+   * name.
+   */
   static LockOwner of(EtcdConfig config) {
     String process =
         ProcessRecord.of(ProcessHandle.current().pid())

@@ -20,7 +20,7 @@ final class LockRequest {
   private LockRequest() {}
 
   /**
-   * Writes the claim if nobody has one; otherwise reads the existing one.
+   * Writes the claim if the lock is free; otherwise reads the existing claim.
    *
    * @param modified the revision of an existing key that no node holds; 0 if there is no key
    */

@@ -36,15 +36,15 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * Calls of one operation on one member, with a common deadline.
+ * The calls of one operation on one member, with a common deadline.
  *
- * <p>They go through jetcd's client. Each call that uses a generated stub says what the client
- * lacks.
+ * <p>They go through jetcd's client. Where a call uses a generated stub instead, its comment says
+ * what the client lacks.
  */
 final class MemberCalls {
   private static final Logger LOGGER = LoggerFactory.getLogger(MemberCalls.class);
 
-  /** Nobody writes this key, beside those of e2d. Reading a missing key is cheap. */
+  /** A key below e2d's prefix that is never written. Reading a missing key is cheap. */
   static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
 
   /** As begin and end of a range, this means all keys to etcd. */
@@ -118,8 +118,8 @@ final class MemberCalls {
   }
 
   /**
-   * Returns the members as this one knows them, by a local read. etcd 3.4 gives the same answer
-   * either way.
+   * Returns the member list as this member knows it, by a local read. etcd 3.4 gives the same
+   * answer to a linearizable read.
    */
   List<Member> knownMembers() throws E2dException {
     return call(client -> client.getClusterClient().listMember()).getMembers().stream()
@@ -165,7 +165,9 @@ final class MemberCalls {
     call(client -> client.getMaintenanceClient().defragmentMember(MemberClient.TARGET));
   }
 
-  /** Enables a downgrade, or ends it if the version is empty; succeeds if that is so already. */
+  /**
+   * Enables a downgrade, or cancels it if the version is empty; succeeds if there is nothing to do.
+   */
   StatusResponse downgrade(String version) throws E2dException {
     return byStub(ErrorCode.NO_QUORUM, channel -> DowngradeCall.make(channel, version));
   }
@@ -180,21 +182,23 @@ final class MemberCalls {
   }
 
   /**
-   * Adds one more entry without effect to the log. etcd records that an entry is committed together
-   * with the next one. A last voter that is killed before would wait forever for the vote of the
-   * member that it removed.
+   * Appends a no-op entry to the Raft log, because etcd persists that an entry is committed only
+   * together with the next entry. A last voter that is killed before then would wait forever for
+   * the vote of the member that it removed.
    */
   void settle() throws E2dException {
     alarms();
   }
 
-  /** Returns the active alarms. etcd writes the question to the log, too. */
+  /** Returns the active alarms. etcd writes even this query to the Raft log. */
   private List<AlarmMember> alarms() throws E2dException {
     return call(ErrorCode.NO_QUORUM, client -> client.getMaintenanceClient().listAlarms())
         .getAlarms();
   }
 
-  /** Raises or lifts an alarm. jetcd's client raises none, and cannot lift every one. */
+  /**
+   * Raises or disarms an alarm. jetcd's client cannot raise alarms, and cannot disarm all types.
+   */
   private void alarm(int type, long memberId, boolean raised) throws E2dException {
     AlarmRequest request =
         AlarmRequest.newBuilder()
@@ -207,8 +211,8 @@ final class MemberCalls {
   }
 
   /**
-   * Deactivates each alarm of a full database, but not beside an alarm CORRUPT: before etcd 3.6
-   * that one would lose its effect too.
+   * Disarms all NOSPACE alarms, unless a CORRUPT alarm is active: before etcd 3.6, that alarm would
+   * lose its effect too.
    */
   void acceptWrites() throws E2dException {
     List<AlarmMember> alarms = alarms();
@@ -224,9 +228,9 @@ final class MemberCalls {
   }
 
   /**
-   * Lifts each alarm CORRUPT that is no fence. Before etcd 3.6, that ends the effect of an alarm
-   * NOSPACE until a member restarts, and then this member alone would refuse writes. So that alarm
-   * is lifted too; it returns with the next write if the database is still full.
+   * Disarms each CORRUPT alarm that is not a fence. Before etcd 3.6, this suspends the effect of a
+   * NOSPACE alarm until a member restarts, and then only that member would refuse writes. So
+   * NOSPACE is disarmed too; it returns with the next write if the database is still full.
    */
   void disarmCorruption(Set<Long> fences) throws E2dException {
     for (AlarmMember alarm : alarms()) {
@@ -248,12 +252,12 @@ final class MemberCalls {
         .toList();
   }
 
-  /** Raises or lifts the alarm NOSPACE in the name of a member, which need not exist. */
+  /** Raises or disarms the NOSPACE alarm for a member ID, which need not exist. */
   void spaceAlarm(long memberId, boolean raised) throws E2dException {
     alarm(io.etcd.jetcd.api.AlarmType.NOSPACE_VALUE, memberId, raised);
   }
 
-  /** Raises or lifts the alarm CORRUPT in the name of a member, which need not exist. */
+  /** Raises or disarms the CORRUPT alarm for a member ID, which need not exist. */
   void corruptionAlarm(long memberId, boolean raised) throws E2dException {
     alarm(CORRUPT, memberId, raised);
   }
@@ -275,7 +279,7 @@ final class MemberCalls {
     return call(client -> client.getKVClient().get(EVERYTHING, all)).getCount();
   }
 
-  /** Makes a call for which every version of etcd wants a user; asks this member alone. */
+  /** Makes a local read, for which every version of etcd checks the user. */
   void showUser() throws E2dException {
     GetOption local = GetOption.builder().withCountOnly(true).withSerializable(true).build();
     call(client -> client.getKVClient().get(NO_KEY, local));

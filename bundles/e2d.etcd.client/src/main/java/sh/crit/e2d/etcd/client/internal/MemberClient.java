@@ -37,16 +37,16 @@ import sh.crit.e2d.transport.EtcdUser;
  * jetcd's client for one member, with its connection. It serves one caller at a time; any thread
  * may close it.
  *
- * <p>jetcd's builder offers no deadlines, no options of sockets, and no channel for the generated
- * stubs. So an interceptor sends its calls over a channel of {@link NettyTransport}, and the one
- * that jetcd builds never connects.
+ * <p>jetcd's builder offers no deadlines, no socket options, and no channel for the generated
+ * stubs. So an interceptor sends jetcd's calls over a channel of {@link NettyTransport}, and the
+ * channel that jetcd builds never connects.
  */
 public final class MemberClient implements AutoCloseable {
 
   /** Stands for this member wherever jetcd asks for an endpoint. It has no address. */
   public static final String TARGET = "ip://member/";
 
-  /** A process that is later than this may have missed an answer. */
+  /** If this process is delayed by more than this, it may have missed the member's answer. */
   private static final Duration OWN_DELAY = Duration.ofMillis(500);
 
   private final ManagedChannel connection;
@@ -114,7 +114,10 @@ public final class MemberClient implements AutoCloseable {
     return call.apply(openJetcd());
   }
 
-  /** A closed client of jetcd would build its channel again, and nobody would close that. */
+  /**
+   * Fails if this client is closed, because a closed jetcd client would rebuild its channel and
+   * leak it.
+   */
   private Client openJetcd() {
     if (connection.isShutdown()) {
       throw Status.UNAVAILABLE.withDescription(EtcdErrors.ENDED).asRuntimeException();
@@ -130,7 +133,7 @@ public final class MemberClient implements AutoCloseable {
       answered = true;
       return answer;
     } catch (StatusRuntimeException e) {
-      // The member knows the deadline too, and has several ways to say that it has passed.
+      // The member receives the deadline too, and reports its expiry in several ways.
       throw (end.hasPassed() ? Status.DEADLINE_EXCEEDED : explained(e.getStatus()))
           .asRuntimeException();
     } finally {
@@ -162,9 +165,10 @@ public final class MemberClient implements AutoCloseable {
   }
 
   /**
-   * Asks for the status without the user's token, and finds out whose fault a failure is. etcd
-   * refuses that without a look at its database if it wants a login. It refuses a watch too, but
-   * tells its revision then, which it has to read.
+   * Requests the status without the user's token, and determines whether a failure is the member's
+   * fault or this process's. If etcd requires a login, it refuses the request without reading its
+   * database. A watch is tried then: etcd refuses that too, but has to read its revision for the
+   * response.
    */
   Reaction reaction(Duration time) {
     Deadline punctual = Deadline.after(time.plus(OWN_DELAY));
@@ -197,7 +201,7 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  /** Waits for the first answer. The watch ends at the deadline. */
+  /** Requests a watch and waits for the first response. The watch is cancelled at the deadline. */
   private void askForWatch(CallOptions timed) {
     WatchRequest request =
         WatchRequest.newBuilder()
@@ -232,7 +236,7 @@ public final class MemberClient implements AutoCloseable {
     return connection.awaitTermination(end.leftNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Ends its calls. What has not reached the member by now never will. */
+  /** Cancels all calls. A request that has not reached the member by now never will. */
   @Override
   public synchronized void close() {
     connection.shutdownNow();

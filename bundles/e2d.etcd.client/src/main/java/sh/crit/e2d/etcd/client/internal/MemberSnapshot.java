@@ -125,7 +125,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     }
   }
 
-  /** Reads the next message, or notes the end. */
+  /** Reads the next message, or records that the snapshot is complete. */
   private void advance() throws E2dException {
     Optional<SnapshotResponse> message = next();
     if (message.isPresent()) {

@@ -18,7 +18,7 @@ final class MemberSockets {
 
   private MemberSockets() {}
 
-  /** The name service knows no deadline, so a name is looked up on another thread. */
+  /** Resolves a host name on another thread, because name resolution has no deadline. */
   static InetAddress[] lookUp(String host, Deadline deadline) throws IOException {
     if (host.contains(":") || host.chars().allMatch(c -> c == '.' || Character.isDigit(c))) {
       return InetAddress.getAllByName(host);
@@ -35,7 +35,7 @@ final class MemberSockets {
     }
   }
 
-  /** Returns how long to try the first of so many addresses. */
+  /** Returns the connect timeout for the first of the given number of addresses. */
   static int connectMillis(Deadline deadline, int addresses) {
     long share = TimeUnit.NANOSECONDS.toMillis(deadline.share(addresses).leftNanos());
     return (int) Math.max(1, Math.min(share, CONNECT_MILLIS));

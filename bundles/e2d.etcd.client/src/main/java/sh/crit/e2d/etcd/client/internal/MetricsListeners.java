@@ -8,7 +8,7 @@ import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * Where a member may serve its metrics. With {@code --listen-client-http-urls}, its client port
- * serves only gRPC, and no API of etcd tells the other port.
+ * serves only gRPC, and no etcd API reports the other port.
  *
  * @param flags etcd's flags as far as they are known, each as {@code name=value}
  * @param companion whether somebody else runs etcd, so that it may have other flags too
@@ -20,7 +20,9 @@ record MetricsListeners(List<String> flags, boolean companion) {
   private static final int TALOS_HTTP_PORT = 2383;
   private static final HostPort K3S_AND_RKE2_METRICS = new HostPort("127.0.0.1", 2381);
 
-  /** Returns the most likely one first. Any of them may belong to another member. */
+  /**
+   * Returns the candidate endpoints, most likely first. Any of them may belong to another member.
+   */
   List<Endpoint> of(Endpoint member) {
     List<Endpoint> all = new ArrayList<>(inFlag("listen-client-http-urls=", member));
     all.add(member);

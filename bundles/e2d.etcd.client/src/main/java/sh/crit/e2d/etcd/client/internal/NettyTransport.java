@@ -47,10 +47,13 @@ final class NettyTransport {
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 1, 1, 8192, 7, 0, 0, false);
 
-  /** Firewalls forget connections that are silent for long. */
+  /**
+   * Idle connections are closed after this time, because firewalls drop those that are idle for
+   * long.
+   */
   private static final long IDLE_SECONDS = 60;
 
-  /** gRPC takes 30 days for no limit. */
+  /** gRPC treats an idle timeout of 30 days as unlimited. */
   private static final long NEVER_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(30);
 
   private static final long RESET_SECONDS = 1;
@@ -58,8 +61,9 @@ final class NettyTransport {
   private final EventLoopGroup loop = MemberChannels.eventLoop("e2d-etcd-client");
 
   /**
-   * Snapshots and large answers keep a thread busy. On a slow machine, calls behind them would miss
-   * their deadlines, and a healthy member would seem to hang.
+   * A separate event loop for snapshots and large responses, which keep a thread busy. On a slow
+   * machine, calls queued behind them would miss their deadlines, and a healthy member would seem
+   * to hang.
    */
   private final EventLoopGroup bulkLoop = MemberChannels.eventLoop("e2d-etcd-bulk");
 
@@ -72,9 +76,9 @@ final class NettyTransport {
   }
 
   /**
-   * Prepares a gRPC channel that never repeats a call. Its callbacks must not block.
+   * Prepares a gRPC channel that never retries a call. Its callbacks must not block.
    *
-   * @param sockets is told each socket that the channel opens
+   * @param sockets receives each socket that the channel opens
    * @throws IOException if the host has no address
    * @throws E2dException if the PEM files cannot be used
    */
@@ -94,7 +98,7 @@ final class NettyTransport {
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                 MemberSockets.connectMillis(deadline, addresses.length))
-            // Closing drops what is not sent yet, which would else arrive when a partition ends.
+            // Discard unsent data on close, or it would arrive when a partition heals.
             .withOption(ChannelOption.SO_LINGER, 0)
             // Without a fixed window gRPC measures the bandwidth, with a ping for each message.
             .flowControlWindow(WINDOW)
@@ -105,7 +109,7 @@ final class NettyTransport {
     return to.tls() ? builder.sslContext(tls(pem)) : builder.usePlaintext();
   }
 
-  /** Names a member and its addresses in the form of jetcd's resolver. */
+  /** Returns the target URI for a member and its addresses, in the format of jetcd's resolver. */
   private static String target(Endpoint to, InetAddress[] addresses) throws IOException {
     String path =
         Arrays.stream(addresses)
@@ -158,10 +162,13 @@ final class NettyTransport {
     }
   }
 
-  /** Closes a socket at once. HTTP/2 and TLS would first wait until their last words are sent. */
+  /**
+   * Closes a socket immediately. HTTP/2 and TLS would first wait until their closing messages are
+   * sent.
+   */
   static void reset(NioSocketChannel socket) {
     if (!socket.isRegistered() && socket.isOpen()) {
-      // It has sent nothing yet, and gRPC closes it.
+      // The socket has sent nothing yet, and gRPC closes it.
       return;
     }
     try {
@@ -169,8 +176,8 @@ final class NettyTransport {
       if (first != null && socket.isOpen()) {
         first.close().awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
       }
-      // Java tells the system only at the next turn of the event loop. A task waits for that turn
-      // only if the loop itself has scheduled it.
+      // Java closes the operating system's socket only in the next iteration of the event loop. A
+      // task runs after that only if the loop itself has scheduled it.
       EventLoop loop = socket.eventLoop();
       Promise<Void> turned = loop.newPromise();
       loop.execute(() -> {
@@ -186,7 +193,7 @@ final class NettyTransport {
     return loop.isShuttingDown() || bulkLoop.isShuttingDown();
   }
 
-  /** Ends the threads with all their connections; returns whether they ended in time. */
+  /** Stops the threads and closes all their connections; returns whether they stopped in time. */
   boolean end() {
     boolean ended = MemberChannels.end(loop);
     return MemberChannels.end(bulkLoop) && ended;

@@ -17,7 +17,10 @@ import sh.crit.e2d.transport.MemberUrl;
  * @param listener the same etcd, as this machine reaches it
  */
 record OwnListener(HostPort advertised, HostPort listener) {
-  /** A node must reach its own etcd also while the name service hangs. */
+  /**
+   * The timeout for a lookup, because a node must reach its own etcd even while name resolution
+   * hangs.
+   */
   private static final Duration LOOKUP = Duration.ofMillis(500);
 
   /** Empty if one of the URLs is missing. */

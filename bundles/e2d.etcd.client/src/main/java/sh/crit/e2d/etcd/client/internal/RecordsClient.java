@@ -18,7 +18,9 @@ import sh.crit.e2d.etcd.data.internal.SliceReader;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** Reads the records of the own member from its file, and single keys from any member. */
+/**
+ * Reads the records of the local member from its database file, and single keys from any member.
+ */
 final class RecordsClient implements EtcdRecords {
   private static final String OPERATION = "etcd.compare";
 

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Receives a snapshot at the speed of its reader. jetcd asks for the next message as soon as it has
- * delivered one, so this interceptor does the asking instead.
+ * Receives a snapshot at the speed of its reader. jetcd requests the next message as soon as it has
+ * delivered one, so this interceptor takes over the requesting.
  */
 final class SnapshotFlow implements ClientInterceptor, StreamObserver<SnapshotResponse> {
 
-  /** So many messages are asked for at once, and twice as many may wait. Each has 32 KiB. */
+  /** The number of messages requested at once; twice as many may be queued. Each has 32 KiB. */
   private static final int BATCH = 7;
 
   private final StreamQueue<SnapshotResponse> queue = new StreamQueue<>();
@@ -34,7 +34,7 @@ final class SnapshotFlow implements ClientInterceptor, StreamObserver<SnapshotRe
     return new SimpleForwardingClientCall<>(real) {
       @Override
       public void request(int messages) {
-        // Only the reader asks.
+        // Ignore jetcd's requests: only the reader requests messages.
       }
     };
   }

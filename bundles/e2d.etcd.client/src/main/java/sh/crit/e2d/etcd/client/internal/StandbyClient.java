@@ -50,7 +50,10 @@ final class StandbyClient implements EtcdStandby {
     return state(calls.status(), calls.read(StandbyKeys.FIRST, StandbyKeys.ALL_LOCALLY));
   }
 
-  /** The status is older than the read, so the revision is one from after its fences. */
+  /**
+   * The status was taken before the read, so the revision is from after the fences that the status
+   * lists.
+   */
   private static State state(StatusResponse status, GetResponse keys) {
     Optional<KeyValue> role = StandbyKeys.find(keys, StandbyKeys.ROLE);
     return new State(

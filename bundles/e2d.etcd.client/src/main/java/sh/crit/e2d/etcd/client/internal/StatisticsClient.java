@@ -20,12 +20,12 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.transport.http.EtcdPage;
 
-/** Figures of members: the statuses that other calls got, and metrics over HTTP. */
+/** Member statistics: the statuses that other calls received, and metrics over HTTP. */
 final class StatisticsClient implements EtcdStatistics {
   /** More lines than any etcd has, with all its optional histograms. */
   private static final int MAX_LINES = 100_000;
 
-  /** The pool closes these at its end. */
+  /** Long-lived clients by endpoint, which the pool closes when it is closed. */
   private final Map<String, MemberClient> lasting = new HashMap<>();
 
   private final ChannelPool channels;
@@ -77,7 +77,7 @@ final class StatisticsClient implements EtcdStatistics {
         "cannot read etcd's metrics at " + String.join(" or ", failures));
   }
 
-  /** Returns how a line begins that only the metrics of this member have. */
+  /** Returns the prefix of a line that only this member's metrics contain. */
   private Optional<String> identity(String endpoint) {
     return lastStatus(endpoint)
         .map(status -> "etcd_server_id{server_id=\"%x\"}".formatted(status.memberId()));
@@ -92,7 +92,7 @@ final class StatisticsClient implements EtcdStatistics {
     if (listener.tls()) {
       page.useTls(pem.context().getSocketFactory());
       if (!listener.target().host().equals(listener.name().host())) {
-        // This is an address that etcd listens on, and its certificate names the advertised host.
+        // This is a listen address of etcd, whereas its certificate is for the advertised host.
         page.acceptAnyHostName();
       }
     }

@@ -25,9 +25,10 @@ final class StreamQueue<T> {
   }
 
   /**
-   * Waits for the next part; empty at the regular end.
+   * Waits for the next part; empty when the stream has ended normally.
    *
-   * @throws StatusRuntimeException at any other end, after too long a silence, or when interrupted
+   * @throws StatusRuntimeException if the stream failed, no data arrived in time, or the thread was
+   *     interrupted
    */
   Optional<T> take(Duration silence) {
     try {

@@ -21,7 +21,10 @@ final class UsersClient implements EtcdUsers {
   /** No key is less than this one. As the end of a range, it means that there is no end. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** etcd logs the name of a login that fails, so this one explains itself. */
+  /**
+   * The user name for a probing login. etcd logs the name of a failed login, so it is
+   * self-explanatory.
+   */
   private static final String NOBODY = "e2d asks whether authentication is enabled";
 
   private final ChannelPool channels;
@@ -39,7 +42,7 @@ final class UsersClient implements EtcdUsers {
     try {
       user = port.user(client);
     } catch (IOException e) {
-      // etcd would not let it in.
+      // etcd would reject this certificate.
       return false;
     }
     return channels.call(
@@ -55,7 +58,10 @@ final class UsersClient implements EtcdUsers {
         || roles(auth, user).stream().anyMatch(role -> isForAllKeys(auth, role));
   }
 
-  /** etcd has the same answer for an unknown user and for an unknown caller, so the list tells. */
+  /**
+   * Checks the user list first, because etcd returns the same error for an unknown user and an
+   * unknown caller.
+   */
   private static List<String> roles(AuthBlockingStub auth, String user) {
     return auth.userList(AuthUserListRequest.getDefaultInstance()).getUsersList().contains(user)
         ? auth.userGet(AuthUserGetRequest.newBuilder().setName(user).build()).getRolesList()

@@ -35,7 +35,8 @@ final class AsideRetention {
   }
 
   /**
-   * A failure to delete is only logged, because the move itself succeeded.
+   * Deletes the oldest directories of the same reason. A failure is only logged, because the move
+   * itself succeeded.
    *
    * @param newest is kept whatever its name says, because a clock may have been set back
    */
@@ -58,11 +59,11 @@ final class AsideRetention {
   }
 
   /**
-   * Deletes the oldest until so many bytes fit beside the reserve, but only if that ends a {@link
-   * DiskSpace#shortfall}. The newest of each reason stays, because it may be the only copy of its
-   * data.
+   * Deletes the oldest data until the needed bytes fit in addition to the reserve, but only if that
+   * removes a {@link DiskSpace#shortfall}. The newest directory of each reason is kept, because it
+   * may be the only copy of its data.
    *
-   * @return whether space is still missing, and the data that stays takes some
+   * @return whether space is still short while the remaining old data takes up some
    */
   synchronized boolean giveWay(DiskReserve reserve, long needed) {
     try {

@@ -68,7 +68,7 @@ final class AsideStore {
         .log("moved member data aside");
     makeDurable(target);
     retention.prune(target.getParent());
-    // The data that comes in its place is about as large.
+    // Free up space for the data that replaces it, which is about as large.
     long database = target.resolve(files.member().relativize(files.database())).toFile().length();
     retention.giveWay(DiskReserve.of(files.home(), database), database + DiskReserve.NEW_LOG);
     return target;
@@ -140,7 +140,8 @@ final class AsideStore {
     if (!FileTree.exists(files.member())) {
       throw refusal("there is no member data to move aside");
     }
-    // A copy of a data directory has the record of its original's etcd.
+    // A copied data directory contains the process record of the original's etcd, which must be
+    // ignored.
     Optional<ProcessHandle> etcd =
         ProcessRecord.read(files.etcdPid())
             .flatMap(ProcessRecord::find)

@@ -77,7 +77,7 @@ public final class AuthReader {
     throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "etcd.read", database.toString(), problem);
   }
 
-  /** The revision begins at 1, and counts every change except that authentication is enabled. */
+  /** etcd's auth revision begins at 1, and counts every change except enabling authentication. */
   private static long versionIn(BoltBucket auth) throws IOException, CorruptDataException {
     boolean enabled =
         auth.get("authEnabled").filter(flag -> flag.length == 1 && flag[0] == 1).isPresent();

@@ -10,9 +10,9 @@ import java.util.Set;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * The voters and learners according to raft, which etcd stores in its database from 3.5 on. It is
- * more reliable than the list of members beside it: before 3.5.20 etcd keeps a promoted member as a
- * learner there.
+ * The voters and learners according to Raft, which etcd stores in its database from 3.5 on. It is
+ * more reliable than the database's member list, where etcd before 3.5.20 keeps a promoted member
+ * as a learner.
  *
  * @param voters IDs of members with a vote
  * @param learners IDs of members without one
@@ -46,7 +46,7 @@ record ConfState(Set<Long> voters, Set<Long> learners) {
     return ids;
   }
 
-  /** Returns the member with its vote as recorded here. */
+  /** Returns the member as a voter or a learner, according to this state. */
   Member correct(Member member) {
     boolean learner =
         learners.contains(member.id()) || (member.learner() && !voters.contains(member.id()));

@@ -103,7 +103,8 @@ final class DirectoryInspector {
     MembershipReplay membership =
         new MembershipReplay(start.members(), accepted, database.removed());
     long applied = Math.max(start.index(), database.consistentIndex());
-    // Publications are never refused, and the database may lack the older ones.
+    // Also replay the older entries in which members publish their names: etcd never refuses them,
+    // and the database may lack them.
     replay(
         membership,
         log,
@@ -131,8 +132,8 @@ final class DirectoryInspector {
 
   /**
    * Finds the database on which etcd would start. A snapshot that was received but not yet moved
-   * into place lies beside the old database and takes precedence. If neither exists, only a log
-   * that is complete from its first entry can replace the database, and etcd allows that only
+   * into place is stored next to the old database and takes precedence. If neither exists, only a
+   * log that is complete from its first entry can replace the database, and etcd allows that only
    * before the first snapshot.
    */
   private DatabaseMetadata database(Segment first, Optional<LogSnapshot> snapshot)

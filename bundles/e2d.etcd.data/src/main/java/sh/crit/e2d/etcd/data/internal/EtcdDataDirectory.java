@@ -40,10 +40,10 @@ public final class EtcdDataDirectory implements DataDirectory {
   }
 
   /**
-   * Creates it.
+   * Creates the data directory.
    *
    * @param files where the node keeps its files
-   * @param clock gives the names of data that is moved aside
+   * @param clock for the names of data that is moved aside
    */
   public EtcdDataDirectory(NodeFiles files, Clock clock) {
     this(files, clock, Mounts.OF_MACHINE);
@@ -65,7 +65,8 @@ public final class EtcdDataDirectory implements DataDirectory {
   /** Data is neither lost nor damaged while a disk that it may be on is not mounted. */
   @Override
   public DataDescriptor inspect() {
-    // Asked first: a disk that comes after the directory was read must not confirm that reading.
+    // Check the mounts first: a disk that is mounted after the directory was read must not validate
+    // that result.
     Optional<ListedDisk> before = mounts.missingAbove(places, used);
     DataDescriptor found = new DirectoryInspector(files.member()).inspect();
     if (found.isIntact()) {
@@ -82,7 +83,7 @@ public final class EtcdDataDirectory implements DataDirectory {
     try {
       return UnusedMember.isProven(new MemberFiles(files.member()));
     } catch (IOException | CorruptDataException e) {
-      // inspect() tells why.
+      // inspect() reports the reason.
       return false;
     }
   }

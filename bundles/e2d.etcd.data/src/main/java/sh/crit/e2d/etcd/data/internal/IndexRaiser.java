@@ -16,8 +16,9 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
 
 /**
- * Raises the Raft index of a sole or a restored member on which no etcd runs. A client's token
- * holds the index of its login, and etcd waits for that index before it rejects the token.
+ * Raises the Raft index of a sole or a restored member while no etcd runs on it. This is needed
+ * because a client's token holds the index of its login, and etcd waits for that index before it
+ * rejects the token.
  */
 public final class IndexRaiser {
   private final MemberFiles files;
@@ -43,7 +44,10 @@ public final class IndexRaiser {
     return database.revision();
   }
 
-  /** Whether a crash has left only the database raised. etcd would then skip all new entries. */
+  /**
+   * Whether a crash has left the index raised in the database but not in the log. etcd would then
+   * skip all new entries.
+   */
   public boolean isHalfDone() {
     return database.consistentIndex() > log.lastIndex();
   }
@@ -53,8 +57,8 @@ public final class IndexRaiser {
   }
 
   /**
-   * Raises it. The newest snapshot must have the present members, and entries that the database
-   * lacks are dropped.
+   * Raises the index. The newest snapshot must have the current members, and entries that the
+   * database lacks are dropped.
    *
    * @param requests are applied by etcd before it serves clients
    */

@@ -16,9 +16,9 @@ public final class LiveFile {
 
   private LiveFile() {}
 
-  /** One try to read a batch. It may see any bytes, and must have no lasting effect. */
+  /** One attempt to read a batch. It may see arbitrary bytes, and must have no side effects. */
   public interface Attempt<T> {
-    /** Reads about so many bytes, which become fewer with each repetition. */
+    /** Reads about the given number of bytes, which shrinks with each retry. */
     T read(BoltFile file, int bytes) throws IOException, CorruptDataException;
   }
 

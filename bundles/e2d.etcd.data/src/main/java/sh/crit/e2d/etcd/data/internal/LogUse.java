@@ -7,13 +7,16 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** What a member's files tell about its log, without reading an entry. */
+/** What a member's files reveal about its log, without reading any entry. */
 public final class LogUse {
   private static final long SEGMENT_BYTES = 64_000_000;
 
   private LogUse() {}
 
-  /** Whether it is known that no other member needs it. No etcd may run on the files. */
+  /**
+   * Whether the member is known to be the only one, so that no other needs its log. No etcd may run
+   * on the files.
+   */
   public static boolean isAlone(NodeFiles files) {
     try {
       return DatabaseReader.read(files.database()).members().size() == 1;
@@ -23,8 +26,9 @@ public final class LogUse {
   }
 
   /**
-   * Returns the size of its entries in the median file, because the index jumps after a restore or
-   * a join. It is 0 before the first file is full, or if it is unknown.
+   * Returns the average entry size of the median segment. The median is used because the index
+   * jumps after a restore or a join. The result is 0 before the first segment is full, or if it is
+   * unknown.
    */
   public static long entryBytes(NodeFiles files) {
     try {

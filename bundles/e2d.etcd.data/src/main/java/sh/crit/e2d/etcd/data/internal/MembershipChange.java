@@ -11,7 +11,7 @@ sealed interface MembershipChange {
   /** A learner is promoted to voter. */
   record Promote(long id) implements MembershipChange {}
 
-  /** A member is removed for good. */
+  /** A member is removed permanently. */
   record Remove(long id) implements MembershipChange {}
 
   /** A member gets other peer URLs. */

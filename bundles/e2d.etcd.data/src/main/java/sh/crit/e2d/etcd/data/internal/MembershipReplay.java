@@ -23,7 +23,10 @@ import sh.crit.e2d.internal.cluster.Member;
  * ValidateConfigurationChange} checks it, against the members of its time.
  */
 final class MembershipReplay {
-  /** Far more than a name and some addresses need; larger requests are not parsed. */
+  /**
+   * The maximum size of a request that publishes a member's name and addresses, with a wide margin;
+   * larger requests are not parsed.
+   */
   private static final int MAX_PUBLICATION = 1 << 16;
 
   private final Map<Long, Member> members = new LinkedHashMap<>();
@@ -36,8 +39,8 @@ final class MembershipReplay {
    *
    * @param accepted IDs whose addition is known to have succeeded. Newer versions of etcd can be
    *     configured to accept more than one learner
-   * @param gone IDs that the database lists as removed. An addition of one counts when later
-   *     changes are checked, but is never reported
+   * @param gone IDs that the database lists as removed. The addition of such a member counts when
+   *     later changes are checked, but the member is never reported
    */
   MembershipReplay(List<Member> before, Set<Long> accepted, Set<Long> gone) {
     before.forEach(member -> members.put(member.id(), member));
@@ -100,7 +103,7 @@ final class MembershipReplay {
         .anyMatch(other -> other.peerUrls().stream().anyMatch(peerUrls::contains));
   }
 
-  /** A snapshot lists a learner as a voter once its address has changed, but it has no vote. */
+  /** Corrects a snapshot, which lists a learner as a voter once its address has changed. */
   void markAsLearner(long id) {
     members.computeIfPresent(
         id, (same, m) -> new Member(id, m.name(), m.peerUrls(), m.clientUrls(), true));

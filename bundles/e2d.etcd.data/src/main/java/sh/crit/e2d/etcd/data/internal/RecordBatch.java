@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Consecutive records that were copied from the file at once. It is filled again and again, so that
- * values which nobody asks for make no garbage.
+ * Consecutive records that were copied from the file at once. A batch is reused, so that values
+ * which are never read create no garbage.
  */
 final class RecordBatch {
   /** The tags of the fields of etcd's message KeyValue. */
@@ -42,7 +42,7 @@ final class RecordBatch {
   private byte[] lastPlace = {};
   private boolean ended;
 
-  /** Creates an empty batch for a reading that ends with this revision. */
+  /** Creates an empty batch for a scan that ends with this revision. */
   RecordBatch(Path path, boolean ascending, long lastRevision) {
     this.path = path;
     this.ascending = ascending;
@@ -65,7 +65,9 @@ final class RecordBatch {
     }
   }
 
-  /** Replaces the content by the records beyond a place, and returns whether more may follow. */
+  /**
+   * Replaces the content with the records beyond a bbolt key, and returns whether more may follow.
+   */
   boolean fill(BoltFile file, BoltBucket all, byte[] beyond, int bytes)
       throws IOException, CorruptDataException {
     records.clear();
@@ -86,7 +88,7 @@ final class RecordBatch {
     return records;
   }
 
-  /** Returns the place beyond which the next batch begins. */
+  /** Returns the bbolt key beyond which the next batch begins. */
   byte[] lastPlace() {
     return lastPlace;
   }

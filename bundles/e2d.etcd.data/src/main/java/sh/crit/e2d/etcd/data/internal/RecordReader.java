@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
 /** Reads the records of a database in the batches of {@link LiveFile}. */
 public final class RecordReader implements DatabaseRecords {
-  /** About what a lease takes in the file. */
+  /** The approximate size of a lease in the file. */
   private static final int LEASE_BYTES = 64;
 
   private static final int LEASE_TTL_FIELD = 2;
@@ -106,7 +106,10 @@ public final class RecordReader implements DatabaseRecords {
     throw failure(ErrorCode.COMPACTED, "etcd has compacted revision " + position.revision(), null);
   }
 
-  /** Returns what sorts right after a put or a deletion. The change -1 is the last of all. */
+  /**
+   * Returns a bbolt key that sorts right after a put or a deletion. The change -1 stands for the
+   * last of the revision.
+   */
   private static byte[] after(long revision, long change) {
     ByteBuffer place = ByteBuffer.allocate(DatabaseReader.REVISION_BYTES + 1);
     return place.putLong(revision).put((byte) '_').putLong(change).put((byte) 0xff).array();
@@ -121,7 +124,7 @@ public final class RecordReader implements DatabaseRecords {
     }
   }
 
-  /** Returns the seconds that a lease was granted for; 0 if it has ended. */
+  /** Returns the granted TTL of a lease in seconds; 0 if the lease has expired or was revoked. */
   public long grantedTtl(long lease) throws E2dException {
     byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(lease).array();
     byte[] stored =

@@ -134,7 +134,8 @@ public final class SliceReader {
         next = to;
         return false;
       }
-      // Versions differ in the compacted deletions that they keep. A restore adds an empty record.
+      // Skip compacted deletions, which etcd versions keep differently, and the empty record that a
+      // restore adds.
       boolean deletion = place.length > DatabaseReader.REVISION_BYTES;
       if (content.length > 0 && !(deletion && at.revision() <= compacted)) {
         add(at, place, content);

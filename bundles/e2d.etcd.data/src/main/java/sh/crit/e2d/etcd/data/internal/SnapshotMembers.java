@@ -58,7 +58,10 @@ final class SnapshotMembers {
     }
   }
 
-  /** Moves to the value of a name and skips all others, which may be many entries of users. */
+  /**
+   * Moves to the value of a name and skips all others, which may include many entries written by
+   * users.
+   */
   static boolean enter(JsonReader reader, String name) throws IOException {
     if (reader.peek() != JsonToken.BEGIN_OBJECT) {
       return false;

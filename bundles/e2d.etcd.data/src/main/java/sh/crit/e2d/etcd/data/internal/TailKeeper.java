@@ -30,23 +30,25 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * learn that it is committed, and etcd does not sync the commit index to disk. So one record is
  * appended to the log that marks all of its entries as committed.
  *
- * <p><b>Why that is right.</b> The log was chosen because it is the freshest that is left, the one
- * that would win an election. Entries that were never acknowledged may become committed this way.
- * Their clients got no answer, so both outcomes are allowed. Other entries of lost logs are lost.
+ * <p><b>Why that is right.</b> The log was chosen because it is the most recent one left, which
+ * would win an election. Entries that were never acknowledged may become committed this way. Their
+ * clients got no answer, so both outcomes are allowed. Entries that were only in lost logs are
+ * lost.
  *
  * <p><b>Why only here.</b> In a cluster that still has a quorum the record would be wrong. So it is
- * written right before etcd is executed, and if this start fails, the same start has to follow. It
- * cannot be done at every start of a cluster of two: whether there are two voters depends on
+ * written right before etcd is started, and if that start fails, the next must be of the same kind.
+ * It cannot be written at every start of a cluster of two: whether there are two voters depends on
  * entries that may not be committed.
  *
  * <p><b>Why a crash does no harm.</b> The last segment is copied aside first, and without space for
- * that the start is refused. {@link StateAppender} leaves the log with the whole record or without
- * it, {@link TornRecord} with the half record or without it. The result is read back by the rules
- * that etcd follows at a start, and undone if it is wrong. A repetition changes nothing.
+ * that the start is refused. {@link StateAppender} writes the whole record or nothing, and {@link
+ * TornRecord} removes a half-written record entirely or not at all. The result is read back by the
+ * rules that etcd follows at startup, and undone if it is wrong. Repeating all this changes
+ * nothing.
  *
- * <p>Entries from one that removes this member on are not kept, because etcd would continue without
- * a voter. A log with any other defect stays as it is; etcd then drops its end, or refuses to
- * start.
+ * <p>An entry that removes this member is not kept, nor are later entries, because etcd would
+ * continue without a voter. A log with any other defect is left unchanged; etcd then drops its end,
+ * or refuses to start.
  */
 public final class TailKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(TailKeeper.class);
@@ -67,8 +69,8 @@ public final class TailKeeper {
    * Reads nothing yet.
    *
    * @param files where the node keeps its files
-   * @param clock gives the names of the copies
-   * @param space returns the free space of a file system
+   * @param clock for the names of the copies
+   * @param space checks that there is space for a copy
    */
   public TailKeeper(NodeFiles files, Clock clock, CopySpace space) {
     this.files = files;

@@ -60,7 +60,7 @@ final class UninitializedMember {
     }
   }
 
-  /** Its records may be half written, but it never contains entries. */
+  /** The records of an unfinished log may be half written, but it never contains entries. */
   private void checkUnfinishedLog() throws IOException, CorruptDataException {
     List<Segment> segments = MemberFiles.segments(files.unfinishedLog());
     if (!segments.isEmpty() && holdsEntries(segments)) {

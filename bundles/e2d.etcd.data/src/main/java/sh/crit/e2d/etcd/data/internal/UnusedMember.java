@@ -12,8 +12,9 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 
 /**
- * Proves by its log that a member was always alone, and that nobody wrote to it. The revision does
- * not: users, roles and leases leave it as it is, and the log may be ahead of the database.
+ * Proves from its log that a member was always alone, and that nobody wrote to it. The revision
+ * cannot prove this: users, roles and leases do not change it, and the log may be ahead of the
+ * database.
  */
 final class UnusedMember {
   /**

@@ -28,9 +28,9 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * Finds the keys, users and roles of the v2 API, on which etcd does not start from 3.6 on. They are
- * in the last raft snapshot and in the log after it, and never in the database. {@code etcdutl
- * check v2store} would also object to keys that are deleted, and to mere reads.
+ * Finds the keys, users and roles of the v2 API, with which etcd 3.6 and later do not start. They
+ * are in the last Raft snapshot and in the log after it, and never in the database. {@code etcdutl
+ * check v2store} would also object to deleted keys, and to mere reads.
  */
 public final class V2Keys {
   /** The nodes that etcd looks for. It overlooks names that begin with an underscore. */
@@ -49,7 +49,7 @@ public final class V2Keys {
 
   private V2Keys() {}
 
-  /** Returns the name of one of them. etcd may run meanwhile. */
+  /** Returns the name of any one v2 key, user or role. etcd may be running. */
   public static Optional<String> any(NodeFiles files) throws IOException, CorruptDataException {
     MemberFiles member = new MemberFiles(files.member());
     List<Segment> segments = MemberFiles.segments(member.logDirectory());

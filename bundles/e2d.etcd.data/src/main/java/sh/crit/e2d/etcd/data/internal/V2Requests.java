@@ -14,12 +14,11 @@ import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Finds requests of the v2 API in the part of a log that etcd reads at a start. From 3.6 on it
- * refuses them, unless they only tell about a member or the cluster's version. 3.4 writes one each
- * time that somebody asks for its /health.
+ * Finds requests of the v2 API in the part of a log that etcd reads at startup. From 3.6 on etcd
+ * refuses them, unless they only publish a member's attributes or the cluster version.
  *
- * <p>etcd 3.6 refuses a log with requests of the v2 API, which etcd 3.4 writes whenever /health is
- * called. So before an upgrade to 3.6, the old etcd is made to write a Raft snapshot.
+ * <p>etcd 3.4 writes such a request whenever /health is called. So before an upgrade to 3.6, the
+ * old etcd is made to write a Raft snapshot.
  */
 public final class V2Requests {
   private static final Pattern METHOD = Pattern.compile("[A-Z]{3,8}");
@@ -44,7 +43,7 @@ public final class V2Requests {
       long read = member.newestSnapshot(log).map(LogSnapshot::index).orElse(0L);
       return log.kept().stream().anyMatch(entry -> entry.index() > read);
     } catch (CorruptDataException e) {
-      // etcd reports it better.
+      // etcd gives a better report of the damage.
       return false;
     }
   }
@@ -60,7 +59,10 @@ public final class V2Requests {
     }
   }
 
-  /** Whether it is a request of the v2 API that only tells about a member or the version. */
+  /**
+   * Whether the entry is a request of the v2 API that only publishes a member's attributes or the
+   * cluster version.
+   */
   static boolean isAllowed(LogEntry entry) throws MalformedMessageException {
     MessageFields request = new MessageFields(request(entry));
     return ALLOWED.matcher(request.text(2) + " " + request.text(3)).matches();

@@ -16,22 +16,22 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * The calls that change no key, lease or user. Those for members and their upkeep are among them,
+ * The calls that change no key, lease or user. Membership and maintenance calls are among them,
  * because the other nodes need them. A call that a later etcd adds is refused.
  *
  * <p>So every client may defragment, move the leader, take a snapshot, and list or disarm alarms
- * other than a fence, as far as etcd's roles allow. Changes of members and downgrades need a
- * certificate that is also valid for servers and names a host. Without TLS the header User-Agent
+ * other than a fence, as far as etcd's roles allow. Membership changes and downgrades need a
+ * certificate that is also valid for servers and contains a host. Without TLS the User-Agent header
  * decides instead, which prevents accidents with etcdctl and kubeadm, but stops no attacker.
  */
 public final class AllowedCalls {
 
-  /** The answer to all others. */
+  /** The error message for all other calls. */
   public static final String REFUSAL =
       "e2d: this cluster is read-only: it is a standby, or another one has taken over; see e2d"
           + " status";
 
-  /** The answer to calls for data while clients are not admitted. */
+  /** The error message for calls that return data, while clients are not admitted. */
   public static final String OUTDATED_USERS =
       "e2d: this standby refuses clients until it has the current users and roles of its primary;"
           + " see e2d status";
@@ -41,7 +41,7 @@ public final class AllowedCalls {
 
   static final String RANGE = "/etcdserverpb.KV/Range";
 
-  /** A flag for compression, and the length. */
+  /** The size of gRPC's message header: a compression flag and the length. */
   private static final int MESSAGE_HEAD = 5;
 
   private static final int FENCE_ID_BITS = 48;
@@ -91,11 +91,11 @@ public final class AllowedCalls {
    * mistake; it stops nobody who pretends to be a node.
    */
   static boolean mayBeNode(String userAgent) {
-    // A node names the user agent of gRPC. Builds before 1.0.0 named none in single calls.
+    // A node sends gRPC's user agent. Builds before 1.0.0 sent none in unary calls.
     return userAgent.isEmpty() || userAgent.contains("grpc-java-netty/");
   }
 
-  /** Whether the content of the request decides; see {@link #checked}. */
+  /** Whether the content of the request decides if it is allowed; see {@link #checked}. */
   static boolean dependsOnContent(String path) {
     return path.equals(TRANSACTION) || path.equals(ALARM);
   }
@@ -110,9 +110,9 @@ public final class AllowedCalls {
   }
 
   /**
-   * Returns the body that etcd gets for a gRPC call whose content decides; empty if it is refused.
-   * That of a range decides only while clients are not admitted. It is re-encoded, because etcd's
-   * parser can read the client's bytes as another request.
+   * Checks the content of a gRPC call, and returns the body to send to etcd; empty if the call is
+   * refused. A range is checked only while clients are not admitted. The body is re-encoded,
+   * because etcd's parser could read the client's bytes as a different request.
    */
   static Optional<byte[]> checked(String path, byte[] body) {
     ByteBuffer in = ByteBuffer.wrap(body);
@@ -148,7 +148,10 @@ public final class AllowedCalls {
         .array();
   }
 
-  /** A fence is raised and lifted by a node on its own member, which it calls directly. */
+  /**
+   * Refuses to change a fence. A node raises and lifts fences on its own member, which it calls
+   * directly.
+   */
   private static boolean leavesFences(AlarmRequest request) {
     boolean fence = (request.getMemberID() ^ EtcdStandby.FENCE_MARK) >>> FENCE_ID_BITS == 0;
     return request.getUnknownFields().asMap().isEmpty()
@@ -156,7 +159,10 @@ public final class AllowedCalls {
             || (request.getAction() == AlarmAction.DEACTIVATE && !fence));
   }
 
-  /** The other nodes read e2d's own keys, and compare the number of all keys. */
+  /**
+   * Allows only what the other nodes need: reads of e2d's own keys, and the count of all keys,
+   * which they compare.
+   */
   private static boolean showsNoData(RangeRequest request) {
     ByteString first = request.getKey();
     ByteString end = request.getRangeEnd().isEmpty() ? first : request.getRangeEnd();

@@ -45,7 +45,7 @@ final class Http2Peer {
     this.in = in;
     this.out = out;
     encoded.config().setAllocator(HEAP);
-    // Every peer accepts headers without a table, whatever its settings are.
+    // Every peer accepts headers that use no HPACK table, whatever its settings are.
     writer.headersConfiguration().maxHeaderTableSize(0);
   }
 
@@ -102,7 +102,10 @@ final class Http2Peer {
     }
   }
 
-  /** Sends the frames that it hears of to a peer, except priorities and those of unknown types. */
+  /**
+   * Forwards the frames that it receives to a peer, except priority frames and those of unknown
+   * types.
+   */
   static class Forwarder extends Http2FrameAdapter {
     private final Http2Peer to;
 

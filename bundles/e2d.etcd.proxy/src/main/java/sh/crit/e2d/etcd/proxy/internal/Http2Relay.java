@@ -20,12 +20,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Passes the frames of one connection between a client and etcd, without the calls that write.
- * Client and etcd control the flow between themselves, so answers of any size need no memory here,
- * and a client's pings tell it whether etcd lives.
+ * Relays the frames of one connection between a client and etcd, except for calls that write. Flow
+ * control is between the client and etcd, so responses of any size need no memory here, and a
+ * client's pings show whether etcd is alive.
  *
- * <p>etcd gets headers and checked requests as they were understood here, never the client's bytes.
- * A refused call reaches it as one that was cancelled before its content, so both ends count the
+ * <p>etcd gets headers and checked requests as they were parsed here, never the client's bytes. A
+ * refused call reaches etcd as a call that was cancelled before its body, so both ends count the
  * same streams.
  *
  * <p>A tiny {@code max-request-bytes} would not make etcd read-only, because etcd itself has to
@@ -33,7 +33,10 @@ import java.util.function.Predicate;
  */
 final class Http2Relay extends Http2Peer.Forwarder {
 
-  /** Half of the smallest window, so that transactions that are held back stop no other call. */
+  /**
+   * The limit for held-back bytes: half of the smallest window, so that held-back transactions
+   * block no other call.
+   */
   private static final int MAX_HELD = 1 << 15;
 
   private static final int MAX_TRANSACTIONS = 1024;
@@ -49,7 +52,9 @@ final class Http2Relay extends Http2Peer.Forwarder {
   private volatile boolean carriesData;
   private final CountDownLatch greeted = new CountDownLatch(1);
 
-  /** Calls whose content decides and whose end has not arrived, by stream. */
+  /**
+   * The calls that are held back until their whole body has arrived and can be checked, by stream.
+   */
   private final Map<Integer, HeldCall> held = new HashMap<>();
 
   private static final class HeldCall {
@@ -185,7 +190,10 @@ final class Http2Relay extends Http2Peer.Forwarder {
     forget(stream, 0);
   }
 
-  /** etcd never gets more bytes than the client has counted. */
+  /**
+   * Checks a held call and forwards it. etcd never gets more bytes than the client has counted
+   * against its window.
+   */
   private void release(int stream, HeldCall call) throws Http2Exception {
     Optional<byte[]> checked =
         AllowedCalls.checked(call.path, call.body.toByteArray())
@@ -203,8 +211,8 @@ final class Http2Relay extends Http2Peer.Forwarder {
   }
 
   /**
-   * Answers first, because etcd may reset the stream when it is cancelled. etcd drops what follows
-   * on the stream.
+   * Responds to the client first, because etcd may reset the stream when it is cancelled. etcd
+   * drops what follows on the stream.
    *
    * @param forUsers whether the call is refused only for now, so that the client tries again
    */
@@ -220,7 +228,9 @@ final class Http2Relay extends Http2Peer.Forwarder {
     forget(stream, 0);
   }
 
-  /** If the call was held, the client may send as many more bytes as etcd did not get of it. */
+  /**
+   * If the call was held, widens the client's window by the bytes that were not forwarded to etcd.
+   */
   private void forget(int stream, int passedOn) throws Http2Exception {
     HeldCall call = held.remove(stream);
     if (call != null && call.counted > passedOn) {

@@ -11,16 +11,16 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 
 /**
- * The client port of an etcd that is read-only for clients: on loopback, and for this node's own
- * certificate alone. etcd has no such mode; its roles would lock out clients without a user, and
- * its alarms the node too.
+ * The client port of an etcd that is read-only for clients: it is on loopback, and accepts only
+ * this node's own certificate. etcd has no read-only mode: its roles would lock out clients without
+ * a user, and its alarms would block the node too.
  */
 public final class PrivatePort {
 
   private static final String LISTEN = "--listen-client-urls=";
   private static final String CERTIFICATE = "--cert-file=";
 
-  /** Flags for the port of clients, which {@link ReadOnlyProxy} serves instead. */
+  /** The flags of the public client port, which {@link ReadOnlyProxy} serves instead of etcd. */
   private static final Pattern OF_CLIENTS =
       Pattern.compile(
           "--(listen-client(-http)?-urls|cert-file|key-file|trusted-ca-file|client-cert-auth|client-crl-file"
@@ -28,7 +28,10 @@ public final class PrivatePort {
 
   private PrivatePort() {}
 
-  /** Changes the command line of an etcd, and creates the keys that it names. */
+  /**
+   * Rewrites the command line of an etcd for a private port, and creates the keys that it refers
+   * to.
+   */
   public static List<String> arguments(List<String> usual, PrivatePortKeys keys)
       throws IOException {
     keys.renew();
@@ -50,8 +53,9 @@ public final class PrivatePort {
   }
 
   /**
-   * The suites hold for the port of peers too, so they stay. The key of the private port is one of
-   * an elliptic curve; if no suite fits it, the peers have RSA keys and cannot use the added one.
+   * Keeps the cipher suites, because they apply to the peer port too, and adds one if none fits the
+   * private port's elliptic-curve key. In that case the peers have RSA keys and cannot use the
+   * added suite.
    */
   private static String withOwnSuite(String argument) {
     return argument.startsWith("--cipher-suites=TLS") && !argument.contains("_ECDSA_")
@@ -59,7 +63,9 @@ public final class PrivatePort {
         : argument;
   }
 
-  /** The private URL in the command line of an etcd; empty if clients reach it themselves. */
+  /**
+   * The private URL in the command line of an etcd; empty if clients connect to that etcd directly.
+   */
   public static Optional<String> url(List<String> arguments, PrivatePortKeys keys) {
     return arguments.stream()
         .filter(argument -> argument.startsWith(LISTEN))

@@ -50,7 +50,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private static final int GREETING_MILLIS = 10_000;
   private static final int MAX_HEAD = 1 << 14;
 
-  /** Each has two threads, and up to 100 KiB of the heap with TLS. */
+  /** Each connection takes two threads, and up to 100 KiB of the heap with TLS. */
   private static final int MAX_CONNECTIONS = 400;
 
   private final ServerSocket listener = new ServerSocket();
@@ -101,7 +101,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     return !listener.isClosed();
   }
 
-  /** Ends the connections that have asked for data, unless clients are admitted. */
+  /** Closes the connections that have requested data, unless clients are admitted. */
   public void disconnectRefused() {
     List<Socket> readers =
         relays.entrySet().stream()
@@ -169,7 +169,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
         new DataInputStream(new BufferedInputStream(client.getInputStream(), 1024));
     in.mark(PREFACE.length);
     byte[] begin = new byte[3];
-    // A check of the port sends nothing, and ends here like any other connection.
+    // A port check sends nothing, and ends here like any other closed connection.
     in.readFully(begin);
     in.reset();
     boolean http2 = Arrays.equals(begin, 0, begin.length, PREFACE, 0, begin.length);
@@ -183,7 +183,8 @@ public final class ReadOnlyProxy implements AutoCloseable {
         SSLSocket etcd = connect(link, user, "h2");
         client.setSoTimeout(0);
         etcd.setSoTimeout(0);
-        // The preface leaves with the first frame, because etcd allows two seconds between them.
+        // Buffer the preface so that it is sent with the first frame, because etcd allows only two
+        // seconds between them.
         OutputStream out = new BufferedOutputStream(etcd.getOutputStream(), 1024);
         out.write(PREFACE);
         Http2Relay relay =
@@ -243,7 +244,10 @@ public final class ReadOnlyProxy implements AutoCloseable {
     return etcd;
   }
 
-  /** One for each user, because a resumed session keeps the certificate that it began with. */
+  /**
+   * Returns a separate TLS context for each user, because a resumed session keeps its original
+   * certificate.
+   */
   private synchronized SSLContext contextOf(String user)
       throws IOException, E2dException, GeneralSecurityException {
     if (!toEtcd.containsKey(user)) {

@@ -33,9 +33,9 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains.Applied;
 
 /**
- * How far a member's database has come, and the committed entries of its log that it lacks. Entries
- * that the log does not show as committed are left out, because other members may have replaced
- * them. Only a sole voter's entries are all committed.
+ * The position of a member's database, and the committed entries of its log that are not yet
+ * applied to it. Entries that the log does not show as committed are left out, because other
+ * members may have replaced them. Only a sole voter's entries are all committed.
  */
 public final class Backlog {
   /** Fields of etcd's message InternalRaftRequest. */
@@ -43,7 +43,7 @@ public final class Backlog {
 
   private static final int HEADER = 100;
 
-  /** Its fields about members and versions, which do not fit the cluster of a temporary etcd. */
+  /** The fields about members and versions, which do not fit the cluster of a temporary etcd. */
   private static final int[] OF_CLUSTER = {1300, 1301, 1302, 9900};
 
   private final Path database;
@@ -91,7 +91,7 @@ public final class Backlog {
     List<LogEntry> entries = new ArrayList<>();
     long commit = isAlone(database, log) ? log.lastIndex() : log.commit();
     for (LogEntry entry : log.kept()) {
-      // There is a gap before a snapshot of the leader that the member has not taken in.
+      // Stop at a gap, which precedes a snapshot from the leader that the member has not installed.
       if (entry.index() <= commit && entry.index() == index + entries.size() + 1) {
         entries.add(entry);
       }
@@ -110,7 +110,10 @@ public final class Backlog {
     return LiveFile.read(path, (file, bytes) -> new DatabaseReader(path).read(file.root()));
   }
 
-  /** Returns the last entry that is in the database of an etcd that may be running. */
+  /**
+   * Returns the index of the last entry that was applied to the database of an etcd that may be
+   * running.
+   */
   public static long appliedIndex(Path database) throws IOException {
     return metadata(database).consistentIndex();
   }
@@ -168,18 +171,20 @@ public final class Backlog {
    */
   public long appendTo(Path member) throws IOException, CorruptDataException {
     List<byte[]> all = new ArrayList<>();
-    // A restore drops the alarms, and without them etcd would accept writes that it has refused.
+    // Raise the alarms again: a restore drops them, and etcd would then accept writes that it had
+    // refused.
     for (byte[] raised : alarms()) {
       all.add(alarm(AlarmAction.ACTIVATE, AlarmMember.parseFrom(raised)));
     }
     all.addAll(requests());
-    // etcd saves its index only with a change, and the last request may make none.
+    // Add a dummy change, because etcd saves its index only with a change, and the last request may
+    // make none.
     AlarmMember nobody =
         AlarmMember.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE).build();
     all.add(alarm(AlarmAction.ACTIVATE, nobody));
     all.add(alarm(AlarmAction.DEACTIVATE, nobody));
-    // etcd 3.4 saves it only with a snapshot, and makes none for a single entry. So one more
-    // follows.
+    // etcd 3.4 saves the index only with a snapshot, and takes none for a single entry, so add one
+    // more.
     all.add(alarm(AlarmAction.DEACTIVATE, nobody));
     List<Segment> segments = MemberFiles.segments(new MemberFiles(member).logDirectory());
     return RequestAppender.append(LogReader.read(segments, entry -> false), all) - 1;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Writes a file to the disk while another process fills it. etcd's tool copies the database and
+ * Syncs a file to the disk while another process writes it. etcd's tool copies the database and
  * scans it before it syncs, and the disk would be idle until then.
  */
 final class EarlySync implements AutoCloseable {
@@ -53,7 +53,8 @@ final class EarlySync implements AutoCloseable {
   /**
    * Waits for the last sync.
    *
-   * @throws IOException if one has failed: the kernel may not tell that to the other process too
+   * @throws IOException if a sync has failed, because the kernel may not report that to the other
+   *     process too
    */
   @Override
   public void close() throws IOException {

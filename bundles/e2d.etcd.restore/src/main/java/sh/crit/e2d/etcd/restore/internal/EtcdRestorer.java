@@ -48,7 +48,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   private Optional<EtcdConfig> node = Optional.empty();
   private final NodeLogin login;
 
-  /** Begins with {@link #tidy}. */
+  /** Creates the service and runs {@link #tidy}. */
   @Activate
   public EtcdRestorer(BundleContext context, EtcdConfig config) {
     this(
@@ -62,7 +62,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   }
 
   /**
-   * Creates it.
+   * Creates the service.
    *
    * @param etcd locates the etcd whose directory also has the restore tool
    */
@@ -92,7 +92,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     return Optional.ofNullable(value).map(String::strip).filter(v -> !v.isEmpty()).map(Path::of);
   }
 
-  /** Ends and removes temporary etcds that earlier e2d processes have left. */
+  /** Stops and removes temporary etcds that earlier e2d processes have left behind. */
   void tidy() {
     scratches.tidy();
   }
@@ -178,7 +178,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     }
   }
 
-  /** Ends the running temporary etcds. */
+  /** Stops the running temporary etcds. */
   @Deactivate
   @Override
   public void close() {

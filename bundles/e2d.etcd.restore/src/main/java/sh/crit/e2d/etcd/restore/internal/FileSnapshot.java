@@ -15,7 +15,10 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 
-/** A database file with etcd's hash after it, which is withheld if etcd writes to the file. */
+/**
+ * Streams a database file followed by etcd's hash. The hash is withheld if etcd has written to the
+ * file meanwhile.
+ */
 final class FileSnapshot extends InputStream implements EtcdContent.Snapshot {
   private static final Logger LOGGER = LoggerFactory.getLogger(FileSnapshot.class);
 

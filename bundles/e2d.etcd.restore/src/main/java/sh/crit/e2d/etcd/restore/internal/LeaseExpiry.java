@@ -38,12 +38,12 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * Restores a database without the leases that have expired since it was backed up, and without
- * their keys. A new database is written for that. In one that the writer does not know, a temporary
- * etcd revokes them.
+ * their keys. A new database is written for that. If the writer does not support the database, a
+ * temporary etcd revokes the leases instead.
  *
- * <p>Every initial member of a cluster does this by itself, and all must end with the same
+ * <p>Every initial member of a cluster does this independently, and all must end with the same
  * revisions. So the leases are revoked in the order of their IDs, and a temporary etcd's result is
- * only used if exactly these are missing: a lease that expired by itself would have taken a
+ * only used if exactly these leases are missing: a lease that expired on its own would have taken a
  * revision out of this order.
  */
 final class LeaseExpiry {
@@ -52,7 +52,7 @@ final class LeaseExpiry {
   private static final String MARK = ".e2d-ageing";
   private static final int ATTEMPTS = 3;
 
-  /** The field of etcd's message Lease. */
+  /** The TTL field of etcd's message Lease. */
   private static final int TTL = 2;
 
   private final TemporaryEtcdRunner scratches;
@@ -75,7 +75,7 @@ final class LeaseExpiry {
     }
   }
 
-  /** Tells without reading the keys, so that most small clusters are not written twice. */
+  /** Decides without reading the keys, so that most small clusters are not written twice. */
   private static boolean mayChangeLeases(Order order) throws E2dException {
     if (order.age().compareTo(Duration.ZERO) <= 0 && order.leases().equals(KnownLeases.NONE)) {
       return false;
@@ -117,11 +117,12 @@ final class LeaseExpiry {
     }
   }
 
-  /** Returns false if the writer does not know the database. */
+  /** Returns false if the writer does not support the database. */
   private boolean restoredByWriter(Order order) throws E2dException {
     Path workDir = workDir(order);
     try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
-      // Initial members may have different quotas, so none decides whether old revisions stay.
+      // Initial members may have different quotas, so the quota must not decide whether old
+      // revisions are kept.
       OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_SPACE;
       Optional<DirectWriter> known =
           writers.open(order.database(), workDir.getParent(), Long.MAX_VALUE, false, share -> {});
@@ -181,7 +182,10 @@ final class LeaseExpiry {
     }
   }
 
-  /** A large database takes longer to load, and a lease to revoke, than short leases last. */
+  /**
+   * The last attempt is patient, because loading a large database or revoking a lease can take
+   * longer than short leases last.
+   */
   private static Pace pace(int attempt) {
     return attempt < ATTEMPTS ? Pace.USUAL : Pace.PATIENT;
   }
@@ -207,8 +211,8 @@ final class LeaseExpiry {
   }
 
   /**
-   * Changes the leases of a temporary etcd as the writer would, and returns those that must be
-   * left. A lease counts as having keys unless its fingerprint matters.
+   * Changes the leases of a temporary etcd as the writer would, and returns the leases that must
+   * remain. A lease counts as having keys unless its fingerprint matters.
    */
   private static Set<Long> change(
       String endpoint, ChannelPool channels, Order order, NavigableMap<Long, Long> ttls)
@@ -265,7 +269,9 @@ final class LeaseExpiry {
     }
   }
 
-  /** Passes on the ID and the granted seconds of each lease in a database that no etcd uses. */
+  /**
+   * Passes the ID and the granted TTL of each lease to the consumer. No etcd may use the database.
+   */
   private static void read(Path database, BiConsumer<Long, Long> leases) throws E2dException {
     try (BoltFile file = BoltFile.open(database)) {
       Optional<BoltBucket> bucket = file.root().bucket("lease");

@@ -25,7 +25,7 @@ final class LeftoverProcesses {
    * Kills every process with this argument; none of them has data that anybody needs.
    *
    * @param path the path in the argument
-   * @throws IOException if one does not end, so that its files must not be touched
+   * @throws IOException if a process does not exit, so that its files must not be touched
    */
   static void end(String argument, Path path) throws IOException {
     for (ProcessHandle handle : ProcessTable.withArgument(argument, path)) {

@@ -84,7 +84,10 @@ final class MemberRestorer {
     return order.revision() > 0 || (order.bumpRevision() > 0 && toolBumps(directory));
   }
 
-  /** Whether etcd's tool can raise the revision. It is asked in a directory that exists. */
+  /**
+   * Whether etcd's tool can raise the revision. The tool is run in the given directory, which must
+   * exist.
+   */
   private boolean toolBumps(Path directory) throws E2dException, InterruptedException {
     return RestoreTool.beside(etcd.locate()).bumps(directory);
   }
@@ -111,10 +114,12 @@ final class MemberRestorer {
         }
       }
       if (Lineage.isLaterLine(dataVersion, binary.version().text())) {
-        // etcd 3.5 starts on a backup of 3.6, and makes a cluster of its own version of it.
+        // Clear the cluster version, so that etcd 3.5 can start on a backup of 3.6 and form a
+        // cluster of its own version.
         cleared(order, restored, "cluster");
       }
-      // An alarm names members of the previous cluster, and would make the new one refuse writes.
+      // An alarm refers to members of the previous cluster, and would make the new one refuse
+      // writes.
       if (cleared(order, restored, "alarm")) {
         freeUpSpace(order, tool, temporary.product());
       }

@@ -43,12 +43,15 @@ final class NodeLogin {
         : new NodeLogin("root", () -> PasswordFile.read(Path.of(file)));
   }
 
-  /** Empty if there is none. */
+  /** Returns the user's name; empty if there is no user. */
   String name() {
     return name;
   }
 
-  /** Has a temporary etcd make the user's record, so that the password is hashed in etcd's way. */
+  /**
+   * Uses a temporary etcd to create the user's record, so that the password is hashed the way etcd
+   * does it.
+   */
   Optional<Bytes> hash(TemporaryEtcdRunner scratches, Path workDir) throws E2dException {
     if (name.isEmpty()) {
       return Optional.empty();

@@ -38,10 +38,10 @@ final class PreparedData {
       requireComplete(from);
       requireFree();
       Files.createDirectories(files.dataDir(), Permissions.OWNER_DIRECTORY);
-      // Checks that both can be made durable before anything moves.
+      // Check that both directories can be synced before anything is moved.
       DurableFile.sync(from);
       DurableFile.sync(files.dataDir());
-      // An older etcd may start on the new data: the version of the previous one no longer matters.
+      // Forget the last start, because an older etcd may start on the new data.
       if (Files.deleteIfExists(files.etcdLaunch())) {
         DurableFile.sync(files.home());
       }

@@ -35,9 +35,8 @@ final class RestoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates a directory, after it has ended and deleted what earlier restores to the same target
-   * left behind: a killed e2d process leaves its directory, and perhaps a tool that still writes to
-   * it.
+   * Creates a directory, after cleaning up earlier restores to the same target: a killed e2d
+   * process leaves its directory behind, and perhaps a tool that still writes to it.
    *
    * @param into the target; its parent is created if missing
    */
@@ -57,9 +56,10 @@ final class RestoreDirectory implements AutoCloseable {
   }
 
   /**
-   * Ends and deletes what interrupted restores to a target have left.
+   * Kills the processes and deletes the directories that interrupted restores to a target have left
+   * behind.
    *
-   * @throws IOException if something of it remains
+   * @throws IOException if any of them remains
    */
   static void tidy(Path into) throws IOException {
     Pattern ours = Pattern.compile(Pattern.quote(into.getFileName() + MARK) + "[0-9a-f]{16}");

@@ -13,9 +13,9 @@ import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 
 /**
- * The program that turns a database into member data: etcdutl, or etcdctl for etcd versions without
- * it. It must have etcd's own version, because a newer one writes what an older etcd cannot read.
- * So it is only searched for beside the etcd that will run on the data.
+ * The binary that turns a database into member data: etcdutl, or etcdctl for etcd versions without
+ * it. It must have the same version as etcd, because a newer tool writes data that an older etcd
+ * cannot read. So it is only looked for in the directory of the etcd that will run on the data.
  *
  * @param path absolute
  */

@@ -20,7 +20,7 @@ final class StorageVersion {
 
   private StorageVersion() {}
 
-  /** Returns that of a database; empty if it has none. */
+  /** Returns the storage version of a database; empty if it has none. */
   static String of(Path database) throws E2dException {
     try (BoltFile file = BoltFile.open(database)) {
       Optional<BoltBucket> meta = file.root().bucket("meta");
@@ -35,7 +35,10 @@ final class StorageVersion {
     }
   }
 
-  /** The backup is good, so the error is none for which an older one would be restored. */
+  /**
+   * Fails if etcd cannot run this storage version. The backup is intact, so the error is not one
+   * that causes a fallback to an older backup.
+   */
   static void requireSupported(BinaryLocator etcd, String storage) throws E2dException {
     EtcdBinary own = etcd.locate(storage);
     if (own.version().atLeast(3, 6)) {

@@ -17,9 +17,9 @@ final class TemporaryEtcdHandle implements TemporaryEtcd {
   private boolean closed;
 
   /**
-   * Creates it without a process.
+   * Creates a handle without a process.
    *
-   * @param gone called once when nothing is left
+   * @param gone called once, when the process and the files are gone
    */
   TemporaryEtcdHandle(TemporaryFiles files, Runnable gone) {
     this.files = files;
@@ -30,7 +30,7 @@ final class TemporaryEtcdHandle implements TemporaryEtcd {
     return files;
   }
 
-  /** Takes ownership of the process, which replaces one that has ended. */
+  /** Takes ownership of the process, which replaces one that has exited. */
   synchronized void attach(TemporaryEtcdProcess started) throws IOException {
     if (closed) {
       started.end();

@@ -19,15 +19,18 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
- * An etcd of one member on loopback that accepts only this process, no other user of the machine.
- * It ends with a Ctrl-C to e2d, and by {@link #end}.
+ * A single-member etcd on loopback that accepts only this process, and no other user of the
+ * machine. It is stopped by a Ctrl-C to e2d, and by {@link #end}.
  */
 final class TemporaryEtcdProcess {
   static final String NAME = "scratch";
   private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 50;
 
-  /** The pause between health checks grows, so that answering them does not look like work. */
+  /**
+   * The pause between health checks grows, so that the watchdog does not mistake answering them for
+   * work.
+   */
   private static final long POLL_GROWTH = 20;
 
   private static final int MAX_CHANGES = 100_000_000;
@@ -48,11 +51,11 @@ final class TemporaryEtcdProcess {
   }
 
   /**
-   * Starts it on existing data.
+   * Starts etcd on existing data.
    *
    * @param etcd the binary, and flags for it
    * @param peerUrl as in the data
-   * @param pem the certificate that it presents, and the only one that it trusts
+   * @param pem the certificate that etcd presents, and the only one that it trusts
    * @param quota maximum size of its database in bytes
    */
   static TemporaryEtcdProcess start(
@@ -129,7 +132,7 @@ final class TemporaryEtcdProcess {
     return process.pid();
   }
 
-  /** Waits until it serves clients; false if it has ended instead. */
+  /** Waits until etcd serves clients; false if it has exited instead. */
   boolean awaitServing() throws InterruptedException {
     long begin = System.nanoTime();
     long pause = POLL_MILLIS;
@@ -143,12 +146,12 @@ final class TemporaryEtcdProcess {
     return false;
   }
 
-  /** Waits a moment, and returns whether it has ended. */
+  /** Waits a moment, and returns whether etcd has exited. */
   boolean endsSoon() throws InterruptedException {
     return process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Why it was ended for doing no work; empty if it was not. */
+  /** Why the watchdog killed etcd for doing no work; empty if it did not. */
   Optional<String> stalled() {
     return watchdog.verdict();
   }
@@ -164,18 +167,21 @@ final class TemporaryEtcdProcess {
     }
   }
 
-  /** Returns the exit code after its end. */
+  /** Returns the exit code, once etcd has exited. */
   int exitCode() {
     return process.exitValue();
   }
 
-  /** Sends SIGTERM, after which etcd writes everything to its database, and waits for its end. */
+  /**
+   * Sends SIGTERM, after which etcd writes everything to its database, and waits until it has
+   * exited.
+   */
   void finish() {
     process.destroy();
     process.onExit().join();
   }
 
-  /** Kills it, because its data is not needed. Returns after its end. */
+  /** Kills etcd, because its data is not needed, and waits until it has exited. */
   void end() {
     process.destroyForcibly();
     process.onExit().join();

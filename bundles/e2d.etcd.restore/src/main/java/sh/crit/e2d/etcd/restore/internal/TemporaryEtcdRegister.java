@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Records for later e2d processes where temporary etcds were, in one file for each with its work
- * directory. The file is written before anything else is created and deleted after everything else.
+ * Records the work directories of temporary etcds for later e2d processes, in one file for each.
+ * The file is written before anything else is created and deleted after everything else.
  */
 final class TemporaryEtcdRegister {
   private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdRegister.class);
@@ -25,7 +25,7 @@ final class TemporaryEtcdRegister {
   private final Path directory;
 
   /**
-   * Creates it.
+   * Creates the register.
    *
    * @param directory of the register, created when first needed
    */
@@ -72,7 +72,8 @@ final class TemporaryEtcdRegister {
   private void remove(Path entry) {
     try {
       String text = Files.readString(entry, StandardCharsets.UTF_8);
-      // e2d was killed between creating and writing the file, so nothing else exists.
+      // If the file is empty, e2d was killed between creating and writing it, so nothing else
+      // exists.
       if (!text.isEmpty()) {
         new TemporaryFiles(Path.of(text)).remove();
         LOGGER.atInfo().addKeyValue("directory", text).log("removed a temporary etcd left behind");

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
 
-/** Runs temporary etcds, and ends those that an earlier e2d process has left. */
+/** Runs temporary etcds, and stops those that an earlier e2d process has left behind. */
 final class TemporaryEtcdRunner implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdRunner.class);
   private static final String OPERATION = "etcd.scratch";
@@ -28,7 +28,7 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     this.register = register;
   }
 
-  /** Ends and removes what earlier e2d processes have left. */
+  /** Stops and removes the temporary etcds that earlier e2d processes have left behind. */
   synchronized void tidy() {
     register.tidy(running.keySet());
   }
@@ -46,7 +46,10 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     return temporary;
   }
 
-  /** Returns a temporary etcd that has applied a backlog to a copy of a database, and has ended. */
+  /**
+   * Returns a temporary etcd that has applied a backlog to a copy of a database, and has been
+   * stopped.
+   */
   TemporaryEtcdHandle apply(Path database, Backlog backlog, Path workDir) throws E2dException {
     return open(workDir, empty -> start.apply(database, backlog, empty));
   }
@@ -95,7 +98,7 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     tidy();
     boolean inUse = running.values().stream().anyMatch(handle -> handle.files().equals(files));
     if (!inUse) {
-      // An e2d process whose register was lost has left it.
+      // Remove a directory that an e2d process whose register was lost may have left behind.
       files.remove();
     }
     Path entry = register.enter(files.workDir());
@@ -119,7 +122,7 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     running.remove(entry);
   }
 
-  /** Ends the running temporary etcds. */
+  /** Stops the running temporary etcds. */
   @Override
   public void close() {
     running.values().forEach(TemporaryEtcdHandle::close);

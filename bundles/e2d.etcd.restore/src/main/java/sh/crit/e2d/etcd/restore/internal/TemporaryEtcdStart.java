@@ -30,9 +30,9 @@ final class TemporaryEtcdStart {
   private static final long SMALLEST_QUOTA = 8L << 30;
 
   /**
-   * etcd derives its shortest lease and the timeout of requests from these. That lease is a minute,
-   * and must be no longer: every restore ends such leases, so initial members agree whatever their
-   * pace.
+   * etcd derives its minimum lease TTL and its request timeout from these flags. That TTL is a
+   * minute, and must not be longer: every restore revokes such leases, so initial members get the
+   * same result whatever their pace.
    */
   private static final List<String> PATIENT =
       List.of("--heartbeat-interval=4000", "--election-timeout=40000");
@@ -101,8 +101,8 @@ final class TemporaryEtcdStart {
   }
 
   /**
-   * Restores the database, and has etcd apply a backlog to it. That etcd has no quorum, so it ends
-   * no lease and makes no revision of its own.
+   * Restores the database, and has etcd apply a backlog to it. That etcd has no quorum, so it
+   * expires no lease and creates no revision of its own.
    */
   void apply(Path database, Backlog backlog, TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {
@@ -139,7 +139,7 @@ final class TemporaryEtcdStart {
     process.end();
   }
 
-  /** Unless keys change, etcd 3.4 writes how far it has come only when it makes a snapshot. */
+  /** Unless keys change, etcd 3.4 saves its applied index only when it takes a snapshot. */
   private List<String> applyingCommand(Path database, Path directory)
       throws E2dException, IOException, InterruptedException {
     EtcdBinary binary = etcd.locate(ClusterVersion.of(database));

@@ -70,10 +70,10 @@ record TemporaryFiles(Path workDir) {
   }
 
   /**
-   * Ends the processes that run here and deletes the directory; one without the marker is not
+   * Kills the processes that run here and deletes the directory; one without the marker is not
    * touched.
    *
-   * @throws IOException if something of it remains
+   * @throws IOException if any of it remains
    */
   void remove() throws IOException {
     if (!isOurs()) {

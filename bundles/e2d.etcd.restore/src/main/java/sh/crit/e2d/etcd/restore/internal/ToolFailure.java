@@ -24,7 +24,8 @@ final class ToolFailure {
           "file too large");
 
   /**
-   * The tool reports the first ones itself; the others come from a crash while it reads the data.
+   * The tool reports the first of these messages itself; the others come from a crash while it
+   * reads the data.
    */
   private static final List<String> OF_DAMAGE =
       List.of(
@@ -50,7 +51,7 @@ final class ToolFailure {
   /**
    * Returns the failure to report.
    *
-   * @param full returns a message if there is no free space, which the tool may not report
+   * @param full a message if there is no free space, which the tool may not report
    */
   static E2dException of(ToolRun run, Path database, Path into, Optional<String> full) {
     String words = words(run.output());

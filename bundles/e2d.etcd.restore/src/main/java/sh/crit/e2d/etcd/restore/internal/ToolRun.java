@@ -11,11 +11,12 @@ import sh.crit.e2d.common.process.ChildEnvironment;
 /**
  * One run of etcd's tool.
  *
- * <p>Its output is read from a pipe, because on a full disk a file would stay empty. Of a long
- * output the beginning is kept, because a crash starts with its reason and continues with traces.
+ * <p>Its output is read from a pipe, because on a full disk a file would stay empty. Only the
+ * beginning of a long output is kept, because a crash prints its reason first and then stack
+ * traces.
  *
- * @param exitCode above 128: ended by the signal with this number less 128
- * @param output the beginning of what it printed
+ * @param exitCode if above 128, it is 128 plus the number of the signal that killed the tool
+ * @param output the beginning of what the tool printed
  */
 record ToolRun(int exitCode, String output) {
   private static final int KEPT_BYTES = 64 * 1024;
@@ -27,18 +28,17 @@ record ToolRun(int exitCode, String output) {
     return exitCode == 0;
   }
 
-  /** Whether a signal ended it. */
+  /** Whether a signal killed the tool. */
   boolean killed() {
     return exitCode > SIGNALLED;
   }
 
   /**
-   * Runs the tool to its end, or until it stops working. The started process never outlives this
-   * call.
+   * Runs the tool until it exits or stalls. The started process never outlives this call.
    *
    * @param directory its working directory
    * @throws IOException if it cannot be executed
-   * @throws InterruptedException if the thread was interrupted; the process has been ended
+   * @throws InterruptedException if the thread was interrupted; the process has been killed
    */
   static ToolRun of(List<String> command, Path directory) throws IOException, InterruptedException {
     ProcessBuilder builder =
@@ -73,8 +73,8 @@ record ToolRun(int exitCode, String output) {
   }
 
   /**
-   * Waits for the end despite interrupts, because the process must not write to files that are
-   * about to be deleted.
+   * Kills the process and waits for its exit despite interrupts, because it must not write to files
+   * that are about to be deleted.
    */
   private static void end(Process process) {
     process.destroyForcibly();

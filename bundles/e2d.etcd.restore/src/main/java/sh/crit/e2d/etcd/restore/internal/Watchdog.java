@@ -10,11 +10,11 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.process.ProcessWork;
 
 /**
- * Ends a process that has stopped working. How long its work takes depends on the size of the
- * database and on the disk, so no fixed time would do.
+ * Kills a process that has stopped making progress. A fixed timeout would not do, because the time
+ * that its work takes depends on the size of the database and on the disk.
  */
 final class Watchdog {
-  /** How long a process may do nothing. It is ended before twice that time is over. */
+  /** How long a process may be idle. It is killed before twice that time has passed. */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private static final Logger LOGGER = LoggerFactory.getLogger(Watchdog.class);
@@ -22,7 +22,10 @@ final class Watchdog {
   /** An etcd without work needs less than a thirtieth of a CPU, for its timers. */
   private static final int IDLE_SHARE = 30;
 
-  /** It also writes less than this in a second, for its log and to answer health checks. */
+  /**
+   * An idle etcd also writes fewer bytes per second than this, for its log and to answer health
+   * checks.
+   */
   private static final long IDLE_BYTES = 2048;
 
   private final Process process;
@@ -36,14 +39,14 @@ final class Watchdog {
     this.work = new ProcessWork(process.toHandle(), ProcessInfo::bytesWrittenOrReadFromDisk);
   }
 
-  /** Watches a process that has just been started, until it ends. */
+  /** Watches a process that has just been started, until it exits. */
   static Watchdog of(Process process, Duration patience) {
     Watchdog watchdog = new Watchdog(process, patience);
     watchdog.watch();
     return watchdog;
   }
 
-  /** Why it has ended the process; empty if it has not. */
+  /** Why the watchdog killed the process; empty if it did not. */
   Optional<String> verdict() {
     return ended
         ? Optional.of("it made no progress for " + patience.toSeconds() + " s, and was killed")

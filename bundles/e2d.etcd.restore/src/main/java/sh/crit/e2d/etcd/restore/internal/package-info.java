@@ -1,16 +1,16 @@
 /**
- * Makes data of a new cluster from a backup, and serves a backup in a temporary etcd.
+ * Creates the data of a new cluster from a backup, and serves a backup in a temporary etcd.
  *
  * <p><b>A restore</b> ({@link MemberRestorer}) uses etcd's own tool with name, initial members and
  * token. So every node that restores the same database with the same initial members and token
  * creates a member of the same new cluster.
  *
  * <ol>
- *   <li>Before the tool runs, the target must be free, and the disk must have space for the
+ *   <li>Before the tool runs, the target must not exist, and the disk must have space for the
  *       database and a fresh log: a full disk would stop the etcd that still uses it. A database
  *       without etcd's hash must have all pages of a bbolt file, because the tool accepts a
  *       truncated one.
- *   <li>The tool writes to a directory of its own beside the target ({@link RestoreDirectory}).
+ *   <li>The tool writes to a separate directory next to the target ({@link RestoreDirectory}).
  *   <li>Alarms are removed from the data. With a restored NOSPACE alarm etcd would refuse every
  *       write.
  *   <li>Everything is synced, then renamed to the target, which is either complete or missing.
@@ -19,14 +19,15 @@
  * <p>What a failed or killed restore leaves behind is deleted at once, or by the next restore to
  * the same place.
  *
- * <p><b>Leases age in a backup.</b> One that has expired since must not come back, or a lock could
- * have two holders. {@link LeaseExpiry} revokes them in a temporary etcd. All initial members do so
- * separately and end with the same revisions.
+ * <p><b>Leases age in a backup.</b> A lease that has expired since must not come back, or a lock
+ * could have two holders. {@link LeaseExpiry} revokes such leases in a temporary etcd. All initial
+ * members do so separately and end with the same revisions.
  *
  * <p><b>A temporary etcd</b> ({@link TemporaryEtcdRunner}) serves the decrypted content of a backup
  * on loopback, which every user of the machine can reach. So it requires a certificate that only
- * this e2d process has. The certificate names the user {@code root}, for databases with etcd's
- * authentication enabled. Closing it deletes everything. {@link TemporaryEtcdRegister} finds what a
- * killed e2d process left, and ends it at the next start.
+ * this e2d process has. The certificate is for the user {@code root}, for databases with etcd's
+ * authentication enabled. Closing the temporary etcd deletes everything. {@link
+ * TemporaryEtcdRegister} finds what a killed e2d process left behind, and removes it at the next
+ * start.
  */
 package sh.crit.e2d.etcd.restore.internal;

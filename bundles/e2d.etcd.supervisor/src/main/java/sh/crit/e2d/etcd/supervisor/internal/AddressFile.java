@@ -13,7 +13,10 @@ import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 record AddressFile(EtcdSettings settings) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AddressFile.class);
 
-  /** Why clients cannot reach the running etcd at the address that it tells them. */
+  /**
+   * Returns how the address has changed, if clients cannot reach the running etcd at the address
+   * that it advertises.
+   */
   Optional<String> change() throws IOException {
     String now = settings.advertisePeer().host();
     Path file = settings.files().address();
@@ -24,7 +27,7 @@ record AddressFile(EtcdSettings settings) {
         : Optional.empty();
   }
 
-  /** Without {@code host}, the next start tells others the same address again. */
+  /** Records the address, so that the next start advertises it again if {@code host} is not set. */
   void save(String address) {
     Path file = settings.files().address();
     try {

@@ -26,7 +26,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Keeps etcd off the data of another etcd until the operator has confirmed its {@link
+ * Prevents a start of etcd on the data of another etcd until the operator has confirmed the {@link
  * AdoptionPlan}.
  */
 final class Adoption {
@@ -84,7 +84,7 @@ final class Adoption {
     }
   }
 
-  /** The last start was on other data, and must not choose the version for this data. */
+  /** The last start was on other data, and must not determine the etcd version for this data. */
   private void forgetLastStart() throws E2dException {
     try {
       Files.deleteIfExists(files.etcdLaunch());
@@ -154,7 +154,7 @@ final class Adoption {
     return plan().filter(AdoptionPlan::exceedsQuota).map(plan -> List.of(plan.quotaFlag()));
   }
 
-  /** Called before a start leaves files, which would make foreign data look like e2d's. */
+  /** Called before a start creates its files, which would make foreign data look like e2d's. */
   void beforeStart(EtcdLaunch.Mode mode) throws E2dException {
     if (origin.isForeign() || mode == EtcdLaunch.Mode.FOUND) {
       keepHistory(mode.continues());
@@ -179,7 +179,10 @@ final class Adoption {
     }
   }
 
-  /** The same before e2d records a running etcd that somebody else may have started. */
+  /**
+   * Keeps foreign data recognizable as foreign. Also called before e2d records a running etcd that
+   * somebody else may have started.
+   */
   void keepForeign() {
     if (origin.isForeign()) {
       origin.expectMarker();

@@ -12,9 +12,9 @@ import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Decides how many entries of its log etcd keeps in memory for a member that is away. One that
- * misses more gets a copy of the leader's whole file, with all its free space. etcd 3.5 keeps up to
- * 100,000, but later versions keep only 5,000.
+ * Decides how many log entries etcd keeps in memory for a member that is down. A member that misses
+ * more gets a copy of the leader's whole database file, including its free space. etcd 3.5 keeps up
+ * to 100,000, but later versions keep only 5,000.
  */
 final class CatchUpEntries {
   private static final String NAME = "snapshot-catchup-entries=";
@@ -22,7 +22,10 @@ final class CatchUpEntries {
   private static final long LEAST = 5_000;
   private static final long MOST = 100_000;
 
-  /** A member is away for as long as its database is large. This allows 500 writes a second. */
+  /**
+   * A member's downtime grows with the size of its database. One entry for this many bytes of quota
+   * allows 500 writes a second.
+   */
   private static final long QUOTA_PER_ENTRY = 64 << 10;
 
   private static final long ASSUMED_ENTRY_BYTES = 8 << 10;
@@ -46,7 +49,7 @@ final class CatchUpEntries {
 
   /**
    * Asks for a restart if the entries have turned out so large that etcd holds a third of the
-   * memory. Each such restart halves their number at least, so it is not repeated for ever.
+   * memory. Each such restart at least halves their number, so restarts do not repeat forever.
    */
   static Optional<String> excess(long pid, EtcdSettings settings, LongSupplier memory) {
     long entryBytes = LogUse.entryBytes(settings.files());

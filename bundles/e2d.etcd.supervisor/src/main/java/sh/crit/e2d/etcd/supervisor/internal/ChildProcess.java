@@ -13,7 +13,7 @@ import sh.crit.e2d.common.process.ProcessInfo;
  * e2d process started can only be observed.
  */
 final class ChildProcess {
-  /** A killed process ends at once, unless its disk hangs. */
+  /** A killed process exits at once, unless its disk hangs. */
   static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String NAME_FLAG = "--name=";
@@ -73,8 +73,8 @@ final class ChildProcess {
   }
 
   /**
-   * Waits for the end; returns whether the process has ended. The end of a child of this process
-   * wakes the waiting thread; for any other it has to look.
+   * Waits for the process to exit; returns whether it has. The exit of a child of this process
+   * wakes the waiting thread; any other process is polled.
    */
   boolean awaitEnd(Duration timeout) throws InterruptedException {
     if (own.isPresent()) {
@@ -91,7 +91,10 @@ final class ChildProcess {
     return !alive();
   }
 
-  /** Returns the exit code of an own child that has ended; that of other processes is unknown. */
+  /**
+   * Returns the exit code of a process that this e2d process started and that has exited; that of
+   * other processes is unknown.
+   */
   OptionalInt exitCode() {
     return own.filter(process -> !process.isAlive())
         .map(process -> OptionalInt.of(process.exitValue()))
@@ -103,7 +106,9 @@ final class ChildProcess {
     return handle.destroy();
   }
 
-  /** Sends SIGTERM, and SIGKILL if it does not end in time; returns whether it has ended. */
+  /**
+   * Sends SIGTERM, and SIGKILL if the process does not exit in time; returns whether it has exited.
+   */
   boolean end(Duration timeout, Duration killTimeout) throws InterruptedException {
     terminate();
     if (awaitEnd(timeout)) {
@@ -114,8 +119,8 @@ final class ChildProcess {
   }
 
   /**
-   * Sends SIGQUIT, at which etcd prints its stacks and ends, and SIGCONT in case it is suspended.
-   * Returns whether they may have been sent.
+   * Sends SIGQUIT, at which etcd prints its stacks and exits, and SIGCONT in case it is suspended.
+   * Returns whether the signals may have been sent.
    */
   boolean quit() throws InterruptedException {
     return signal("kill -s QUIT $0; kill -s CONT $0", KILL_TIMEOUT);
@@ -128,7 +133,10 @@ final class ChildProcess {
         time.plus(KILL_TIMEOUT));
   }
 
-  /** Java cannot send these signals itself. The shell goes on if this process ends. */
+  /**
+   * Uses a shell, because Java cannot send these signals. The shell continues if this process
+   * exits.
+   */
   private boolean signal(String script, Duration timeout) throws InterruptedException {
     if (!alive()) {
       return false;

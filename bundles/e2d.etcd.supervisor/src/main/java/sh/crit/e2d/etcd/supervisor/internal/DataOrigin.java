@@ -15,9 +15,10 @@ import sh.crit.e2d.etcd.internal.binary.KeptVersion;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Tells the data that e2d has run from that of another etcd. A marker file in the member directory
- * travels with the data. Data of earlier releases has none, and neither has a member that is just
- * being created, so the node's files of previous starts count unless the node expects a marker.
+ * Distinguishes data that e2d has run from that of another etcd. A marker file in the member
+ * directory moves with the data. Data of earlier releases has no marker, nor has a member that is
+ * being created. So the node's files from previous starts also count as proof, unless the node
+ * expects a marker.
  */
 record DataOrigin(NodeFiles files) {
   private static final Logger LOGGER = LoggerFactory.getLogger(DataOrigin.class);
@@ -63,7 +64,7 @@ record DataOrigin(NodeFiles files) {
     }
   }
 
-  /** Marks the present data as e2d's. No start depends on that. */
+  /** Marks the current data as e2d's. A failure to do so does not prevent a start. */
   void mark() {
     if (create(marker())) {
       expectMarker();

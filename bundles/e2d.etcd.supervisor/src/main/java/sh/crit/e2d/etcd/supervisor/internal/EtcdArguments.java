@@ -58,8 +58,8 @@ final class EtcdArguments {
 
   /**
    * A restart also passes the initial state, although etcd ignores it when it finds its log.
-   * Without this flag, an etcd whose log is lost would bootstrap a new cluster beside its old one.
-   * With it, such an etcd refuses to start.
+   * Without this flag, an etcd whose log is lost would bootstrap a new cluster alongside its old
+   * one. With it, such an etcd refuses to start.
    */
   private static List<String> cluster(EtcdLaunch launch) {
     List<String> flags = new ArrayList<>();
@@ -94,7 +94,10 @@ final class EtcdArguments {
     return version.atLeast(3, 5) ? List.of() : List.of("--pre-vote=true");
   }
 
-  /** etcd's gateway for JSON calls etcd itself, by default with the server certificate. */
+  /**
+   * etcd's JSON gateway is a client of etcd, by default with the server certificate. It gets the
+   * peer certificate if that one is only for servers.
+   */
   private static List<String> gateway(EtcdVersion version, EtcdSettings settings) {
     TlsFiles peer = settings.peer();
     return version.atLeast(3, 5)

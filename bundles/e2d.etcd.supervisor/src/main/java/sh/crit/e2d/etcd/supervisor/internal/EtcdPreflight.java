@@ -21,7 +21,7 @@ import sh.crit.e2d.etcd.internal.binary.ListenUrl;
 import sh.crit.e2d.etcd.internal.binary.PeerNames;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Checks the conditions for a start of etcd, so that messages can name the problem. */
+/** Checks the conditions for a start of etcd, so that error messages can state the problem. */
 final class EtcdPreflight {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdPreflight.class);
   private static final String OPERATION = "etcd.start";

@@ -73,7 +73,7 @@ public final class EtcdProcessComponent {
     configuration.close();
   }
 
-  /** Waits for the files, without which etcd would end at once. */
+  /** Waits for the certificate files, without which etcd would exit at once. */
   private void awaitCertificates() throws E2dException {
     NodeCertificates issuer;
     try {

@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 
 /** The file from which the next e2d process learns which process is the node's etcd. */
 final class EtcdRecord {
-  /** More than a record needs, and a whole block. */
+  /** The size of the probe file: a whole block, which is more than a record needs. */
   private static final int PROBE_BYTES = 4096;
 
   private final NodeFiles files;
@@ -44,7 +44,7 @@ final class EtcdRecord {
   }
 
   /**
-   * Records a process that was just started, unless it has already ended.
+   * Records a process that was just started, unless it has already exited.
    *
    * @throws E2dException STORAGE_UNUSABLE naming file and cause
    */

@@ -13,11 +13,14 @@ import sh.crit.e2d.etcd.internal.binary.EtcdSelector;
 import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Makes a recorded process of an operation to start etcd. It serves one start at a time. */
+/**
+ * Starts etcd as a launch request specifies, and records the process. It handles one start at a
+ * time.
+ */
 final class EtcdStarter {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdStarter.class);
 
-  /** For a process that was just started and has no data yet. */
+  /** How long to wait for the exit of a process that was just started and has no data yet. */
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
   private final EtcdSettings settings;
@@ -52,7 +55,7 @@ final class EtcdStarter {
             (dir, size) -> space.mustSufficeForCopy("a copy of the end of etcd's log", dir, size));
   }
 
-  /** Checks that etcd can start on this machine, and returns the program to start. */
+  /** Checks that etcd can start on this machine, and returns the binary to start. */
   EtcdBinary check(EtcdLaunch launch) throws E2dException {
     if (launch.mode().continues()) {
       binaryManager.checkAdoption();
@@ -110,7 +113,10 @@ final class EtcdStarter {
     return new Started(child, line);
   }
 
-  /** Without a record, commands and the next e2d process may not find etcd. */
+  /**
+   * Stops etcd if it cannot be recorded, because commands and the next e2d process might not find
+   * it.
+   */
   private void recordOrEnd(ChildProcess child) throws E2dException {
     try {
       record.write(child.pid());

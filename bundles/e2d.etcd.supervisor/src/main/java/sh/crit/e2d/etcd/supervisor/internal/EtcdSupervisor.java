@@ -31,12 +31,12 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
- * Keeps the state of the one etcd of this node, from its start or adoption to its end. An {@link
- * EtcdStarter} starts the process, and a {@link ProcessMonitor} follows it.
+ * Keeps the state of this node's etcd, from its start or adoption to its exit. An {@link
+ * EtcdStarter} starts the process, and a {@link ProcessMonitor} monitors it.
  *
  * <p>A lock prevents {@link #start} and {@link #stop} from running at the same time. The state is
  * replaced as a whole, and read without the lock. Two threads replace it, never at the same time:
- * the one that starts etcd, and the one that monitors the process until its end.
+ * the one that starts etcd, and the one that monitors the process until it exits.
  */
 final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSupervisor.class);
@@ -66,7 +66,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
    * @param clock monotonic, in nanoseconds
    * @param preparation awaited before each start
    * @param restart how the next e2d process starts etcd
-   * @throws E2dException STORAGE_UNUSABLE when there is one and its log cannot be read
+   * @throws E2dException STORAGE_UNUSABLE when an etcd is running and its log cannot be read
    */
   EtcdSupervisor(
       EtcdSettings settings,
@@ -200,7 +200,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
     if (binaryManager.difference().wanted().stream()
         .anyMatch(line -> line.matches("(with(out)? --|etcd\\.binary: |with the address ).*"))) {
-      // The next start must get the new flags, which may fix what keeps etcd from being restarted.
+      // Do not save the old command line: the next start must get the new flags, which may fix what
+      // prevents a restart of etcd.
       restart.delete();
     } else if (binary.isPresent() && process.isPresent()) {
       restart.write(
@@ -321,8 +322,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   }
 
   /**
-   * An etcd that serves is not stopped when its record cannot be written, because it was found
-   * without one.
+   * Only warns if the record cannot be written: the running etcd was found without one, so it need
+   * not be stopped.
    */
   private void renew(long pid) {
     try {
@@ -359,14 +360,17 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     }
   }
 
-  /** Called again after a failure, when the next etcd may run already. */
+  /**
+   * Handles the exit of etcd. It is called again if it fails, and the next etcd may be running by
+   * then.
+   */
   private void ended(long pid, EtcdExit exit) {
     if (state.pid() != pid) {
       return;
     }
     readOnly.close();
     binaryManager.ended(pid, exit);
-    // Before the state allows the next start, which writes a new record.
+    // Delete the record before the state allows the next start, which writes a new one.
     try {
       record.delete();
     } catch (IOException e) {

@@ -19,11 +19,11 @@ final class Launcher {
   }
 
   /**
-   * Executes a command line. Returns when the process has ended or has become etcd.
+   * Executes a command line. Returns when the process has exited or has become etcd.
    *
    * @param commandLine the binary and its arguments, at least one
    * @param directory its working directory
-   * @param log appended to
+   * @param log the file to which its output is appended
    */
   Process execute(List<String> commandLine, Path directory, Path log) throws IOException {
     if (searchPath.find("setsid").isEmpty()) {

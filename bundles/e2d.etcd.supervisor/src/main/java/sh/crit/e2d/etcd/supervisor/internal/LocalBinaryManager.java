@@ -32,7 +32,7 @@ import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Compares the program and settings of the running etcd with those of the next start. */
+/** Compares the binary and settings of the running etcd with those of the next start. */
 final class LocalBinaryManager implements BinaryManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(LocalBinaryManager.class);
 
@@ -48,7 +48,7 @@ final class LocalBinaryManager implements BinaryManager {
   private final Adoption adoption;
   private volatile Optional<String> refusedFlags = Optional.empty();
 
-  /** The last process whose flags were saved, because it has served. */
+  /** The ID of the last process that has served clients and whose flags were therefore saved. */
   private volatile long served;
 
   /**
@@ -116,12 +116,12 @@ final class LocalBinaryManager implements BinaryManager {
     return (was.isPresent() ? was.get().binary() : selector.next()).version();
   }
 
-  /** Returns the program that runs; empty if none runs or this is unknown. */
+  /** Returns the binary of the running etcd; empty if none runs or this is unknown. */
   Optional<EtcdBinary> binary() {
     return record().map(LaunchRecord::binary);
   }
 
-  /** Returns with what the running etcd was started; empty if none runs or this is unknown. */
+  /** Returns the launch record of the running etcd; empty if none runs or there is no record. */
   private Optional<LaunchRecord> record() {
     long pid = running.getAsLong();
     return pid == 0 ? Optional.empty() : launch.of(pid);
@@ -138,13 +138,14 @@ final class LocalBinaryManager implements BinaryManager {
     return LaunchRecord.last(settings.files().etcdLaunch());
   }
 
-  /** Records with what a process was started. */
+  /** Records the binary and settings with which a process was started. */
   void started(long pid, EtcdBinary binary, EtcdSettings with) {
     new AddressFile(settings).save(with.advertisePeer().host());
     try {
       LaunchRecord record = LaunchRecord.of(with, binary);
       if (!selector.wanted().path().equals(binary.path())) {
-        // The previous program runs again: the configured one still waits for an operation.
+        // The previous binary runs again. Keep the old value of etcd.binary, so that the configured
+        // binary still counts as a pending change.
         String before = last().map(LaunchRecord::configured).orElse("");
         record = new LaunchRecord(before, binary, record.trust(), record.flags());
       }
@@ -177,10 +178,11 @@ final class LocalBinaryManager implements BinaryManager {
     }
   }
 
-  /** Chooses the flags for a start, before that replaces the record of the last one. */
+  /** Chooses the flags for a start, before the start replaces the record of the last one. */
   void chooseFlags(EtcdBinary binary, EtcdLaunch.Mode mode) throws E2dException {
     if (mode == EtcdLaunch.Mode.FOUND) {
-      // Nobody depends on a new cluster yet, and its flags decide its version.
+      // A new cluster must accept all configured flags: nobody depends on it yet, and its flags
+      // decide its version.
       choice.requireConfigured(binary);
     }
     WorkingFlags.of(settings.files()).ifPresent(last -> last.save(settings.files()));
@@ -224,7 +226,10 @@ final class LocalBinaryManager implements BinaryManager {
         launch.of(pid).map(LaunchRecord::additionalFlags).orElse(settings.flags()));
   }
 
-  /** Lets the next start learn from the end of a process. */
+  /**
+   * Records the exit of a process, so that the next start can choose other flags if it never
+   * served.
+   */
   void ended(long pid, EtcdExit exit) {
     RunningFlags.end(settings.files());
     if (served != pid) {
@@ -232,16 +237,16 @@ final class LocalBinaryManager implements BinaryManager {
     }
   }
 
-  /** Returns with what an etcd is started without data. */
+  /** Returns the settings for a start without data. */
   EtcdSettings settingsFor(EtcdBinary binary) throws E2dException {
     return settings.withFlags(choice.require(binary));
   }
 
   /**
-   * Returns with what etcd is started on existing data. If there were never certificates, the data
+   * Returns the settings for a start on existing data. If there were never certificates, the data
    * need not be read.
    *
-   * @throws E2dException BAD_CONFIGURATION when the members could no longer reach it
+   * @throws E2dException BAD_CONFIGURATION when the other members could no longer reach this one
    */
   EtcdSettings settingsForData(EtcdBinary binary) throws E2dException {
     boolean never =
@@ -272,7 +277,7 @@ final class LocalBinaryManager implements BinaryManager {
 
       Optional<EtcdSelector.Replacement> instead = selector.replacement();
       EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
-      // A refusal is no reason to restart an etcd that runs, least of all with fewer flags.
+      // Refused flags are no reason to restart a running etcd, least of all with fewer flags.
       boolean refused = choice.known(wanted).flatMap(FlagChoice.Verdict::warning).isPresent();
       List<String> flags = refused ? was.get().additionalFlags() : settings.flags();
       EtcdSettings next = withEnoughQuota(flags, was.map(LaunchRecord::flags));
@@ -293,7 +298,7 @@ final class LocalBinaryManager implements BinaryManager {
               .toList(),
           lines);
     } catch (E2dException e) {
-      // It serves, but would not start again after it ended.
+      // The running etcd serves, but it would not start again after it exits.
       return new Difference(List.of(), List.of(e.getMessage()));
     } catch (IOException e) {
       LOGGER.debug("a file is being replaced; the next round reads it again", e);

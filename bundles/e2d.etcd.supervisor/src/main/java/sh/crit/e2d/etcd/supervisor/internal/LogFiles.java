@@ -24,7 +24,7 @@ final class LogFiles {
   private final long limit;
 
   /**
-   * Creates it.
+   * Creates the set of log files.
    *
    * @param directory created if missing
    * @param limit maximum size of the current file in bytes
@@ -49,8 +49,9 @@ final class LogFiles {
    * copied and then truncated; etcd appends, and so continues at the new end. What etcd writes in
    * the few microseconds between the last check and the truncation is lost.
    *
-   * @param tail keeps the right position; it has read the whole file
-   * @param drain makes it read what was added since
+   * @param tail the reader of the file, which has read all of it and is rewound after the
+   *     truncation
+   * @param drain makes the reader read what was added since
    */
   void bound(LogTail tail, Runnable drain) throws IOException {
     if (tail.position() <= limit) {

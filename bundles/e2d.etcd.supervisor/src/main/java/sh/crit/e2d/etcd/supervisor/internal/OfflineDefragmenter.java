@@ -27,12 +27,12 @@ import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Defragments with etcd's tool, which works on a hard link to the database in a directory of its
- * own. Only this class puts the result in the database's place.
+ * Defragments with etcd's tool, which works on a hard link to the database in a separate directory.
+ * Only this class replaces the database with the result.
  *
- * <p>The tool must not get the member's directory. It releases its lock on the database before it
- * renames the new file. If it outlived e2d, the next etcd would wait for that lock, and then write
- * to a file that has no name any more.
+ * <p>The tool must not get the member's directory, because it releases its lock on the database
+ * before it renames the new file. If it outlived e2d, the next etcd would wait for that lock, and
+ * then write to a file that has been unlinked.
  */
 final class OfflineDefragmenter implements Defragmenter {
   private static final Logger LOGGER = LoggerFactory.getLogger(OfflineDefragmenter.class);
@@ -59,7 +59,7 @@ final class OfflineDefragmenter implements Defragmenter {
     this.space = space;
   }
 
-  /** Beside the database, because that directory may be on a disk of its own. */
+  /** Returns a directory next to the database, because the database may be on a separate disk. */
   private static Path workDirectory(NodeFiles files) {
     return files.member().resolve("snap/defrag");
   }
@@ -69,8 +69,8 @@ final class OfflineDefragmenter implements Defragmenter {
   }
 
   /**
-   * Removes what a defragmentation has left, also one of an e2d process that was killed. Its tool
-   * would keep etcd waiting for the database.
+   * Removes the remains of a defragmentation, also those of an e2d process that was killed. A
+   * leftover tool would keep etcd waiting for the database.
    */
   static void tidy(NodeFiles files) {
     Path work = workDirectory(files);

@@ -10,13 +10,14 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Tells whether certificates of clients may open the members' port, where no role guards anything.
+ * Checks whether client certificates may be accepted on the peer port, where etcd's roles protect
+ * nothing.
  *
- * <p>etcd admits every certificate of the CA there, unless it names other addresses than the
- * caller's, or a flag asks for a certain name.
+ * <p>etcd admits every certificate of the CA there, unless it lists addresses other than the
+ * caller's, or a flag requires a certain name.
  *
- * <p>Certificates of clients can open it if the CA has name constraints, or if etcd.flags turn
- * etcd's check of addresses off. The status warns of both.
+ * <p>Client certificates can be accepted if the CA has name constraints, or if etcd.flags disables
+ * etcd's address check. The status warns of both.
  */
 final class PeerPort {
   private static final Pattern ONLY_MEMBERS =
@@ -32,7 +33,7 @@ final class PeerPort {
   private PeerPort() {}
 
   /**
-   * Returns a warning if they may.
+   * Returns a warning if client certificates may be accepted on the peer port.
    *
    * @param caCert the file with the CAs; empty for none
    * @param flags those with which etcd runs
@@ -64,7 +65,7 @@ final class PeerPort {
     try {
       return PemFile.read(Path.of(caCert)).certificates();
     } catch (IOException | GeneralSecurityException e) {
-      // The status tells of that file already.
+      // The status already reports problems with that file.
       return List.of();
     }
   }

@@ -21,7 +21,7 @@ import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
-/** Keeps the program of the running etcd, so that the node can return to it. */
+/** Keeps the binary of the running etcd, so that the node can roll back to it. */
 record PreviousBinary(
     EtcdSettings settings, StartSpace space, EtcdSelector selector, RunningLaunch launch) {
   private static final Logger LOGGER = LoggerFactory.getLogger(PreviousBinary.class);
@@ -40,7 +40,7 @@ record PreviousBinary(
     return was.isPresent() ? was.get().path() : copy(pid);
   }
 
-  /** Copies a running program whose file was replaced by another minor version. */
+  /** Copies the running binary if its file was replaced by another minor version. */
   void preserve(long pid) throws E2dException {
     Optional<LaunchRecord> record =
         pid == 0 ? Optional.empty() : launch.of(pid).filter(r -> !r.binary().isUnchanged());
@@ -63,7 +63,7 @@ record PreviousBinary(
   }
 
   /**
-   * Copies the program of a running process, whose file the kernel keeps even after its deletion.
+   * Copies the binary of a running process, whose file the kernel keeps even after its deletion.
    *
    * @throws E2dException STORAGE_UNUSABLE; a partial copy is deleted
    */

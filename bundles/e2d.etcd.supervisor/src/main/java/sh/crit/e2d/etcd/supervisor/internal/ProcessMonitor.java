@@ -20,9 +20,9 @@ import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Monitors one etcd process. One thread notices its end and explains it. Another forwards its log
- * and limits the size of the log file, so that a disk which hangs hides no end. The process does
- * not depend on the monitor.
+ * Monitors one etcd process. One thread detects its exit and diagnoses the reason. Another forwards
+ * its log and limits the size of the log file, so that a hanging disk cannot hide an exit. The
+ * process does not depend on the monitor.
  */
 final class ProcessMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(ProcessMonitor.class);
@@ -30,7 +30,10 @@ final class ProcessMonitor {
   /** How often the log is read. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** How long the next of the last lines may take before the end is reported without them. */
+  /**
+   * After an exit, how long to wait for each further log line before the exit is reported without
+   * the rest.
+   */
   private static final Duration LAST_LINES = Duration.ofSeconds(5);
 
   /**
@@ -39,10 +42,13 @@ final class ProcessMonitor {
    */
   private static final Logger ETCD = LoggerFactory.getLogger("etcd");
 
-  /** Fields repeat what any client has sent, such as the server name of a rejected connection. */
+  /**
+   * Characters to remove from fields, which repeat what any client has sent, such as the server
+   * name of a rejected connection.
+   */
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
-  /** etcd logs it as an error that its own stop has closed its ports. */
+  /** The errors that etcd logs when its own shutdown closes its ports. */
   private static final Pattern CLOSED_PORT =
       Pattern.compile("(?i)(mux|http): server closed|accept .*: use of closed network connection");
 
@@ -75,10 +81,10 @@ final class ProcessMonitor {
    * @param process the process
    * @param logged gets each new line of the log, on the thread that reads it
    * @param fullDisk returns a message if no space is left on the disk
-   * @param begin called once on the thread, first
+   * @param begin called once, when the monitoring thread starts
    * @param runs called each second while the process runs, on the thread that reads the log
-   * @param end called on the thread when the process has ended, and again if it fails; not after
-   *     {@link #abandon}
+   * @param end called on the monitoring thread when the process has exited, and again if the call
+   *     fails; not after {@link #abandon}
    */
   ProcessMonitor(
       ChildProcess process,
@@ -112,18 +118,21 @@ final class ProcessMonitor {
     return process;
   }
 
-  /** Marks a later end of the process as requested. */
+  /** Marks a later exit of the process as requested. */
   void markStopping() {
     stopping = true;
   }
 
-  /** The same, and leaves the stack dump that follows in the log file, without forwarding it. */
+  /**
+   * Marks a later exit as requested, and leaves the stack dump that follows in the log file,
+   * without forwarding it.
+   */
   void markAborting() {
     stopping = true;
     aborting = true;
   }
 
-  /** Waits until the end was noticed and reported; returns whether it was. */
+  /** Waits until the exit has been detected and reported; returns whether it was. */
   boolean awaitEnd(Duration timeout) throws InterruptedException {
     return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
@@ -191,14 +200,15 @@ final class ProcessMonitor {
             }
           };
       if (replaying) {
-        // An earlier e2d process has forwarded these lines; they are only read to explain the end.
+        // An earlier e2d process has forwarded these lines; they are only read to diagnose an exit.
         reading.turn(this::drain);
         replaying = false;
       }
       for (pause(); !exited && !abandoned; pause()) {
         reading.turn(turn);
       }
-      // The file is only complete now. After the end was reported, it belongs to the next etcd.
+      // The file is only complete after the exit. Once that has been reported, the file belongs to
+      // the next etcd.
       if (exited && ended.getCount() > 0) {
         reading.turn(turn);
         reading.turn(() -> tail.finish(this::take));
@@ -230,7 +240,8 @@ final class ProcessMonitor {
   private void drain() {
     try {
       tail.drain(this::take);
-      // The last lines of the start are written together with the one that ends it.
+      // End the startup phase only after the batch, because its last lines are written together
+      // with the line that says that etcd serves.
       starting = starting && !serving;
     } catch (IOException e) {
       LOGGER
@@ -275,7 +286,7 @@ final class ProcessMonitor {
     event.log(line.message());
   }
 
-  /** At each start etcd warns that it does not know the directory that e2d keeps there. */
+  /** At each start etcd warns about the unknown directory that e2d keeps in the data directory. */
   private static boolean isAboutOurDirectory(LogLine line) {
     return line.message().startsWith("found invalid file") && line.field("filename").equals("e2d");
   }

@@ -59,7 +59,7 @@ final class ReadOnlyPort {
     proxy.ifPresent(ReadOnlyProxy::disconnectRefused);
   }
 
-  /** Whether etcd is read-only. Listens again after a failure. */
+  /** Whether etcd is read-only. Also restarts the proxy if it has failed. */
   synchronized boolean isNeeded() {
     if (privateUrl.isPresent() && proxy.filter(ReadOnlyProxy::isServing).isEmpty()) {
       proxy.ifPresent(ReadOnlyProxy::close);

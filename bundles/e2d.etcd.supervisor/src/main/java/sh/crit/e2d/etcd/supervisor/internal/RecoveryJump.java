@@ -26,16 +26,21 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * Carries out a {@link PendingRecovery} before etcd starts. The end of the log has to be applied
- * with its own revisions, so etcd first runs alone at a port that no client knows.
+ * Carries out a {@link PendingRecovery} before etcd starts. The last log entries must be applied
+ * with their original revisions, so etcd first runs alone on a port that no client knows.
  */
 record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   private static final Logger LOGGER = LoggerFactory.getLogger(RecoveryJump.class);
 
-  /** An etcd that is ended right after its start may not have noted its snapshot in the log. */
+  /**
+   * An etcd that is stopped right after its start may not have recorded its snapshot in the log.
+   */
   private static final int ATTEMPTS = 3;
 
-  /** A restart finishes what a crash has interrupted, if the other members are gone already. */
+  /**
+   * A plain restart also finishes a recovery that a crash has interrupted, if the other members are
+   * already removed.
+   */
   void before(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
     if (!Files.exists(files.pendingRecovery())) {
       return;
@@ -61,8 +66,8 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   }
 
   /**
-   * Ends an etcd that a killed e2d process has left at the private port, and returns whether it
-   * did. If it were adopted, other members could join it before the jump.
+   * Stops an etcd that a killed e2d process has left on the private port, and returns whether it
+   * did. If that etcd were adopted, other members could join it before the revision is raised.
    */
   static boolean endsLeftover(NodeFiles files, ProcessHandle etcd) {
     if (!Files.exists(files.pendingRecovery())
@@ -88,8 +93,8 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   }
 
   /**
-   * Runs etcd until it has a snapshot of a term of its own, and so of its whole log. If that fails,
-   * the start that follows tells why.
+   * Runs etcd until it has written a snapshot in a new term, which therefore covers its whole log.
+   * If that fails, the start that follows reports why.
    */
   private boolean settle(EtcdBinary binary, EtcdLaunch launch, long term)
       throws E2dException, CorruptDataException, InterruptedException {

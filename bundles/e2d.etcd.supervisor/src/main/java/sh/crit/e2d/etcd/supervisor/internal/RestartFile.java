@@ -28,7 +28,10 @@ final class RestartFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestartFile.class);
   private static final String STATE = "--initial-cluster-state=";
 
-  /** Flags of an initial member, of a member that joined, and of one that continued alone. */
+  /**
+   * Flags that apply only to the first start of an initial member, a joining member, or a member
+   * that continues alone.
+   */
   private static final Set<String> OF_FIRST_START =
       Set.of("--initial-cluster", "--initial-cluster-token", "--force-new-cluster");
 
@@ -48,7 +51,10 @@ final class RestartFile {
     this.configuration = configuration;
   }
 
-  /** Differs between instances too, because changed settings of etcd replace this object. */
+  /**
+   * Returns a stamp of the configuration. It also differs between instances, because a change of
+   * etcd's settings replaces this object.
+   */
   int stamp() {
     return System.identityHashCode(this) ^ configuration.get().map(Arrays::hashCode).orElse(0);
   }
@@ -57,7 +63,7 @@ final class RestartFile {
    * Writes the file, unless the next start has to prepare something. The data belongs to this
    * machine from now on.
    *
-   * @param binary the program that runs
+   * @param binary the running binary
    * @param running its command line
    * @param host where other machines reach it
    */
@@ -90,7 +96,7 @@ final class RestartFile {
     return commandLine.stream().noneMatch(w -> w.contains(copies) || w.indexOf('\n') >= 0);
   }
 
-  /** The arguments of the running process, as for a start on its data. */
+  /** Converts the command line of the running process into one for a restart on its data. */
   private static List<String> again(Path binary, List<String> running) {
     List<String> line = new ArrayList<>(List.of(binary.toString()));
     for (String word : running) {
@@ -104,7 +110,8 @@ final class RestartFile {
   }
 
   /**
-   * Dates the file, if there is one, because the log of a quiet etcd does not show that it runs.
+   * Updates the file's modification time, if it exists, because the log of an idle etcd does not
+   * show that it runs.
    */
   void touch() {
     File file = files.etcdRestart().toFile();

@@ -10,8 +10,8 @@ import java.util.Optional;
 import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 
 /**
- * The {@link LaunchRecord} of the running etcd. It is asked for every few seconds, and read again
- * only for another process or another file. Safe for use by several threads.
+ * Caches the {@link LaunchRecord} of the running etcd. It is requested every few seconds, and read
+ * again only if the process or the file has changed. Thread-safe.
  */
 final class RunningLaunch {
   private final Path file;
@@ -22,7 +22,7 @@ final class RunningLaunch {
     this.file = file;
   }
 
-  /** Returns with what a process was started; empty if unknown. */
+  /** Returns the launch record of a process; empty if unknown. */
   synchronized Optional<LaunchRecord> of(long pid) {
     try {
       BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);

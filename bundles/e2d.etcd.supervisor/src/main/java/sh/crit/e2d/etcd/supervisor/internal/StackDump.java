@@ -10,22 +10,26 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.NumberedFiles;
 
-/** What etcd appends to its log when it is asked to quit. The last few are kept beside the log. */
+/**
+ * The stack dump that etcd appends to its log on SIGQUIT. The last few dumps are kept next to the
+ * log.
+ */
 final class StackDump {
-  /** How long etcd may take to write it. */
+  /** How long etcd may take to write the dump. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Logger LOGGER = LoggerFactory.getLogger(StackDump.class);
 
   /**
-   * Each waiting request has a stack. Those of etcd's own work are older, and mostly come first.
+   * The size limit of a dump. Each waiting request has a stack; those of etcd's own work are older,
+   * and mostly come first.
    */
   private static final long MAX_BYTES = 16L << 20;
 
   private final Path log;
   private final long start;
 
-  /** Notes where the log ends before the dump. */
+  /** Records where the log ends before the dump. */
   StackDump(Path log) {
     this.log = log;
     this.start = log.toFile().length();

@@ -15,10 +15,9 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Checks whether etcd has space to write. If the free space is unknown, etcd is started and finds
- * out by itself.
+ * Checks whether etcd has space to write. If the free space is unknown, etcd is started anyway.
  *
- * <p>On a full disk etcd cannot even log why it ends, so e2d checks.
+ * <p>e2d checks this because on a full disk etcd cannot even log why it exits.
  *
  * <p>A start needs at least 8 MB, or 72 MB on a node that has no data yet.
  */
@@ -53,8 +52,8 @@ final class StartSpace {
   }
 
   /**
-   * As in {@link sh.crit.e2d.etcd.data.internal.CopySpace}; etcd still needs space to run beside
-   * the copy.
+   * As in {@link sh.crit.e2d.etcd.data.internal.CopySpace}; etcd still needs space to run in
+   * addition to the copy.
    */
   void mustSufficeForCopy(String what, Path directory, long size) throws E2dException {
     long bytes = space.at(directory);

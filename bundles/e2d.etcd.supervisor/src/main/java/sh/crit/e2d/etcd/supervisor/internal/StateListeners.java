@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
-/** Those who want to hear when the state of etcd changes. Safe for several threads. */
+/** The listeners for changes of etcd's state. Thread-safe. */
 final class StateListeners {
   private static final Logger LOGGER = LoggerFactory.getLogger(StateListeners.class);
 

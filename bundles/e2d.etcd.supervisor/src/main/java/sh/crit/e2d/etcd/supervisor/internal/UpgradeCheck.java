@@ -16,7 +16,9 @@ import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
-/** Finds what speaks against another minor version of etcd, while the present one still runs. */
+/**
+ * Finds obstacles to a change to another minor version of etcd, while the current one still runs.
+ */
 record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeCheck.class);
   private static final String IGNORES_V2 = "--v2-deprecation=write-only-skip-check";
@@ -57,7 +59,8 @@ record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
                 .formatted(next.version(), KeyNames.quote(key.get())));
       }
     } catch (IOException | CorruptDataException e) {
-      // The running etcd changes these files. It is started again if its successor refuses them.
+      // Only warn, because the running etcd changes these files. It is started again if the new
+      // version refuses them.
       LOGGER.warn("it is unknown whether etcd has v2 API data: {}", e.getMessage());
     }
   }

@@ -25,9 +25,9 @@ import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Has the etcd that ran last write a snapshot of its state, so that its successor need not read the
- * log before it. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that
- * builds before 1.0.0 left there.
+ * Makes the etcd that ran last write a Raft snapshot, so that the new version need not read the log
+ * before it. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that builds
+ * before 1.0.0 left there.
  */
 final class UpgradeSnapshot {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeSnapshot.class);
@@ -36,7 +36,7 @@ final class UpgradeSnapshot {
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /**
-   * At its start etcd does not know yet that the last entries are decided, and its first snapshot
+   * At startup etcd does not know yet that the last entries are committed, so its first snapshot
    * may end before them. The next one includes them.
    */
   private static final int MAX_SNAPSHOTS = 3;
@@ -57,7 +57,10 @@ final class UpgradeSnapshot {
     this.logs = logs;
   }
 
-  /** Does nothing unless it is needed. If it fails, the successor tells why it does not start. */
+  /**
+   * Writes a snapshot only if one is needed. If that fails, the new version reports why it does not
+   * start.
+   */
   void makeFor(EtcdBinary next, EtcdLaunch launch) throws E2dException {
     Optional<EtcdBinary> last =
         LaunchRecord.last(settings.files().etcdLaunch())
@@ -81,9 +84,9 @@ final class UpgradeSnapshot {
   }
 
   /**
-   * Runs this etcd as the member that it is, until it has written a snapshot. It is recorded with
-   * its flags, so that an e2d process that finds it after a crash knows which etcd it is, and
-   * restarts it without them.
+   * Runs this etcd as the existing member until it has written a snapshot. The process is recorded
+   * with its flags, so that an e2d process that finds it after a crash recognizes it, and restarts
+   * it without them.
    */
   void make(EtcdBinary binary, EtcdLaunch launch)
       throws IOException, E2dException, InterruptedException {
@@ -95,7 +98,10 @@ final class UpgradeSnapshot {
     List<String> of(List<String> usual) throws IOException;
   }
 
-  /** The same with other flags, until it has written a wanted snapshot. */
+  /**
+   * Runs etcd with a modified command line, until it has written a snapshot that matches {@code
+   * wanted}.
+   */
   void make(EtcdBinary binary, EtcdLaunch launch, Flags flags, Predicate<Path> wanted)
       throws IOException, E2dException, InterruptedException {
     Set<Path> before = snapshots(wanted);
@@ -121,7 +127,7 @@ final class UpgradeSnapshot {
             "etcd wrote no snapshot, and made no progress for " + STALL.toSeconds() + " s");
       }
     } finally {
-      // It ends only after a snapshot that it has begun is complete.
+      // etcd completes a snapshot that it has begun before it exits.
       ChildProcess.started(process, launch.name()).end(END_TIMEOUT, END_TIMEOUT);
     }
   }

@@ -38,12 +38,12 @@ public final class BinaryLocator {
   private final Map<Path, EtcdBinary> known = new HashMap<>();
 
   /**
-   * Asks no etcd yet.
+   * Runs no binary yet.
    *
    * @param configured the configured binary, empty to search for one
    * @param home the directory of e2d, empty if unknown
-   * @param launchRecord has the version of the etcd that ran last, which need not be asked again:
-   *     that would delay a restart
+   * @param launchRecord has the version of the etcd that ran last, so that a restart is not delayed
+   *     by querying it again
    */
   public BinaryLocator(
       Optional<Path> configured, Optional<Path> home, SearchPath searchPath, Path launchRecord) {
@@ -67,13 +67,13 @@ public final class BinaryLocator {
     return configured.isPresent();
   }
 
-  /** Always returns this file. */
+  /** Returns a locator that always finds this binary. */
   public BinaryLocator of(Path binary) {
     return new BinaryLocator(Optional.of(binary), "", home, searchPath, launchRecord);
   }
 
   /**
-   * Returns the configured etcd, or else the oldest at hand.
+   * Returns the configured etcd, or else the oldest available one.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -82,8 +82,8 @@ public final class BinaryLocator {
   }
 
   /**
-   * Returns the configured etcd, or else the oldest at hand that is not older than a minor version.
-   * If all are older, it is the newest, which the caller may have to refuse.
+   * Returns the configured etcd, or else the oldest available one that is not older than a minor
+   * version. If all are older, it returns the newest, which the caller may have to refuse.
    *
    * @param needed the version of data or of a cluster; empty if it is unknown
    * @throws E2dException ETCD_MISSING
@@ -156,7 +156,7 @@ public final class BinaryLocator {
   /**
    * Returns an etcd that starts on data of a version.
    *
-   * @param what names the data
+   * @param what describes the data, for error messages
    * @throws E2dException ETCD_MISSING
    */
   EtcdBinary forData(String what, String version) throws E2dException {
@@ -188,7 +188,7 @@ public final class BinaryLocator {
     }
   }
 
-  /** Returns at least one, the oldest first. */
+  /** Returns the paths of the candidate binaries: at least one, the oldest first. */
   private List<Path> find() throws E2dException {
     if (configured.isPresent()) {
       Path path = configured.get().toAbsolutePath().normalize();
@@ -223,7 +223,8 @@ public final class BinaryLocator {
             .filter(last -> last.identity().equals(identity))
             .map(EtcdBinary::version)
             .filter(BinaryLocator::isNewEnough);
-    // The program that a script executes may change without the script.
+    // Always query a script, because the binary that it executes may change while the script does
+    // not.
     return recorded.isPresent() && !isScript(path) ? recorded.get() : ask(path);
   }
 
@@ -263,7 +264,7 @@ public final class BinaryLocator {
     return version;
   }
 
-  /** Describes the file, and its origin if the user named it. */
+  /** Describes the file, and the setting that it comes from if the user specified it. */
   private String named(Path path) {
     return configured.isPresent() ? origin + path : "the etcd that was found, " + path + ",";
   }

@@ -33,10 +33,11 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
   }
 
   /**
-   * Returns this program, unless it is too old for data.
+   * Returns this binary, unless it is too old for the data.
    *
-   * @param what names the data
-   * @throws E2dException ETCD_MISSING, for which no data is given up and no older backup restored
+   * @param what describes the data, for the error message
+   * @throws E2dException ETCD_MISSING, which never causes data to be discarded or an older backup
+   *     to be restored
    */
   public EtcdBinary mustRun(String what, String dataVersion) throws E2dException {
     if (Lineage.isLaterLine(dataVersion, version.text())) {
@@ -52,7 +53,10 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
     return this;
   }
 
-  /** The program beside this one that works on data directories: etcdutl, or etcdctl before 3.6. */
+  /**
+   * Returns the tool for data directories that is installed next to this binary: etcdutl, or
+   * etcdctl before 3.6.
+   */
   public Optional<Path> tool() {
     return (version.atLeast(3, 6) ? Stream.of("etcdutl") : Stream.of("etcdutl", "etcdctl"))
         .flatMap(name -> directories().stream().map(directory -> directory.resolve(name)))

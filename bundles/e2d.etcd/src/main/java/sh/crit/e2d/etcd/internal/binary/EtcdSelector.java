@@ -19,13 +19,13 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Selects the etcd to start next: the configured one, or the one that an operation has put in its
- * place. But data that another minor version has written stays with the program that ran last,
- * until an operation says otherwise. Without a configured one, the data or the cluster decides
- * among those that come with e2d.
+ * Selects the etcd to start next: the configured one, or a replacement that an operation has
+ * chosen. But if another minor version has written the data, the binary that ran last is kept until
+ * an operation says otherwise. If no binary is configured, the version of the data or of the
+ * cluster selects among those that come with e2d.
  *
- * <p>The order has a file of its own beside the {@link LaunchRecord}: it must survive when the
- * record is deleted together with the data, and older e2d processes look for it there.
+ * <p>The replacement is stored in its own file next to the {@link LaunchRecord}: it must survive
+ * when that record is deleted together with the data, and older e2d versions look for it there.
  */
 public final class EtcdSelector {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSelector.class);
@@ -41,16 +41,16 @@ public final class EtcdSelector {
   }
 
   /**
-   * A program that is started instead of the configured one.
+   * A binary that is started instead of the configured one.
    *
    * @param binary absolute
-   * @param identity the identity of the binary when the order was given
+   * @param identity the identity of the binary when the replacement was requested
    * @param why one line
    */
   public record Replacement(Path binary, String identity, String why) {}
 
   /**
-   * Returns the configured etcd, or else the one at hand that fits the data.
+   * Returns the configured etcd, or else the available one that fits the data.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -63,7 +63,8 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the etcd that configuration and orders ask for, regardless of the data's version.
+   * Returns the etcd that the configuration and operations ask for, regardless of the data's
+   * version.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -108,7 +109,7 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the program that ran last, if it has kept its minor version and is not the wanted one.
+   * Returns the binary that ran last, if it has kept its minor version and is not the wanted one.
    */
   private Optional<EtcdBinary> last(EtcdBinary wanted) {
     Optional<EtcdBinary> was =
@@ -126,15 +127,15 @@ public final class EtcdSelector {
     }
   }
 
-  /** Returns the program in this file. It is cached, because every round needs its version. */
+  /** Returns the binary at this path. It is cached, because every round needs its version. */
   private EtcdBinary at(Path binary) throws E2dException {
     return others.computeIfAbsent(binary, configured::of).locate();
   }
 
   /**
    * Selects the etcd to start on existing data, and refuses a version that must not follow the one
-   * that wrote the data. That happens when the last program was replaced while no e2d process ran
-   * that could keep a copy.
+   * that wrote the data. That happens when the last binary was replaced while no e2d process was
+   * running to keep a copy.
    *
    * @throws E2dException ETCD_MISSING, PRECONDITION_FAILED
    */
@@ -185,7 +186,7 @@ public final class EtcdSelector {
     return next;
   }
 
-  /** Whether an operation names this file, and the file has not changed since. */
+  /** Whether an operation has chosen this binary, and its file has not changed since. */
   private boolean isOrdered(EtcdBinary next) throws E2dException {
     return replacement()
         .filter(r -> r.binary().equals(next.path()))
@@ -194,9 +195,10 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the program that an operation has put in the place of the configured one, perhaps that
-   * program itself. The order ends when another file is configured, or the configured one changes.
-   * An upgrade outlasts such a change while that file has an earlier minor version.
+   * Returns the binary that an operation has chosen instead of the configured one, which may be
+   * that same binary. The replacement lapses when another file is configured, or the configured
+   * file changes. An upgrade survives a change of that file as long as the file has an earlier
+   * minor version.
    */
   public Optional<Replacement> replacement() throws E2dException {
     Path file = files.etcdInstead();
@@ -230,8 +232,8 @@ public final class EtcdSelector {
   }
 
   /**
-   * Ends an operation for a program that is now selected anyway. It would outlast the data
-   * otherwise, and this node would differ from the others after a restore.
+   * Deletes the replacement if its binary would be selected anyway. Otherwise it would outlast the
+   * data, and this node would differ from the others after a restore.
    */
   public void endNeedlessOrder(EtcdBinary started) throws E2dException, IOException {
     if (!configured.isConfigured()
@@ -242,7 +244,7 @@ public final class EtcdSelector {
   }
 
   /**
-   * Orders another program in the place of the configured one.
+   * Records that another binary is to be started instead of the configured one.
    *
    * @throws E2dException ETCD_MISSING, STORAGE_UNUSABLE
    */

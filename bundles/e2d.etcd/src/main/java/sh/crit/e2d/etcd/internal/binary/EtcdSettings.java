@@ -151,8 +151,8 @@ public record EtcdSettings(
   }
 
   /**
-   * Returns where clients are served, which includes a port without TLS if that is still wanted
-   * beside certificates.
+   * Returns the URLs on which clients are served. They include one without TLS if that is still
+   * wanted although there are certificates.
    */
   public String listenClientUrls() {
     return server.present() && !listenClient.https()
@@ -162,7 +162,7 @@ public record EtcdSettings(
 
   /**
    * Returns the flags with which an etcd that has certificates also serves without TLS. They are
-   * recorded with its other flags, because ending this takes a restart.
+   * recorded with its other flags, because turning this off takes a restart.
    */
   List<String> plaintextFlags() {
     List<String> found = new ArrayList<>();

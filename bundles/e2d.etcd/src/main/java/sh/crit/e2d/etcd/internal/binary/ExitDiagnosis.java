@@ -13,17 +13,17 @@ import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 
 /**
- * Finds the reason for the end of one etcd process in its log. For one thread.
+ * Finds the reason for the exit of one etcd process in its log. Not thread-safe.
  *
- * <p>Only entries that accompany an end count: fatal entries, panics, refused flags. Warnings and
+ * <p>Only entries that accompany an exit count: fatal entries, panics, refused flags. Warnings and
  * errors are normal, and a client may put any word into a message.
  */
 public final class ExitDiagnosis {
   /**
    * A rule.
    *
-   * @param reason why etcd has ended
-   * @param words a pattern for message and error of a line
+   * @param reason why etcd has exited
+   * @param words a pattern for the message and the error of a line
    */
   private record Rule(Reason reason, Pattern words) {
     static Rule of(Reason reason, String words) {
@@ -73,7 +73,7 @@ public final class ExitDiagnosis {
 
   private static final String REMOVED = "the member has been permanently removed from the cluster";
 
-  /** Entries below the level fatal after which etcd ends nevertheless. */
+  /** Entries below the level fatal after which etcd exits nevertheless. */
   private static final Set<String> FATAL_WARNINGS =
       Set.of(
           "failed to verify flags",
@@ -92,7 +92,7 @@ public final class ExitDiagnosis {
   private boolean quit;
 
   /**
-   * Explains the end of an etcd that was not monitored.
+   * Explains the exit of an etcd that was not monitored.
    *
    * @param log everything that this process has written
    * @throws IOException if the log exists and cannot be read
@@ -108,7 +108,7 @@ public final class ExitDiagnosis {
 
   /** Evaluates a line. */
   public void accept(LogLine line) {
-    // The stack dump that follows is no reason, whatever words it contains.
+    // Ignore the stack dump that follows SIGQUIT, whatever words it contains.
     quit |= line.level() == LogLine.Level.RAW && line.message().startsWith("SIGQUIT: ");
     if (quit || line.message().isBlank()) {
       return;
@@ -159,7 +159,7 @@ public final class ExitDiagnosis {
   }
 
   /**
-   * Returns why etcd has ended.
+   * Returns why etcd has exited.
    *
    * @param exitCode empty for an adopted process
    * @param stopped whether we stopped it
@@ -172,7 +172,8 @@ public final class ExitDiagnosis {
     if (stopped) {
       return new EtcdExit(Reason.STOPPED, code, "");
     }
-    // The exit code is usually 0, but serving may fail while the rest is shutting down.
+    // A removed member usually exits with code 0, but ignore the code: serving may fail during the
+    // shutdown.
     if (!removedLine.isEmpty()) {
       return new EtcdExit(Reason.REMOVED, code, removedLine);
     }
@@ -182,7 +183,7 @@ public final class ExitDiagnosis {
     if (quit) {
       return new EtcdExit(Reason.KILLED, code, "received signal quit");
     }
-    // When etcd ends by itself, it logs a panic or a fatal entry.
+    // When etcd exits on its own, it logs a panic or a fatal entry.
     boolean unresponsive = lastFatal.isEmpty() && (code > SIGNALLED || code == -1);
     if (unresponsive && (code > SIGNALLED || !lastSignal.isEmpty())) {
       return new EtcdExit(Reason.KILLED, code, lastSignal);

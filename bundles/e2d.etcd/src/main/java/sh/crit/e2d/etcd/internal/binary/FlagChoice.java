@@ -25,16 +25,16 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * Chooses the flags for an etcd: the configured ones if it accepts them, or else the last ones that
- * worked. If it refuses those too, as another version may, or if there are none, it gets the part
- * that it accepts. Safe for use by several threads.
+ * worked. If it refuses those too, as another version may, or if there are none, it gets the subset
+ * that it accepts. Thread-safe.
  *
  * <p>Refusing a changed configuration file would not be enough, because a reboot, a join or a
- * restore meets it anyway.
+ * restore uses that file anyway.
  */
 public final class FlagChoice {
   private static final Logger LOGGER = LoggerFactory.getLogger(FlagChoice.class);
 
-  /** The ends that a flag can cause. */
+  /** The exit reasons that a flag can cause. */
   private static final Set<Reason> SUSPICIOUS =
       Set.of(Reason.BAD_FLAGS, Reason.PORT_TAKEN, Reason.PERMISSION, Reason.CRASHED);
 
@@ -52,7 +52,8 @@ public final class FlagChoice {
   }
 
   /**
-   * Checks that the etcd which follows a restore will start, while the present one still runs.
+   * Checks that the etcd that is started after a restore will accept its flags, while the current
+   * one still runs.
    *
    * @param storageVersion of the backup, which may need a later etcd; empty if it has none
    * @throws E2dException BAD_CONFIGURATION
@@ -83,7 +84,7 @@ public final class FlagChoice {
    * @throws E2dException BAD_CONFIGURATION if there are none with which it may start
    */
   public List<String> require(EtcdBinary binary) throws E2dException {
-    // The cause may be gone by now.
+    // Forget a verdict that etcd cannot start, because the cause may be gone by now.
     known(binary).filter(last -> last.flags().isEmpty()).ifPresent(last -> verdicts.remove(binary));
     Verdict verdict = verdict(binary);
     return verdict.flags().orElseThrow(() -> error(verdict.warning().orElseThrow()));
@@ -99,12 +100,15 @@ public final class FlagChoice {
     verdicts.put(binary, accepted());
   }
 
-  /** Returns at once. */
+  /** Returns the cached verdict, without running a trial. */
   public Optional<Verdict> known(EtcdBinary binary) {
     return Optional.ofNullable(verdicts.get(binary));
   }
 
-  /** Asks each etcd once, and none that has served with the configured flags. */
+  /**
+   * Runs one trial for each binary, and none for a binary that has served with the configured
+   * flags.
+   */
   public Verdict verdict(EtcdBinary binary) throws E2dException {
     Optional<Verdict> known = known(binary);
     if (known.isPresent()) {
@@ -118,7 +122,9 @@ public final class FlagChoice {
     return accepted();
   }
 
-  /** Asks etcd in any case, because a file or a port that a flag names may have changed. */
+  /**
+   * Ignores the cached verdict, because a file or a port that a flag refers to may have changed.
+   */
   public Verdict tryAgain(EtcdBinary binary) throws E2dException {
     FlagTrial trial = new FlagTrial(settings, binary.path());
     Optional<String> failure = Optional.ofNullable(failures.get(binary));
@@ -163,8 +169,8 @@ public final class FlagChoice {
   }
 
   /**
-   * Learns from a real etcd that has ended before it served, because a trial has neither its data
-   * nor its ports. New flags get the blame, until the previous ones fail too.
+   * Takes into account that a real etcd exited before it served, which a trial may miss because it
+   * has neither the data nor the ports. New flags are blamed, until the previous ones fail too.
    */
   public void endedEarly(EtcdExit exit) {
     if (SUSPICIOUS.contains(exit.reason())) {
@@ -173,8 +179,8 @@ public final class FlagChoice {
   }
 
   /**
-   * Keeps a failure of the configured flags for as long as the etcd runs that was started without
-   * them. Otherwise each update of e2d would restart that etcd to try them again.
+   * Remembers a failure of the configured flags while the etcd that was started without them runs.
+   * Otherwise each update of e2d would restart that etcd to try them again.
    */
   public void runs(long pid, EtcdBinary binary) {
     Path file = settings.files().home().resolve("etcd.refused");
@@ -200,7 +206,8 @@ public final class FlagChoice {
   }
 
   private void blame(LaunchRecord was, EtcdExit exit) {
-    // A member that joins can fail because of the others, before it has a log.
+    // Do not blame flags that have worked, nor those of a member without a log: a joining member
+    // can fail because of the others.
     if (was.additionalFlags().equals(lastWorking())
         || !Files.exists(settings.files().member().resolve("wal"))) {
       failures.remove(was.binary());

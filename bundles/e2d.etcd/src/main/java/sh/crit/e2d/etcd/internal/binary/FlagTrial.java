@@ -17,7 +17,10 @@ import sh.crit.e2d.common.etcd.EtcdTrial;
 public final class FlagTrial {
   private static final Pattern ADDRESS = Pattern.compile("https?://([^,/]*):(\\d{1,5})");
 
-  /** Without these, etcd would admit more clients than it should, or take no writes. */
+  /**
+   * Flags that must not be dropped: without them etcd would admit more clients than it should, or
+   * accept no writes.
+   */
   private static final Pattern ESSENTIAL =
       Pattern.compile("auth|cert|crl|key|cipher|tls|bcrypt|cors|whitelist|quota");
 
@@ -61,7 +64,10 @@ public final class FlagTrial {
         .map(files -> new EtcdTrial.Certificate(Path.of(files.cert()), Path.of(files.key())));
   }
 
-  /** Of a port that the running etcd will release, only the host is tried. */
+  /**
+   * Tries to bind the listen addresses. For a port that the running etcd holds and will release,
+   * only the host is checked.
+   */
   private Optional<String> unusableAddress(List<String> flags) {
     List<String> held =
         RunningFlags.of(settings.files()).orElse(List.of()).stream()

@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The version that restored data starts with, if its cluster was upgraded after the backup. It is a
- * file beside the database, so for etcd that start is an ordinary upgrade. Initial members that
- * choose differently are therefore just a cluster of mixed versions.
+ * The version that restored data starts with, if its cluster was upgraded after the backup. It is
+ * stored in a file next to the database, so for etcd that start is an ordinary upgrade. Initial
+ * members that choose differently are therefore just a cluster of mixed versions.
  */
 public final class KeptVersion {
 
@@ -33,14 +33,18 @@ public final class KeptVersion {
         .orElse("");
   }
 
-  /** Notes a version beside data that no etcd has started on, unless the data has reached it. */
+  /**
+   * Records a version next to data that no etcd has started on, unless the data already has that
+   * version or a later one.
+   */
   public static void write(NodeFiles data, String version) throws E2dException {
     String own = ClusterVersion.of(data.database());
     if (version.isEmpty() || !(own.isEmpty() || Lineage.isLaterLine(version, own))) {
       return;
     }
     try {
-      // etcd raises a cluster's version only by one step, but determines a missing one again.
+      // etcd raises a cluster's version only by one step, but determines a missing one again, so
+      // erase it for a larger step.
       if (!Lineage.isDowngrade(own, List.of(version))) {
         BucketEraser.empty(data.database(), "cluster");
         DurableFile.sync(data.database());
@@ -56,7 +60,7 @@ public final class KeptVersion {
     }
   }
 
-  /** Returns the version of the data, or the noted one if that is later. */
+  /** Returns the version of the data, or the recorded one if that is later. */
   static String orOwn(NodeFiles data) {
     String own = ClusterVersion.of(data.database());
     try {
@@ -67,7 +71,9 @@ public final class KeptVersion {
     }
   }
 
-  /** Deletes the note, because an operation may take the data back to an earlier version. */
+  /**
+   * Deletes the recorded version, because an operation may take the data back to an earlier one.
+   */
   static void forget(NodeFiles data) throws IOException {
     Files.deleteIfExists(file(data));
   }

@@ -19,10 +19,11 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * With what an etcd was started, as far as a restart can change it. One file holds it, for later
- * e2d processes that find the process running, and for the next start on the same data. Older and
- * newer e2d processes share the file. Its lines are process, {@code configured}, path, identity and
- * version of the binary, {@code trust}, and one for each flag.
+ * The binary and settings with which an etcd was started, as far as a restart can change them. The
+ * record is kept in one file, for later e2d processes that find the process running, and for the
+ * next start on the same data. Older and newer e2d versions share the file. Its lines are process,
+ * {@code configured}, path, identity and version of the binary, {@code trust}, and one for each
+ * flag.
  *
  * @param configured the value of {@code etcd.binary}, empty when the binary was searched for
  * @param binary the executed binary
@@ -41,7 +42,7 @@ public record LaunchRecord(
   }
 
   /**
-   * Returns with what an etcd would be started now.
+   * Returns the record that a start of etcd would have now.
    *
    * @throws IOException when the CA file cannot be read, so that this is unknown
    */
@@ -59,14 +60,14 @@ public record LaunchRecord(
             .toList());
   }
 
-  /** Returns with what a process was started; empty if unknown. */
+  /** Returns the record of a process; empty if unknown. */
   public static Optional<LaunchRecord> read(Path file, long pid) {
     return lines(file)
         .filter(lines -> lines.get(0).equals(process(pid)))
         .flatMap(LaunchRecord::parse);
   }
 
-  /** Returns with what the last process was started, whether it still runs or not. */
+  /** Returns the record of the last process, whether it still runs or not. */
   public static Optional<LaunchRecord> last(Path file) {
     return lines(file).flatMap(LaunchRecord::parse);
   }
@@ -125,7 +126,7 @@ public record LaunchRecord(
     List<String> found = new ArrayList<>();
     Path next = now.binary.path();
     if (!binary.identity().equals(now.binary.identity())) {
-      // Removing the key asks for no particular version, so it must not cause an upgrade.
+      // Removing etcd.binary asks for no particular version, so it must not cause an upgrade.
       boolean unasked =
           now.configured.isEmpty() && !binary.version().isSameLine(now.binary.version());
       if (!configured.equals(now.configured) && !unasked) {
@@ -147,7 +148,7 @@ public record LaunchRecord(
     return new BinaryManager.Difference(wanted, found);
   }
 
-  /** Returns those of {@code etcd.flags}. */
+  /** Returns the flags that come from {@code etcd.flags}. */
   public List<String> additionalFlags() {
     return flags.stream().filter(flag -> !TlsFiles.isFlag(flag, flags)).toList();
   }
@@ -185,7 +186,9 @@ public record LaunchRecord(
     }
   }
 
-  /** Early e2d processes recorded only the file's digest. */
+  /**
+   * Compares only the digest of the whole file, because early e2d versions recorded nothing else.
+   */
   private boolean trustsSameFile(LaunchRecord now) {
     return trust.stream().findFirst().equals(now.trust.stream().findFirst());
   }

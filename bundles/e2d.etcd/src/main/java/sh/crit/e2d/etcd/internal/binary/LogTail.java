@@ -26,7 +26,10 @@ public final class LogTail {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private long position;
 
-  /** The rest of a line is left out: it would pass for a panic, and may have a client's words. */
+  /**
+   * Whether the rest of a line is being skipped, because it would pass for a panic and may contain
+   * text from a client.
+   */
   private boolean inMidLine;
 
   /**
@@ -40,7 +43,10 @@ public final class LogTail {
     this.inMidLine = position > 0;
   }
 
-  /** Starts close enough to the end to find the reason for it, however large the file is. */
+  /**
+   * Starts close enough to the end of the file to find the reason for an exit, however large the
+   * file is.
+   */
   public static LogTail ofLastPart(Path file) throws IOException {
     long size = Files.exists(file) ? Files.size(file) : 0;
     return new LogTail(file, Math.max(0, size - LAST_PART));

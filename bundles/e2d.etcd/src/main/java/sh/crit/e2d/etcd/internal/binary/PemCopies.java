@@ -13,9 +13,9 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Copies of the PEM files that etcd could not read: it is a Go program and reads less than this e2d
- * process. Files that it can read have no copy. etcd reads certificates and keys again for each
- * connection, so the copies follow their originals.
+ * Converted copies of the PEM files that etcd could not read, because Go accepts fewer formats than
+ * e2d. Files that etcd can read have no copy. etcd reads certificates and keys again for each
+ * connection, so the copies are kept up to date.
  */
 public final class PemCopies {
   private static final Logger LOGGER = LoggerFactory.getLogger(PemCopies.class);
@@ -23,7 +23,7 @@ public final class PemCopies {
   private final Path directory;
 
   /**
-   * @param directory where the copies lie; created with the first one
+   * @param directory where the copies are stored; created with the first one
    */
   public PemCopies(Path directory) {
     this.directory = directory;
@@ -31,7 +31,7 @@ public final class PemCopies {
 
   /** What etcd reads in a file. */
   private interface Part {
-    /** Its text for Go; empty if the file can stay as it is. */
+    /** Returns the text in a form that Go can read; empty if the file needs no conversion. */
     Optional<String> of(PemFile file) throws GeneralSecurityException;
   }
 
@@ -69,7 +69,7 @@ public final class PemCopies {
         Files.deleteIfExists(copy);
         return original;
       }
-      // A running etcd goes on with its copy, even if the original no longer needs one.
+      // A running etcd keeps using its copy, even if the original no longer needs one.
       String content = text.isPresent() ? text.get() : Files.readString(source, ISO_8859_1);
       if (!Files.exists(copy) || !Files.readString(copy).equals(content)) {
         DurableFile.replace(copy, content);
@@ -77,7 +77,7 @@ public final class PemCopies {
       Files.setPosixFilePermissions(copy, Files.getPosixFilePermissions(source));
       return copy.toString();
     } catch (IOException | GeneralSecurityException e) {
-      // etcd may know better; otherwise its own message tells why it ends.
+      // etcd may be able to read the file; otherwise its own message says why it exits.
       String instead = starts ? "etcd reads it itself" : "etcd continues with its copy";
       LOGGER.warn("{}; {}", e.getMessage(), instead);
       return original;

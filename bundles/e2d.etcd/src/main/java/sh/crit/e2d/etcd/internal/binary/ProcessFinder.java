@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 /**
  * Finds the etcd that already runs on our data directory.
  *
- * <p>Usually the record of its start names it. But an e2d process may die after it has executed
- * etcd and before it has written the record, and a person may have started etcd by hand. So all
- * processes of the machine are searched before etcd counts as not running.
+ * <p>Usually the record of its start identifies it. But an e2d process may die after it has
+ * executed etcd and before it has written the record, and a person may have started etcd by hand.
+ * So all processes of the machine are searched before etcd counts as not running.
  */
 public final class ProcessFinder {
   private static final Logger LOGGER = LoggerFactory.getLogger(ProcessFinder.class);

@@ -77,7 +77,7 @@ public final class ProcessTable {
     return !argument.equals(dataDir) && (argument.equals("etcd") || argument.endsWith("/etcd"));
   }
 
-  /** etcd's other programs take a data directory as well. */
+  /** etcd's other binaries take a data directory as well. */
   private static boolean isTool(String argument) {
     return argument.endsWith("etcdutl") || argument.endsWith("etcdctl");
   }

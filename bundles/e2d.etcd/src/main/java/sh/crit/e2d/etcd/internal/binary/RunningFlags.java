@@ -7,15 +7,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Tells the other bundles for etcd which {@code etcd.flags} are in force, because these may not be
- * the configured ones. It reads no disk, which could hang.
+ * Shares with the other etcd bundles which {@code etcd.flags} are in force, because these may not
+ * be the configured ones. It does not read the disk, which could hang.
  */
 public final class RunningFlags {
   private static final Map<NodeFiles, List<String>> OF_NODE = new ConcurrentHashMap<>();
 
   private RunningFlags() {}
 
-  /** Returns each as {@code --name=value}; empty if the node runs no etcd. */
+  /** Returns each flag as {@code --name=value}; empty if the node runs no etcd. */
   public static Optional<List<String>> of(NodeFiles node) {
     return Optional.ofNullable(OF_NODE.get(node));
   }

@@ -13,7 +13,7 @@ import sh.crit.e2d.common.process.ProgramOutput;
 
 /**
  * Runs a binary with {@code --version}. Time and output are limited, because the binary may be
- * anything, for example one that never ends or never stops printing.
+ * anything, for example one that never exits or never stops printing.
  */
 public final class VersionQuery {
   private static final int MAX_BYTES = 4096;
@@ -25,8 +25,8 @@ public final class VersionQuery {
    * The output of a binary.
    *
    * @param text the beginning of its output, at most a few kilobytes
-   * @param ended whether it ended by itself in time
-   * @param exitCode its exit code, meaningless unless it ended
+   * @param ended whether it exited on its own in time
+   * @param exitCode its exit code, meaningless unless it exited
    */
   record Answer(String text, boolean ended, int exitCode) {
     /** Returns the first line for a message, short and in plain characters. */

@@ -13,13 +13,16 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * The last {@code etcd.flags} that worked on this node. Their file outlasts the data. Its lines are
  * {@code servedBy}, and one for each flag.
  *
- * @param servedBy the identity of the program that has served with them; empty if it is only known
- *     that one was started with them
+ * @param servedBy the identity of the binary that has served with them; empty if it is only known
+ *     that an etcd was started with them
  */
 public record WorkingFlags(String servedBy, List<String> flags) {
   private static final Logger LOGGER = LoggerFactory.getLogger(WorkingFlags.class);
 
-  /** Without the file, which builds before 1.0.0 did not write, those of the last start count. */
+  /**
+   * Reads the flags. Without the file, which builds before 1.0.0 did not write, those of the last
+   * start are used.
+   */
   public static Optional<WorkingFlags> of(NodeFiles files) {
     return read(files)
         .or(() ->
@@ -38,7 +41,9 @@ public record WorkingFlags(String servedBy, List<String> flags) {
     }
   }
 
-  /** Returns whether the file holds them now. No start depends on that. */
+  /**
+   * Saves the flags, and returns whether the file holds them. A failure does not prevent a start.
+   */
   public boolean save(NodeFiles files) {
     try {
       if (!read(files).equals(Optional.of(this))) {

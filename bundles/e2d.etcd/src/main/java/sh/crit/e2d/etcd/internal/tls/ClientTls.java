@@ -73,7 +73,10 @@ public record ClientTls(PemFiles pem, List<String> flags) {
         || listed.contains(suite.replace("POLY1305_SHA256", "POLY1305"));
   }
 
-  /** Nodes call with certificates for servers. Without those, the user agent must tell. */
+  /**
+   * Returns a test of whether the caller is a node, which presents a server certificate. Without
+   * client certificates, the user agent decides.
+   */
   public Predicate<String> nodeCheck(SSLSocket socket, Predicate<String> byAgent)
       throws IOException, GeneralSecurityException {
     if (pem.caCert().isEmpty()) {
@@ -87,7 +90,10 @@ public record ClientTls(PemFiles pem, List<String> flags) {
     return agent -> node;
   }
 
-  /** Helm can only make certificates that are also valid for servers, but they name no host. */
+  /**
+   * Helm can only make client certificates that are also valid for servers, but those contain no
+   * host.
+   */
   private static boolean namesAHost(X509Certificate client) throws GeneralSecurityException {
     var names = client.getSubjectAlternativeNames();
     return names != null && names.stream().anyMatch(name -> !name.get(1).equals("0.0.0.0"));

@@ -30,8 +30,8 @@ public final class OwnEtcds {
   }
 
   /**
-   * All of them share one certificate: a client may still have a connection to an earlier etcd at
-   * the same port.
+   * All these etcds share one certificate, because a client may still have a connection to an
+   * earlier etcd at the same port.
    */
   private static synchronized OwnPair pair() throws IOException {
     if (pair == null) {
@@ -60,7 +60,7 @@ public final class OwnEtcds {
     return PRIVATE_URLS.getOrDefault(url, url);
   }
 
-  /** Ends that use; called when nobody serves at the URL any more. */
+  /** Forgets the files and the redirect of a URL; called when nothing serves there any more. */
   public static void remove(String url) {
     BY_URL.remove(url);
     PRIVATE_URLS.remove(url);

@@ -15,7 +15,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * A certificate with its key for connections from this process to etcds that it runs for itself on
- * 127.0.0.1. Both ends present it and trust nothing else. It names the user {@code root}, who may
+ * 127.0.0.1. Both ends present it and trust nothing else. It is for the user {@code root}, who may
  * do everything in an etcd with authentication.
  *
  * <p>The certificate is encoded here because a standby and a restore need it before etcd starts.
@@ -54,7 +54,10 @@ record OwnPair(String certificate, String key) {
         certify(ROOT, pair), PemFile.block("PRIVATE KEY", pair.getPrivate().getEncoded()));
   }
 
-  /** A certificate for the same key that names another user, issued by that of {@code root}. */
+  /**
+   * Returns a certificate for the same key and the given user, issued by the certificate of {@code
+   * root}.
+   */
   static String certify(String user, KeyPair pair) throws GeneralSecurityException {
     byte[] algorithm = Der.element(Der.SEQUENCE, ECDSA_WITH_SHA256);
     byte[] content = content(user, algorithm, pair.getPublic().getEncoded());

@@ -16,10 +16,10 @@ import sh.crit.e2d.transport.tls.ReloadingKeyManager;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * The PEM files of a client: CA, certificate and key, as the configuration names them.
+ * The configured PEM files of a client: CA, certificate and key.
  *
- * <p>A renewed certificate is used from the next connection on, as in etcd itself; another CA from
- * the next channel on.
+ * <p>A renewed certificate is used from the next connection on, as in etcd itself; a changed CA is
+ * used from the next channel on.
  *
  * @param caCert the CA of the server's certificate; empty for those that Java trusts
  * @param cert the client's certificate, empty for none

@@ -15,22 +15,22 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Warns of the clients whose certificates were rejected lately, with one line for each reason.
+ * Warns of the clients whose certificates were rejected recently, with one line for each reason.
  * Anybody who reaches the port can cause a rejection, so only a few addresses are kept, and a
- * warning repeats nothing but addresses and dates. Safe for several threads.
+ * warning quotes nothing but addresses and dates. Thread-safe.
  *
  * <p>The warnings fail no health check and send no alert. A probe that only opens the port causes
  * none. A standby gives the same warnings, without the dates.
  */
 public final class RejectedClients implements WarningSource {
-  /** Well above the two minutes that gRPC waits at most before it tries again. */
+  /** How long a rejection is reported: well above gRPC's maximum backoff of two minutes. */
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
 
   private static final int MAX_NAMED = 5;
 
   private static final String OF_CLIENT = "rejected connection on client endpoint";
 
-  /** Older etcds, such as 3.4, do not tell on which port they have rejected a connection. */
+  /** Older etcds, such as 3.4, do not log on which port they have rejected a connection. */
   private static final String OF_EITHER = "rejected connection";
 
   private static final Pattern ADDRESS =
@@ -47,7 +47,10 @@ public final class RejectedClients implements WarningSource {
 
   private final LongSupplier clock;
 
-  /** The newest come first. One more is kept than is named, to know that there are others. */
+  /**
+   * The recent rejections, newest first. One more is kept than a warning lists, to know that there
+   * are others.
+   */
   private final Map<RejectionReason, Deque<Rejection>> recent =
       new EnumMap<>(RejectionReason.class);
 
@@ -60,7 +63,7 @@ public final class RejectedClients implements WarningSource {
     this.clock = clock;
   }
 
-  /** Takes any new entry of etcd's log. */
+  /** Records a rejection if a new entry of etcd's log reports one. */
   public void logged(String message, Map<String, String> fields) {
     boolean either = message.equals(OF_EITHER);
     if (!either && !message.equals(OF_CLIENT)) {
@@ -87,7 +90,10 @@ public final class RejectedClients implements WarningSource {
     };
   }
 
-  /** Takes any failed handshake on a client port that the node serves in place of etcd. */
+  /**
+   * Records a failed handshake on a client port that the node serves in place of etcd, if the
+   * certificate was the reason.
+   */
   public void failed(InetAddress client, Exception failure) {
     RejectionReason.ofJava(failure)
         .ifPresent(reason -> add(reason, client.getHostAddress(), false));

@@ -21,7 +21,10 @@ enum RejectionReason {
       "x509: certificate has expired or is not yet valid: current time \\S+ is before ",
       "the certificate is not valid yet",
       "check the clocks of this node and of the machine that issued it"),
-  /** An etcd that was built with an old Go does not tell which end was crossed. */
+  /**
+   * An etcd that was built with an old Go does not say whether the certificate is expired or not
+   * yet valid.
+   */
   OUT_OF_DATE(
       "x509: certificate has expired or is not yet valid",
       "the certificate has expired or is not valid yet",
@@ -81,7 +84,7 @@ enum RejectionReason {
         .findFirst();
   }
 
-  /** The reason why Java has ended a handshake, if that is the client's certificate. */
+  /** The reason why Java has aborted a handshake, if that is the client's certificate. */
   static Optional<RejectionReason> ofJava(Exception failure) {
     if (failure instanceof SSLPeerUnverifiedException) {
       return Optional.of(BARRED);

@@ -9,10 +9,10 @@ import java.util.Optional;
 /**
  * The arguments of a command.
  *
- * @param words without the options
+ * @param words the positional arguments
  * @param json whether to print JSON
  * @param limit maximum number of rows
- * @param namespace empty for the namespace of the appliance's service
+ * @param namespace empty to use the namespace of e2d's database service
  */
 record CommandArguments(List<String> words, boolean json, int limit, Optional<String> namespace) {
   private static final int LIMIT = 20;
@@ -21,8 +21,8 @@ record CommandArguments(List<String> words, boolean json, int limit, Optional<St
   /**
    * Parses the arguments.
    *
-   * @param usage the command with its words, for the error message
-   * @param least minimum number of words
+   * @param usage the command's synopsis, for the error message
+   * @param least minimum number of positional arguments
    */
   static CommandArguments of(String usage, int least, List<?> given) {
     Deque<String> rest = new ArrayDeque<>(given.stream().map(String::valueOf).toList());

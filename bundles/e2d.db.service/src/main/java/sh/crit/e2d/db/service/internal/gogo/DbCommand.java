@@ -20,8 +20,8 @@ abstract class DbCommand implements Function {
   /**
    * Creates a command.
    *
-   * @param usage the command with its words
-   * @param words minimum number of words
+   * @param usage the command's synopsis
+   * @param words minimum number of positional arguments
    */
   DbCommand(E2dbConfig config, String usage, int words) {
     this.config = config;
@@ -50,8 +50,8 @@ abstract class DbCommand implements Function {
   abstract String answer(E2db db, CommandArguments arguments) throws CommandFailure;
 
   /**
-   * Wrong arguments. The shell recognises this type, and uses the exit code for it. Gogo prints
-   * what {@link #toString} returns, in one line.
+   * Wrong arguments. The shell recognises this type and uses the matching exit code. Gogo prints
+   * the result of {@link #toString} on one line.
    */
   static final class BadUsage extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

@@ -44,7 +44,7 @@ final class ClusterRecorder implements AutoCloseable {
    * Starts the thread.
    *
    * @param config the connection; its namespace is ignored
-   * @param context of the framework in which the appliance runs
+   * @param context of the framework in which e2d runs
    */
   ClusterRecorder(E2dbConfig config, BundleContext context) {
     this.config = config.withPassingNamespace(ClusterRecord.NAMESPACE);
@@ -56,14 +56,13 @@ final class ClusterRecorder implements AutoCloseable {
     try {
       cluster.get().ifPresent(this::write);
     } catch (RuntimeException | Error e) {
-      // It tries again in a minute, and nothing in e2d depends on the record.
+      // The write is retried in a minute, and nothing in e2d depends on the record.
       LOG.debug("the cluster's record was not written: {}", e.getMessage());
     }
   }
 
   private void write(ClusterRecord now) {
-    // Connects each time, because most nodes would keep a connection for one row that never
-    // changes.
+    // Connect each time, or most nodes would hold a connection open for one row that never changes.
     try (E2db db = E2db.connect(config)) {
       E2dbTable<ClusterRecord> table = db.table(ClusterRecord.class);
       db.execute(tx -> {
@@ -83,8 +82,8 @@ final class ClusterRecorder implements AutoCloseable {
   }
 
   /**
-   * Reads the cluster of the appliance in the same framework. It is a class of its own, because the
-   * appliance's API may be missing where {@link ClusterRecorder} is loaded.
+   * Reads the cluster of the e2d node in the same framework. It is a separate class, because the
+   * node's API may be missing where {@link ClusterRecorder} is loaded.
    */
   private static final class OwnCluster {
     private final BundleContext context;

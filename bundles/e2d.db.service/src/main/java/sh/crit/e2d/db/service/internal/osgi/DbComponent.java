@@ -25,7 +25,7 @@ import sh.crit.e2d.db.lock.Locks;
 
 /**
  * The database in the node's own cluster. It is created when the service is first used, so that
- * other nodes need neither memory nor connections for it.
+ * nodes that never use it spend neither memory nor connections on it.
  */
 @Component(
     service = E2db.class,
@@ -44,7 +44,7 @@ public final class DbComponent implements E2db {
         isInAppliance() ? Optional.of(new ClusterRecorder(settings, context)) : Optional.empty();
   }
 
-  /** Whether this is e2d's appliance; the bundle also runs in other frameworks. */
+  /** Whether the bundle runs inside e2d; it can also run in other frameworks. */
   private static boolean isInAppliance() {
     try {
       Class.forName(
@@ -137,7 +137,7 @@ public final class DbComponent implements E2db {
     return database.drop(table);
   }
 
-  /** Does nothing, because the service is shared, and ends with its bundle. */
+  /** Does nothing, because the service is shared and is closed when its bundle stops. */
   @Override
   public void close() {}
 }

@@ -20,8 +20,8 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * A transaction that is encoded while it is built, and whose answer is summed up while it is read.
- * As objects, a hundred thousand operations would take a tenfold of that memory.
+ * A transaction that is encoded while it is built, and whose response is summarized while it is
+ * read. As objects, a hundred thousand operations would take ten times the memory.
  */
 final class ChangeRequest {
   private static final MethodDescriptor<ByteString, Answer> METHOD =
@@ -30,7 +30,7 @@ final class ChangeRequest {
   /** Operations are encoded in groups of about this size. */
   private static final int GROUP_BYTES = 64 << 10;
 
-  /** Protobuf merges messages that follow each other. */
+  /** The concatenated groups, which protobuf parses as one merged message. */
   private ByteString encoded = ByteString.EMPTY;
 
   private TxnRequest.Builder group = TxnRequest.newBuilder();
@@ -61,7 +61,7 @@ final class ChangeRequest {
   }
 
   private void grown(int more) {
-    // Each has a tag and a length.
+    // Each element also has a tag and a length.
     bytes += more + 2;
     if (bytes - encoded.size() > GROUP_BYTES) {
       encode();
@@ -74,7 +74,7 @@ final class ChangeRequest {
     bytes = encoded.size();
   }
 
-  /** Its approximate size. */
+  /** The approximate size of the request. */
   long bytes() {
     return bytes;
   }

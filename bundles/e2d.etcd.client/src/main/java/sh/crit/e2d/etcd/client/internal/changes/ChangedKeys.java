@@ -56,7 +56,7 @@ public record ChangedKeys(String url, ChannelPool channels) {
       }
       return true;
     } catch (E2dException e) {
-      // That is the code for a range at a compacted revision.
+      // NOT_FOUND is the code for a range at a compacted revision.
       if (e.code() == ErrorCode.NOT_FOUND) {
         return false;
       }

@@ -32,7 +32,7 @@ public final class ChangesClient implements EtcdChanges {
   }
 
   /**
-   * Connects to nobody yet.
+   * Does not connect yet.
    *
    * @param spool the directory for revisions that are too large for the heap
    */
@@ -98,8 +98,8 @@ public final class ChangesClient implements EtcdChanges {
   }
 
   /**
-   * Revokes leases one after the other, which deletes their keys, in an etcd that has no other
-   * writer. No lease there may expire by itself before.
+   * Revokes leases one at a time, which deletes their keys, in an etcd that has no other writer.
+   * All its leases are kept alive meanwhile, because none may expire first.
    *
    * @param deadline for each call
    * @throws E2dException NOT_FOUND when a lease expired before it was revoked
@@ -116,9 +116,9 @@ public final class ChangesClient implements EtcdChanges {
   }
 
   /**
-   * Like {@link #revoke}, but the keys of each lease move to another one first.
+   * Like {@link #revoke}, but first moves the keys of each lease to another lease.
    *
-   * @param heirs by the IDs of the leases that end
+   * @param heirs the new leases, by the IDs of the leases to revoke
    */
   public void replace(String endpoint, SortedMap<Long, KnownLeases.Lease> heirs, Duration deadline)
       throws E2dException {

@@ -20,14 +20,14 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 
 /**
- * A lease whose revocation makes exactly the changes of a revision. Its keys may lie between
- * others, so that no ranges describe them.
+ * A lease whose revocation makes exactly the changes of a revision. Its keys may be interleaved
+ * with other keys, so that ranges cannot describe them.
  *
  * @param seconds its granted time to live
  */
 record EndedLease(long id, long seconds) {
 
-  /** Finds it in an etcd that has the state before the revision. */
+  /** Finds such a lease in an etcd that is in the state just before the revision. */
   static Optional<EndedLease> of(List<Change> changes, UnaryCalls calls) throws E2dException {
     if (!areDeletionsInOrder(changes)) {
       return Optional.empty();

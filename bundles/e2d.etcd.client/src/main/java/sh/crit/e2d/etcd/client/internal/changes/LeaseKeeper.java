@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Keeps leases alive: each is renewed after a third of its time to live. If there are too many,
- * those that expire first go first.
+ * Keeps leases alive: each is renewed after a third of its time to live. If there is a backlog,
+ * those that expire first are renewed first.
  *
  * <p>There may be very many leases. At each renewal etcd confirms that it is still the leader, and
- * it handles the renewals of one call one after the other, so several calls share the work. Each
- * call has one renewal under way at a time, because queued ones take memory and delay urgent ones.
+ * it handles the renewals of one call sequentially, so several calls share the work. Each call has
+ * one renewal in flight at a time, because queued renewals take memory and delay urgent ones.
  * jetcd's client has only one call for all leases.
  */
 final class LeaseKeeper implements AutoCloseable {
@@ -76,12 +76,15 @@ final class LeaseKeeper implements AutoCloseable {
     return leases.contains(lease);
   }
 
-  /** Whether all leases that it keeps alive are among these. */
+  /** Whether all leases that this keeper renews are in the given list. */
   boolean hasOnly(List<Long> existing) {
     return existing.stream().filter(leases::contains).count() == leases.size();
   }
 
-  /** Whether a call has ended. It is made again, but the channel may be of no use any more. */
+  /**
+   * Whether a keep-alive call has ended. The call is reopened, but the channel may have become
+   * unusable.
+   */
   boolean hasFailed() {
     return failed;
   }

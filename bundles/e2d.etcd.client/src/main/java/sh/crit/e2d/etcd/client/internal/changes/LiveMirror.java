@@ -22,13 +22,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Applies the revisions of a primary to a standby, each in a transaction of its own while that is
- * quick enough.
+ * Applies the revisions of a primary to a standby, each in its own transaction as long as that is
+ * fast enough.
  *
- * <p>The primary commits many writes at once, and one transaction after the other would not keep up
- * with that. Then neighbours share a transaction, and so a revision. Watchers still see them in
- * order. Two changes of one key never share one, nor do two new keys with leases: locks and
- * elections queue by the revision of such keys.
+ * <p>The primary commits many writes at once, and sequential transactions could not keep up with
+ * that. Consecutive revisions then share a transaction, and so a revision. Watchers still see the
+ * changes in order. Two changes of one key never share a transaction, nor do two new keys with
+ * leases, because locks and elections queue by the revisions of such keys.
  */
 public final class LiveMirror implements EtcdStandby.Mirror {
 
@@ -36,7 +36,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /**
-   * Revisions are applied within a quarter of the time that they were made in, and these bounds.
+   * The bounds of the time in which revisions are applied, which is a quarter of the time span in
+   * which they were made.
    */
   private static final long MIN_MILLIS = 100;
 
@@ -99,7 +100,10 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     return revisions.get(revisions.size() - 1);
   }
 
-  /** The first revisions that may share a transaction: at least one, and at most those wanted. */
+  /**
+   * Returns the leading revisions that may share a transaction: at least one, and at most {@code
+   * wanted}.
+   */
   static List<Revision> shared(List<Revision> revisions, int wanted) {
     Set<Bytes> keys = new HashSet<>();
     long bytes = 0;
@@ -157,7 +161,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     if (checked == 0) {
       GetResponse keys = calls().standbyKeys();
 
-      // Before the first change, all that happened since the restore is unchecked.
+      // Until the first change is mirrored, everything since the restore is unchecked.
       checked =
           StandbyKeys.find(keys, StandbyKeys.POSITION)
               .map(key -> key.getVersion() == 1 ? read.position().revision() : key.getModRevision())
@@ -172,7 +176,10 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     return Optional.empty();
   }
 
-  /** Reads the revisions up to the last one, or finds out that the first ones are compacted. */
+  /**
+   * Scans the revisions up to {@code last} for a local change. If the first are compacted, it only
+   * skips them.
+   */
   private Optional<LocalChange> scan(long last) throws E2dException {
     try (WatchCall watch = WatchCall.open(url, channels, checked + 1, DEADLINE)) {
       try {
@@ -194,7 +201,10 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     }
   }
 
-  /** Reads one revision. Those from the primary end with the position. */
+  /**
+   * Reads one revision. A revision that was mirrored from the primary ends with a write of the
+   * position key.
+   */
   private Optional<LocalChange> localChange(WatchCall watch, long revision) throws E2dException {
     Bytes position = WatchCall.bytes(StandbyKeys.POSITION);
     Optional<Bytes> local = Optional.empty();

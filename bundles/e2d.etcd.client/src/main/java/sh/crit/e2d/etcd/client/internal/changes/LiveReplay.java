@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 
 /** Replays changes in an etcd, with one transaction for each revision. */
 final class LiveReplay implements Replay {
-  /** So many leases are granted before those without keys are first revoked. */
+  /** The number of granted leases above which those without keys are first revoked. */
   static final int FEW_LEASES = 1000;
 
   private final UnaryCalls calls;
@@ -53,7 +53,10 @@ final class LiveReplay implements Replay {
     ttls.put(lease, ttlSeconds);
   }
 
-  /** A lease that was granted again has lost its keys before, so revoking it makes no revision. */
+  /**
+   * If the ID was granted again, the old lease had already lost its keys, so revoking it creates no
+   * revision.
+   */
   @Override
   public void regrant(long lease, long ttlSeconds) throws E2dException {
     if (keeper.has(lease) && !ttls.containsKey(lease)) {
@@ -80,8 +83,9 @@ final class LiveReplay implements Replay {
   }
 
   /**
-   * Revokes the leases that it has granted and that have no keys any more, which makes no revision.
-   * Clients may use a new lease for each write, and all of them could not be kept alive.
+   * Revokes the leases that this replay granted and that have no keys left, which creates no
+   * revision. Clients may use a new lease for each write, and there would be too many to keep
+   * alive.
    */
   private void sweep() throws E2dException {
     for (Iterator<Long> rest = granted.iterator(); rest.hasNext(); ) {
@@ -96,7 +100,7 @@ final class LiveReplay implements Replay {
     sweepAt = 2 * granted.size() + FEW_LEASES;
   }
 
-  /** One that has run out is left to {@link #hasLostLease}. */
+  /** An expired lease does not count as unused; {@link #hasLostLease} detects it. */
   private boolean isUnused(long lease) throws E2dException {
 
     try {
@@ -107,7 +111,7 @@ final class LiveReplay implements Replay {
       if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw e;
       }
-      // It has more keys than fit a message.
+      // The lease has more keys than fit into a message.
       return false;
     }
   }
@@ -134,7 +138,10 @@ final class LiveReplay implements Replay {
     return answer.revision();
   }
 
-  /** Grants the lease again, because a client may have deleted its keys and kept it. */
+  /**
+   * Revokes the lease and grants it again, because a client may have deleted the keys but kept the
+   * lease.
+   */
   private long revoke(EndedLease lease) throws E2dException {
     keeper.remove(lease.id());
     long reached = SlowRequest.revoke(calls, lease.id());

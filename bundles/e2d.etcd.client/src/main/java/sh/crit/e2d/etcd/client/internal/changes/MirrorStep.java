@@ -23,21 +23,21 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Moves a standby from one position to the next, as a rule in one transaction. Each transaction
- * demands the role and the position, and ends by writing the position.
+ * Moves a standby from one position to the next, usually in one transaction. Each transaction
+ * requires the role and the position to be unchanged, and ends by writing the position.
  *
- * <p>In two cases some keys are deleted beforehand, while the position stays and is marked. That
- * can be repeated after a failure, and by several nodes at once.
+ * <p>In two cases some keys are deleted beforehand, while the position stays the same and is marked
+ * as begun. These deletions can be repeated after a failure, and by several nodes at once.
  *
  * <ul>
- *   <li>Very many keys that lie between others are deleted, as when a large lease ends. One
- *       transaction would be a huge message between the members.
+ *   <li>Very many keys that are interleaved with other keys are deleted, as when a large lease
+ *       expires. One transaction would be a huge message between the members.
  *   <li>A key that sorts before the keys of e2d is deleted and put again. etcd only accepts that
- *       with a range without an end, which would delete the role too.
+ *       with an open-ended range, which would delete the role too.
  * </ul>
  *
  * @param role the revision of the role
- * @param listener receives the answer to each transaction that was applied
+ * @param listener receives the response to each transaction that was applied
  */
 record MirrorStep(
     UnaryCalls calls, long role, Position before, Consumer<ChangeRequest.Answer> listener) {
@@ -47,7 +47,10 @@ record MirrorStep(
 
   private static final int PIECE_BYTES = 128 << 10;
 
-  /** So many of the deleted keys of a transaction tell their leases, which may be unused then. */
+  /**
+   * The number of deleted keys per transaction whose leases are read, because those leases may then
+   * be unused.
+   */
   private static final int LEASES_READ = 8;
 
   static Position position(Revision revision) {
@@ -55,9 +58,10 @@ record MirrorStep(
   }
 
   /**
-   * Applies revisions. One that is large, or changes a key twice, must be alone.
+   * Applies revisions. A revision that is large, or changes a key twice, must be alone in its
+   * batch.
    *
-   * @return the role and the position if they were refused
+   * @return the current role and position if the revisions were refused
    */
   Optional<GetResponse> apply(List<Revision> batch) throws E2dException {
     Position after = position(batch.get(batch.size() - 1));
@@ -66,7 +70,8 @@ record MirrorStep(
     }
     List<Change> changes = batch.get(0).changes();
     if (RevisionEncoder.isLarge(changes) && changes.stream().allMatch(Delete.class::isInstance)) {
-      // Ranges demand their first key, so they are refused once the pieces have begun.
+      // A range deletion requires its first key to exist, so it is refused once the deletion in
+      // pieces has begun.
       return together(batch, MirrorStep::isMirrored, after, MAX_DELETING_BYTES).isEmpty()
           ? Optional.empty()
           : inPieces(changes, MirrorStep::isMirrored, after);
@@ -94,7 +99,10 @@ record MirrorStep(
     return !StandbyKeys.isOwn(change.key());
   }
 
-  /** The keys before those of e2d that are deleted and then put, and whether each remains. */
+  /**
+   * Returns the keys that sort before those of e2d and are deleted and then put, each with whether
+   * it exists at the end.
+   */
   private static Map<Bytes, Boolean> renewedBeforeOwnKeys(List<Change> changes) {
     Set<Bytes> awaited = new HashSet<>();
     if (changes.stream().anyMatch(Delete.class::isInstance)) {

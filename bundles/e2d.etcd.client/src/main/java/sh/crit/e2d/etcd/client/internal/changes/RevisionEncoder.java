@@ -30,27 +30,27 @@ import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 /**
  * Turns the changes of one revision back into a transaction that makes exactly these changes, in
  * their order. Its conditions prove that the etcd has the recorded history. With {@link Shortcuts}
- * it is about as small as the request of the client was.
+ * it is about as small as the client's original request.
  *
  * <p>etcd refuses a transaction that puts and deletes one key, except in two forms. Only these can
  * have made such a revision, and both are used here:
  *
  * <ul>
  *   <li>A put and then a deletion, each in a nested transaction.
- *   <li>A deletion of a range without an end, and then a put. So a key that is deleted and put
- *       again was deleted together with all keys after it.
+ *   <li>A deletion of an open-ended range, and then a put. So a key that is deleted and put again
+ *       was deleted together with all keys after it.
  * </ul>
  */
 final class RevisionEncoder {
   static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-  /** As the end of a range, this means that it has none. */
+  /** As the end of a range, this makes the range open-ended. */
   static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /** No request gets much larger than this; a revision that needs more cannot be applied. */
   static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-  /** A revision of more changes or bytes is large. */
+  /** A revision with more changes or bytes than these counts as large. */
   private static final int FEW_CHANGES = 256;
 
   private static final int FEW_BYTES = 2 << 20;
@@ -65,7 +65,10 @@ final class RevisionEncoder {
   private final boolean large;
   private final NavigableSet<ByteString> barriers = new TreeSet<>(ORDER);
 
-  /** The keys that are both put and deleted, and those of them that were changed or put so far. */
+  /**
+   * The keys that are both put and deleted; which of them have been changed so far; and which have
+   * been put so far.
+   */
   private final Set<ByteString> repeated = new HashSet<>();
 
   private final Set<ByteString> changed = new HashSet<>();
@@ -121,19 +124,28 @@ final class RevisionEncoder {
         || changes.stream().mapToLong(SpooledChanges::weight).sum() > FEW_BYTES;
   }
 
-  /** Also demands the recorded revision of creation, for an etcd with the same revisions. */
+  /**
+   * Also compares the recorded create revision, for an etcd whose revisions are the same as the
+   * source's.
+   */
   RevisionEncoder comparingCreation() {
     comparesCreation = true;
     return this;
   }
 
-  /** Lets no range span these keys, because keys that the revision does not know may be there. */
+  /**
+   * Keeps ranges from spanning these keys, because the target may have keys there that the source
+   * lacks.
+   */
   RevisionEncoder sparing(List<ByteString> others) {
     barriers.addAll(others);
     return this;
   }
 
-  /** Reads some of the keys before it deletes them, without their values, to tell their leases. */
+  /**
+   * Makes the request read some keys, without their values, before it deletes them, to find out
+   * their leases.
+   */
   RevisionEncoder readingLeases(int most) {
     leasesWanted = most;
     return this;
@@ -147,7 +159,7 @@ final class RevisionEncoder {
   /**
    * Adds the changes to the request.
    *
-   * @return false, and the request is useless, if it gets larger than the limit
+   * @return false if the request exceeds the limit; it must then be discarded
    */
   boolean encode(long limit) throws E2dException {
     List<Change> window = new ArrayList<>();
@@ -188,7 +200,8 @@ final class RevisionEncoder {
     }
     deletions++;
     boolean untouched = touch(key);
-    // After a range without an end, no greater key is left that another operation could delete.
+    // An open-ended range has deleted all greater keys, so no other operation can have deleted
+    // them.
     if (keys > 0 && (endless ? ORDER.compare(last, key) < 0 : shortened)) {
       last = key;
       keys++;
@@ -202,7 +215,10 @@ final class RevisionEncoder {
     endless = repeated.contains(key) && !written.contains(key);
   }
 
-  /** Returns whether this is the first change of a key; conditions see the state before all. */
+  /**
+   * Returns whether this is the first change of a key, because conditions see the state before all
+   * changes.
+   */
   private boolean touch(ByteString key) {
     return !repeated.contains(key) || changed.add(key);
   }
@@ -236,7 +252,8 @@ final class RevisionEncoder {
     } else {
       span = large ? shortcuts.span(first, last, keys) : Shortcuts.exactly(first, last);
     }
-    // A span that spares long keys was counted. The first deletion always has its condition.
+    // A span with shortened bounds was verified by a count and needs no condition, except that the
+    // first deletion always has one.
     boolean spelt = span.begin().equals(first) || !deletes;
     deletes = true;
     if (spelt && existed) {

@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 
 /**
- * Asks an etcd, before a large revision is applied to it, which changes need not be spelt out. A
- * small request makes a large revision in two ways: it deletes a range, or it puts keys again with
- * the values that they have.
+ * Asks an etcd, before a large revision is applied to it, which changes can be expressed more
+ * compactly. A small request makes a large revision in two ways: it deletes a range, or it puts
+ * keys again with their current values.
  *
  * <p>Ranges are counted, which only reads etcd's index. They are never listed page by page, because
  * etcd walks the whole rest of a range for each page.
@@ -30,20 +30,20 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
  */
 record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
 
-  /** A shorter value is not worth a question. */
+  /** A value up to this size is sent without asking etcd whether it has changed. */
   private static final int SHORT_VALUE = 32;
 
   /** Bounds of ranges up to this length are used as they are. */
   private static final int SHORT_KEY = 256;
 
-  /** A range of keys without its end; a single key if the end is empty. */
+  /** A range of keys with an exclusive end; a single key if the end is empty. */
   record Span(ByteString begin, ByteString end) {}
 
   /**
    * Finds the deletions that extend the range of the change before them, and the puts that keep
    * their value.
    *
-   * @param changes neighbours; the first one is only the predecessor of the second
+   * @param changes consecutive changes; the first serves only as the predecessor of the second
    * @return their indexes
    */
   BitSet find(List<Change> changes) throws E2dException {
@@ -102,8 +102,8 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   }
 
   /**
-   * A range of exactly these neighbours. Its bounds are short where the keys are long, as those of
-   * the client may have been.
+   * Returns a range that covers exactly these adjacent keys. If the keys are long, its bounds are
+   * shortened, as the client's may have been.
    */
   Span span(ByteString first, ByteString last, long keys) throws E2dException {
     int longest = Math.max(first.size(), last.size());
@@ -125,7 +125,10 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
     return key.concat(RevisionEncoder.ZERO);
   }
 
-  /** The first key after all that share a prefix with this one; empty if there is none. */
+  /**
+   * The first key after all keys with the first {@code length} bytes of this one; empty if there is
+   * none.
+   */
   private static ByteString afterPrefix(ByteString key, int length) {
     byte[] bytes = key.substring(0, length).toByteArray();
     for (int i = length - 1; i >= 0; i--) {

@@ -8,18 +8,20 @@ import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * Waits for a large request in an etcd that has no other writer. etcd reports a timeout after seven
- * seconds, and goes on with the request.
+ * seconds, but continues to process the request.
  */
 final class SlowRequest {
 
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
-  /** An etcd that answers for so long without the effect of a request has dropped it. */
+  /**
+   * If etcd responds for this long and the request has still had no effect, etcd has dropped it.
+   */
   private static final long DROPPED_NANOS = Duration.ofMinutes(1).toNanos();
 
   private SlowRequest() {}
 
-  /** Tells whether a request has had its effect. */
+  /** Checks whether a request has taken effect. */
   interface Effect {
     boolean isThere(long revision) throws E2dException;
   }
@@ -61,7 +63,10 @@ final class SlowRequest {
     throw failure;
   }
 
-  /** Is answered when all that etcd has committed is applied. */
+  /**
+   * Returns the revision by a read that etcd answers only after it has applied all committed
+   * entries.
+   */
   private static long revision(UnaryCalls calls) throws E2dException {
     return calls
         .get(RevisionEncoder.ZERO, GetOption.builder().withCountOnly(true))

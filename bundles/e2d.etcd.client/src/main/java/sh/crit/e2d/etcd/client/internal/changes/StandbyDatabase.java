@@ -9,7 +9,7 @@ import sh.crit.e2d.etcd.client.internal.MemberClient;
 /** The database of a standby as a whole. */
 public final class StandbyDatabase {
 
-  /** etcd goes on with a compaction that takes longer. */
+  /** etcd continues a compaction that exceeds this deadline. */
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private final UnaryCalls calls;

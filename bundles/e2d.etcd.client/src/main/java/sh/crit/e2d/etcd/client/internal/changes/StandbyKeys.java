@@ -26,15 +26,15 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** The keys in which a cluster has its role, and a standby its position. */
+/** The keys that store a cluster's role and a standby's position. */
 public final class StandbyKeys {
 
   public static final ByteString ROLE = ByteString.copyFromUtf8(EtcdStandby.PREFIX + "role");
 
-  /** Its value is the revision, a space, and the time. */
+  /** The key of the position. Its value is the revision and the time, separated by a space. */
   static final ByteString POSITION = ByteString.copyFromUtf8(EtcdStandby.PREFIX + "position");
 
-  /** While its value is that of the position, the next revision is applied in part. */
+  /** While this key has the same value as the position, the next revision is partly applied. */
   private static final ByteString BEGUN = POSITION.concat(ByteString.copyFromUtf8(".begun"));
 
   private static final Pattern NUMBERS = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
@@ -42,7 +42,7 @@ public final class StandbyKeys {
       List.of(ByteString.copyFromUtf8("/_e2d/"), ByteString.copyFromUtf8(EtcdStandby.PREFIX));
   private static final ByteString OWN_KEY = ByteString.copyFromUtf8("/_e2d");
 
-  /** Where the keys of e2d begin, each with its prefix. */
+  /** The first key of each range of keys that belongs to e2d. */
   static final List<ByteString> OWN_BEGINNINGS =
       List.of(OWN_KEY, OWN_PREFIXES.get(0), OWN_PREFIXES.get(1));
 

@@ -27,27 +27,33 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
- * The leases of a standby. The changes of a primary tell of a lease only by its keys: it is granted
- * with the first, kept alive, and revoked when it has none. One thread at a time.
+ * The leases of a standby. The primary's changes reveal a lease only through its keys, so it is
+ * granted with its first key, kept alive, and revoked when it has none left. Not thread-safe.
  */
 public final class StandbyLeases implements EtcdStandby.Leases {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(StandbyLeases.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** A shorter lease might run out before a busy node has noticed it. */
+  /** The minimum TTL. A shorter lease might expire before a busy node has noticed it. */
   private static final long MIN_SECONDS = 10;
 
-  /** An unplanned failover ends all leases up to this length, so no short one may get more. */
+  /**
+   * The upper limit of the minimum TTL. An unplanned failover revokes all leases up to this TTL, so
+   * no short lease may be extended beyond it.
+   */
   private static final long MAX_MIN_TTL_SECONDS = 60;
 
-  /** A second more for so many leases to renew, and for so many bytes that keep etcd busy. */
+  /**
+   * The minimum TTL grows by a second for this many leases to renew, and for this many database
+   * bytes, which keep etcd busy.
+   */
   private static final long LEASES_PER_SECOND = 500;
 
   private static final long BYTES_PER_SECOND = 128L << 20;
   private static final long MEASURE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** For a lease that had expired before its time to live could be read. */
+  /** The TTL of a lease that expired before its TTL could be read. */
   private static final long UNKNOWN_SECONDS = 60;
 
   private static final long REVIEW_NANOS = Duration.ofMinutes(5).toNanos();
@@ -90,7 +96,10 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     kept = now;
   }
 
-  /** All leases but that of the standby's own lock, which must run out if its holder fails. */
+  /**
+   * Returns all leases except that of the standby's own lock, which must expire if its holder
+   * fails.
+   */
   private static Set<Long> ofPrimary(UnaryCalls calls) throws E2dException {
     Set<Long> leases = new HashSet<>(calls.leases().list());
     if (!leases.isEmpty()) {
@@ -120,7 +129,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     return shortest;
   }
 
-  /** The seconds that a lease gets at least, in a standby of this size. */
+  /** Returns the minimum TTL in seconds for a standby of this size. */
   static long shortest(long leases, long databaseBytes) {
     long seconds = MIN_SECONDS + leases / LEASES_PER_SECOND + databaseBytes / BYTES_PER_SECOND;
     return Math.min(seconds, MAX_MIN_TTL_SECONDS);
@@ -140,7 +149,10 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     granted.add(lease);
   }
 
-  /** After a failure: another node may have revoked some. */
+  /**
+   * Forgets which leases were granted. Called after a failure, because another node may have
+   * revoked some.
+   */
   void forgetGranted() {
     granted.clear();
   }
@@ -151,7 +163,9 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     }
   }
 
-  /** Revokes leases without keys, for a moment. Must not run while changes are applied. */
+  /**
+   * Revokes leases without keys, within a short time limit. Must not run while changes are applied.
+   */
   void dropUnused(State read) throws E2dException {
     UnaryCalls calls = calls();
     long begin = System.nanoTime();
@@ -169,7 +183,10 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     }
   }
 
-  /** etcd tells all keys or none, and very many of them exceed the size of a message. */
+  /**
+   * etcd returns all keys of a lease or none, so a response that is too large means that there are
+   * keys.
+   */
   private static boolean hasKeys(UnaryCalls calls, long lease) throws E2dException {
     try {
       return !calls
@@ -185,7 +202,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     }
   }
 
-  /** Revokes the leases that were granted for at most this time. */
+  /** Revokes the leases whose granted TTL is at most {@code age}. */
   public void expire(State read, Duration age) throws E2dException {
     UnaryCalls calls = calls();
     for (long lease : whileStandby(calls, read)) {
@@ -215,7 +232,10 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     }
   }
 
-  /** None once the role has changed: by then there may be leases of this cluster's own clients. */
+  /**
+   * Returns the primary's leases, or none once the role has changed, because this cluster's own
+   * clients may have leases by then.
+   */
   private static Set<Long> whileStandby(UnaryCalls calls, State read) throws E2dException {
     Set<Long> leases = ofPrimary(calls);
     return StandbyKeys.roleRevision(calls.standbyKeys()) == read.roleRevision() ? leases : Set.of();

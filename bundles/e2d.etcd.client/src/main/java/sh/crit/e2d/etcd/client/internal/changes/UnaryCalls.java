@@ -45,13 +45,13 @@ record UnaryCalls(String operation, String url, ChannelPool channels, Duration d
     return timed(member -> member.await(rpc));
   }
 
-  /** For a request that jetcd's client cannot make. */
+  /** Makes a request that jetcd's client cannot make. */
   <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws E2dException {
     return timed(member ->
         ClientCalls.blockingUnaryCall(member.channel(), method, CallOptions.DEFAULT, request));
   }
 
-  /** For an answer that may not fit the heap. */
+  /** Makes a request whose response may not fit into the heap. */
   StreamedCall streamed(MethodDescriptor<?, ?> method, MessageLite request) throws E2dException {
     return StreamedCall.open(operation, url, channels, method, request, deadline);
   }

@@ -23,14 +23,15 @@ import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
  * bounded.
  */
 final class WatchFeed implements Feed {
-  /** How much may be waiting. */
+  /** The maximum size of the queued revisions. */
   private static final int AHEAD_BYTES = 4 << 20;
 
   /** The memory that a waiting revision takes besides its changes. */
   private static final int REVISION_BYTES = 128;
 
   /**
-   * After a revision, more are likely. The reader lets them gather, so that each does not wake it.
+   * After one revision, more are likely. The reader pauses this long to let them accumulate,
+   * instead of being woken for each.
    */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -63,7 +64,7 @@ final class WatchFeed implements Feed {
     return feed;
   }
 
-  /** Whatever ends this thread is told to the reader, also a lack of memory. */
+  /** Reports any failure of this thread to the reader, even a lack of memory. */
   private void receive(WatchCall call) {
     try (call) {
       call.waitForEver();

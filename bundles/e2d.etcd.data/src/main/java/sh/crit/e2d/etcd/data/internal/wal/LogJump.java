@@ -9,16 +9,16 @@ import java.util.zip.CRC32C;
 import sh.crit.e2d.common.files.DurableFile;
 
 /**
- * Makes a log go on at a higher index, as after a snapshot from a leader. The database must have
- * that index already, and no etcd may run on them.
+ * Makes a log continue at a higher index, as after a snapshot from a leader. The database must
+ * already have that index, and no etcd may run on the files.
  *
- * @param snapshot the file of a Raft snapshot with the present members
+ * @param snapshot the file of a Raft snapshot with the current members
  */
 public record LogJump(LogEnd end, Path snapshot) {
   /**
-   * Writes it durably. After a crash the log has all of it or nothing.
+   * Writes the jump durably. After a crash the log has all of it or nothing.
    *
-   * @param requests follow as committed entries
+   * @param requests are appended after it as committed entries
    */
   public void to(LogSnapshot target, List<byte[]> requests)
       throws IOException, MalformedMessageException {
@@ -46,7 +46,10 @@ public record LogJump(LogEnd end, Path snapshot) {
     new StateAppender(end, frames.toByteArray()).append();
   }
 
-  /** Returns the members from {@code Metadata{1: members, 2: index, 3: term}}. */
+  /**
+   * Copies the snapshot to the target's index and term. Returns the members from {@code Metadata{1:
+   * members, 2: index, 3: term}}.
+   */
   private byte[] copySnapshot(LogSnapshot target) throws IOException, MalformedMessageException {
     MessageFields previous =
         new MessageFields(new MessageFields(Files.readAllBytes(snapshot)).bytes(2));

@@ -22,7 +22,7 @@ final class LogState {
   /**
    * Starts with an empty state.
    *
-   * @param first the oldest segment; its name tells the index before it
+   * @param first the oldest segment; its name gives the index before it
    * @param keep which entries the summary contains
    */
   LogState(Segment first, Predicate<LogEntry> keep) {

@@ -50,7 +50,7 @@ public final class MessageFields {
             });
       }
     } catch (IOException e) {
-      // Callers take an IOException for a failure of the disk, and this is one of the data.
+      // Do not rethrow the IOException: callers take that for a disk failure, and this is bad data.
       throw new MalformedMessageException("a field is cut off or invalid");
     }
   }

@@ -8,7 +8,7 @@ import java.util.List;
 public final class RequestAppender {
   private RequestAppender() {}
 
-  /** Returns the index of the last one. */
+  /** Returns the index of the last appended entry. */
   public static long append(LogSummary log, List<byte[]> requests) throws IOException {
     RollingCrc crc = new RollingCrc();
     crc.set(log.end().crc());

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record Segment(Path file, long sequence, long firstIndex) {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.wal");
 
-  /** Parses a file name; empty for other files that etcd keeps beside the log. */
+  /** Parses a file name; empty for the other files that etcd keeps in the log's directory. */
   public static Optional<Segment> of(Path file) {
     Matcher name = NAME.matcher(file.getFileName().toString());
     return name.matches()

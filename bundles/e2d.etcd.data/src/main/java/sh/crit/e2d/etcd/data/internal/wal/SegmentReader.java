@@ -158,7 +158,9 @@ final class SegmentReader implements AutoCloseable {
     return new CorruptDataException(path, "the record at offset " + position + " " + problem);
   }
 
-  /** Reads the window; the caller has checked that the bytes are within the file. */
+  /**
+   * Reads bytes through the buffered window; the caller has checked that they are within the file.
+   */
   private byte[] read(long offset, int length) throws IOException {
     byte[] bytes = new byte[length];
     if (length > WINDOW) {

@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
  * Appends a hard state to a log, over the zeros with which etcd preallocates a segment. No etcd may
  * run on it.
  *
- * <p>The length that makes the bytes a record is written last, after the rest is on disk. It lies
- * within one sector, so after a crash the log has either the whole record or none of it.
+ * <p>The length field, which makes the bytes a record, is written last, after the rest is on disk.
+ * It is within one sector, so after a crash the log has either the whole record or none of it.
  */
 public final class StateAppender {
   private static final int LENGTH = Long.BYTES;
@@ -35,7 +35,10 @@ public final class StateAppender {
     this.frame = frame(crc, RecordHeader.STATE, state.bytes());
   }
 
-  /** Appends several encoded records instead, of which a crash leaves all or none. */
+  /**
+   * Prepares to append several encoded records instead of a state. A crash leaves all of them or
+   * none.
+   */
   StateAppender(LogEnd end, byte[] frames) {
     this.end = end;
     this.frame = frames;

@@ -20,8 +20,8 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 
 /**
- * The database of the backup. Whatever in it is not of etcd 3.7 or earlier is a {@link
- * CorruptDataException}, because a later etcd may keep something there that depends on the keys.
+ * The database of the backup. Any content that etcd 3.7 or earlier does not write causes a {@link
+ * CorruptDataException}, because a later etcd may store something there that depends on the keys.
  */
 final class BaseDatabase {
   static final String KEY = "key";
@@ -48,7 +48,10 @@ final class BaseDatabase {
   private static final Set<String> META_KEYS =
       Set.of(SCHEDULED, FINISHED, STORAGE_VERSION, "consistent_index", "term", "confState");
 
-  /** Before a version is added, read its package schema, and run the property test with it. */
+  /**
+   * The supported versions. Before you add one, read its etcd package "schema", and run the
+   * property test with it.
+   */
   private static final Pattern VERSIONS = Pattern.compile("3\\.([0-7])\\.\\d+");
 
   private final Path path;
@@ -61,7 +64,7 @@ final class BaseDatabase {
     this.file = file;
   }
 
-  /** Reads all of it into the indexes, and returns its revision. */
+  /** Reads the whole database into the indexes, and returns its revision. */
   long load(KeyIndex keys, LeaseIndex leases, DoubleConsumer progress)
       throws IOException, CorruptDataException {
     requireKnownLayout();
@@ -92,7 +95,8 @@ final class BaseDatabase {
         throw unknown("bucket " + name);
       }
       if (!name.equals(KEY)) {
-        // What cannot be copied must show now, while the caller can still take another way.
+        // Read the bucket now, so that content that cannot be copied fails while the caller can
+        // still fall back.
         bucket(name).passTo((bytes, at, key, value) -> {});
       }
     }
@@ -103,7 +107,7 @@ final class BaseDatabase {
     }
   }
 
-  /** Returns its minor number, or 0 if there is no version. */
+  /** Returns the minor number of the stored version, or 0 if there is no version. */
   private int requireKnownVersion(String bucket, String key)
       throws IOException, CorruptDataException {
     String version = bucket(bucket).get(key).map(BaseDatabase::text).orElse("");

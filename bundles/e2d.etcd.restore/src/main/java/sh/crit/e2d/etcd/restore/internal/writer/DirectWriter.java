@@ -36,8 +36,8 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
  *
  * <p>The bucket {@code key} is a log that is sorted by revision, and so are the changes. The writer
  * indexes the backup's keys in a mapped file, checks each change against that index, and copies the
- * records into a new file. Whether a database is left to a temporary etcd must not depend on a
- * node's heap, because the two ways keep different leases without keys.
+ * records into a new file. The choice between this writer and a temporary etcd must not depend on a
+ * node's heap, because the two differ in which leases without keys they keep.
  */
 public final class DirectWriter implements DatabaseWriter {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectWriter.class);
@@ -71,7 +71,7 @@ public final class DirectWriter implements DatabaseWriter {
 
   /**
    * See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#writer}. A damaged database cannot be
-   * told from one of a later format, so it is left to etcd too.
+   * distinguished from one of a later format, so it is left to etcd too.
    *
    * @param directory for temporary files
    */
@@ -159,11 +159,11 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * Revokes the leases that have run out, in ascending order of their IDs. As in etcd, each one
-   * that has keys takes a revision, which deletes them in order. Then the keys that have an heir
-   * move to it, each in a revision. See {@link KnownLeases#restoredTtl}.
+   * Revokes the leases that have expired, in ascending order of their IDs. As in etcd, each lease
+   * that has keys takes one revision, which deletes them in order. Then the keys whose lease has a
+   * successor move to it, each in its own revision. See {@link KnownLeases#restoredTtl}.
    *
-   * @return how many there were
+   * @return the number of revoked leases
    */
   public long expire(Duration age, KnownLeases known) throws E2dException {
     long[] revoked = {0};
@@ -252,7 +252,10 @@ public final class DirectWriter implements DatabaseWriter {
     }
   }
 
-  /** An alarm names members of the previous cluster, and would make a new one refuse writes. */
+  /**
+   * Writes one bucket. Alarms are left out, because they refer to members of the previous cluster
+   * and would make a new one refuse writes.
+   */
   private void fill(String name, BucketWriter out, ShareDone done)
       throws IOException, CorruptDataException {
     if (name.equals(BaseDatabase.KEY)) {
@@ -304,7 +307,7 @@ public final class DirectWriter implements DatabaseWriter {
     void run() throws IOException, CorruptDataException, E2dException;
   }
 
-  /** Work that fails may be half done, so nothing may follow it. */
+  /** Runs work, and makes the writer unusable if it fails, because it may be half done. */
   private void run(Path subject, Work work) throws E2dException {
     if (!usable) {
       throw new IllegalStateException("the writer has failed, finished or been closed");

@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * A hash table of numbers on the disk, with linear probing. A row is named by two numbers, of which
- * the first is never 0. Adding or removing a row moves others, and their order is random.
+ * A hash table of numbers on the disk, with linear probing. A row's key (its name) is two numbers,
+ * of which the first is never 0. Adding or removing a row moves others, and their order is random.
  */
 final class DiskTable {
   static final long MISSING = -1;
@@ -67,7 +67,7 @@ final class DiskTable {
     cells.set(row * width + NAME + column, value);
   }
 
-  /** Removes a row, and closes the gap with the rows that were probed past it. */
+  /** Removes a row, and closes the gap by moving back the rows whose probing passed it. */
   void remove(long row) {
     long gap = row;
     for (long next = wrap(row + 1); name(next) != 0; next = wrap(next + 1)) {
@@ -106,7 +106,10 @@ final class DiskTable {
     return row;
   }
 
-  /** Takes the highest bits, so that growing reads and writes from front to back. */
+  /**
+   * Returns the row at which probing starts. It uses the hash's highest bits, so that growing the
+   * table reads and writes sequentially.
+   */
   private long home(long first) {
     long mixed = (first ^ salt) * GOLDEN_RATIO;
     return ((mixed ^ (mixed >>> 32)) * GOLDEN_RATIO) >>> Long.numberOfLeadingZeros(rows - 1);

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import sh.crit.e2d.common.files.TemporaryFile;
 
 /**
- * Sorts keys by their leases and then by name, on the disk. An entry is a lease, the lengths of a
- * key and of its record, and these two, each filled up with zeros to whole numbers.
+ * Sorts keys by lease and then by name, on the disk. An entry consists of the lease, the length of
+ * the key, the length of its record, the key and the record; the last two are padded with zeros to
+ * whole longs.
  */
 final class ExpiredKeys {
   private static final int LENGTH = 1;
@@ -23,7 +24,7 @@ final class ExpiredKeys {
 
   /** Receives the keys in order. */
   interface Taker {
-    /** Handles a key, which has this number among those of its lease, from 0. */
+    /** Handles a key; {@code number} is its index among the keys of its lease, from 0. */
     void take(long number, byte[] key, byte[] record) throws IOException;
   }
 

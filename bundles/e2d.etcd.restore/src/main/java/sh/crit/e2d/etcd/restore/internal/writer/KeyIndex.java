@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 
 /**
  * The latest record of each key that exists. Records are numbered in the order in which they are
- * passed in. A key is known by 127 bits of its SHA-256.
+ * passed in. A key is identified by 127 bits of its SHA-256.
  */
 final class KeyIndex {
   private static final int RECORD = 0;
@@ -33,7 +33,10 @@ final class KeyIndex {
     return records;
   }
 
-  /** Takes a record of the backup as it is, because those before it may have been compacted. */
+  /**
+   * Indexes a record of the backup without checking it, because the records before it may have been
+   * compacted.
+   */
   void load(KeyRecords.Head head, boolean deletion) throws IOException {
     long row = row(head.key());
     if (deletion) {
@@ -44,7 +47,7 @@ final class KeyIndex {
     records++;
   }
 
-  /** Takes a change. Returns false, and is of no more use, if etcd could not have made it. */
+  /** Indexes a change. Returns false if etcd could not have made it; the index is then unusable. */
   boolean apply(long revision, Change change) throws IOException {
     long row = row(change.key().toArray());
     long version = table.get(row, VERSION);

@@ -60,7 +60,7 @@ final class KeyRecords {
     }
   }
 
-  /** Returns the put that gives the key of a parsed message the heir of its lease. */
+  /** Returns the put that moves the key of a parsed message to the successor of its lease. */
   static Put moved(byte[] message, LongUnaryOperator heirs) throws IOException {
     Head head = fields(CodedInputStream.newInstance(message)).orElseThrow();
     byte[] value = {};

@@ -18,16 +18,16 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 /**
  * The leases of the backup, and those that were granted for its changes.
  *
- * <p>The end of a lease is not recorded, so leases stay without their keys. They do so in a replay
- * by 1.1.0 too, and all initial members of a cluster need the same leases.
+ * <p>The changes do not record when a lease ends, so leases remain after their keys are deleted.
+ * They do so in a replay by 1.1.0 too, and all initial members of a cluster need the same leases.
  *
  * <p>If the changes have used more than 100,000 leases, those without keys are left out, unless
  * they are known to be alive.
  */
 final class LeaseIndex {
   /**
-   * If more were granted, those without keys are left out. Clients may use a new lease for each
-   * write, and all of them would fill the quota.
+   * If more leases were granted, those without keys are left out. Clients may use a new lease for
+   * each write, and together they would fill the quota.
    */
   static final int MAX_GRANTED = 100_000;
 
@@ -35,12 +35,12 @@ final class LeaseIndex {
   private static final int STATE = 1;
   private static final int KEYS = 2;
 
-  /** The states: as it is in the backup, and granted or changed since. */
+  /** The states of a lease: unchanged from the backup, and granted or changed since. */
   private static final int STORED = 1;
 
   private static final int GRANTED = 2;
 
-  /** The seconds of a lease that is not restored. */
+  /** The TTL that marks a lease that is not restored. */
   private static final long ENDED = -1;
 
   /** The fields of etcd's message Lease. */
@@ -52,7 +52,7 @@ final class LeaseIndex {
   private final DiskTable table;
   private long granted;
 
-  /** The leases that take over keys, by the IDs of those that end for it. */
+  /** The leases that take over keys, by the IDs of the leases that they replace. */
   private final Map<Long, Long> heirs = new HashMap<>();
 
   LeaseIndex(WorkFiles files) throws IOException {
@@ -84,7 +84,7 @@ final class LeaseIndex {
     }
   }
 
-  /** Like {@link #grant}, but an existing lease gets these seconds. */
+  /** Like {@link #grant}, but an existing lease gets this TTL. */
   void regrant(long id, long seconds) throws IOException {
     grant(id, seconds);
     if (is(id, row -> table.get(row, SECONDS) != seconds)) {
@@ -98,12 +98,12 @@ final class LeaseIndex {
     table.set(row, STATE, state);
   }
 
-  /** Whether a key can have this lease, or 0 for none. */
+  /** Whether a key can have this lease: it exists, or the ID is 0, for no lease. */
   boolean allows(long id) {
     return id == 0 || is(id, row -> true);
   }
 
-  /** Decides which leases end, and grants those that are known to be alive. */
+  /** Decides which leases expire, and grants those that are known to be alive. */
   void age(KeyIndex keys, long seconds, KnownLeases known) throws IOException {
     findUsed(keys);
     Map<Long, Long> inherited = new HashMap<>();
@@ -144,7 +144,7 @@ final class LeaseIndex {
     return is(id, row -> table.get(row, SECONDS) == ENDED);
   }
 
-  /** Returns how many it has removed. */
+  /** Removes the expired leases, and returns their number. */
   long removeEnded() {
     long before = table.size();
     table.removeIf(row -> table.get(row, SECONDS) == ENDED);
@@ -179,7 +179,9 @@ final class LeaseIndex {
     }
   }
 
-  /** Copies the backup's leases that are left, with the granted ones between them. */
+  /**
+   * Writes the backup's remaining leases merged with the granted ones, in the order of their IDs.
+   */
   void write(BoltBucket backup, BucketWriter out) throws IOException, CorruptDataException {
     LongPredicate stored = row -> table.get(row, STATE) == STORED;
     try (DiskQueue ids = new DiskQueue(files, table.size(), Long::compareUnsigned)) {

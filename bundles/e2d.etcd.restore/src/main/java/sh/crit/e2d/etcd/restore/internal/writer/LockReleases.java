@@ -19,7 +19,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease;
 
 /**
- * The entries for etcd's log that end the locks which were released in a recovery's lost writes.
+ * Builds the entries for etcd's log that release the locks whose release was among a recovery's
+ * lost writes.
  */
 final class LockReleases {
   /** Fields of etcd's message InternalRaftRequest. */
@@ -108,8 +109,8 @@ final class LockReleases {
   }
 
   /**
-   * With such an alarm etcd would refuse to move the keys, and then delete them with their lease.
-   * It raises the alarm again by itself if the database is still too large.
+   * Disarms NOSPACE alarms, with which etcd would refuse to move the keys, and then delete them
+   * with their lease. etcd raises the alarm again automatically if the database is still too large.
    */
   private void liftAlarmsOfSpace() throws IOException, CorruptDataException {
     List<byte[]> alarms = new ArrayList<>();

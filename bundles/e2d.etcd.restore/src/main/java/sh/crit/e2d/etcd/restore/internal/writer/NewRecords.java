@@ -15,8 +15,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The records of the changes, in a temporary file. Each follows the lengths of its two parts. They
- * have the same bytes as etcd's, which its hash covers: fields in order, and none that is empty.
+ * The records of the changes, in a temporary file. Each is preceded by the lengths of its two
+ * parts. The bytes are the same as etcd would write, because its hash covers them: fields are in
+ * order, and empty ones are omitted.
  */
 final class NewRecords {
   private static final int LENGTHS = 2 * Integer.BYTES;
@@ -94,7 +95,7 @@ final class NewRecords {
     }
   }
 
-  /** Returns a little less than the records take in a database. */
+  /** Returns the size of the records, which is a little less than they take in a database. */
   long bytes() {
     return file.size();
   }
@@ -117,7 +118,7 @@ final class NewRecords {
         int message = lengths.getInt(at + Integer.BYTES);
         int whole = LENGTHS + place + message;
         if (at + whole > filled) {
-          // The next reading begins with this record.
+          // The next read begins with this record.
           wanted = Math.max(wanted, whole);
           break;
         }

@@ -55,7 +55,8 @@ public record PendingRecovery(LastSessions sessions, Optional<Bytes> login) {
   /**
    * Changes the data of a sole member that has applied its log. It may be repeated after a crash.
    *
-   * @param readOnly keeps the revision, by which a standby tells that nobody else has written
+   * @param readOnly leaves the revision unchanged, because a standby uses it to check that nobody
+   *     else has written
    */
   public void apply(NodeFiles files, RestoreTime time, boolean readOnly)
       throws IOException, CorruptDataException {

@@ -16,7 +16,7 @@ public final class RevisionRaiser {
   private RevisionRaiser() {}
 
   /**
-   * Raises it in place.
+   * Raises the revision in place.
    *
    * @param bump added instead if the database has reached the target already
    */

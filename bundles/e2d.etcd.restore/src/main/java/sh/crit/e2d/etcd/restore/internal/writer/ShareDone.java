@@ -2,7 +2,7 @@ package sh.crit.e2d.etcd.restore.internal.writer;
 
 import java.util.function.DoubleConsumer;
 
-/** Tells a listener of each further hundredth of some work. It never goes back. */
+/** Reports progress to a listener in steps of one percent. The reported share never decreases. */
 final class ShareDone {
   private final DoubleConsumer listener;
   private double told;

@@ -9,7 +9,7 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.TemporaryFile;
 
-/** The temporary files of one writer, which end together. */
+/** The temporary files of one writer, which are closed together. */
 final class WorkFiles implements AutoCloseable {
   /** The most that is read or written at once. It fits the CPU's cache. */
   static final int BUFFER = 128 << 10;
