@@ -10,18 +10,18 @@ import java.util.Optional;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Writes and reads {@link GossipMessage}s, and remembers the last states with their bytes. At rest
- * a node's messages differ only in their sequence number, which comes first. Safe for use by
- * several threads.
+ * Encodes and decodes {@link GossipMessage}s, and caches recent node states with their encoded
+ * bytes. An idle node's messages differ only in their sequence number, which comes first.
+ * Thread-safe.
  */
 final class RepeatedStates {
   private static final byte[] HEAD =
       ("{\"schema\":" + GossipMessage.SCHEMA + ",\"sequence\":").getBytes(StandardCharsets.UTF_8);
 
-  /** One for each node of the largest cluster, and some that are outdated. */
+  /** One state for each node of the largest cluster, plus a few outdated ones. */
   private static final int KEPT = 12;
 
-  /** Limits the memory that peers can use up here. */
+  /** The largest state that is cached, in bytes, so that peers cannot use up this node's memory. */
   private static final int MAX = 16 << 10;
 
   /** The newest comes first. */

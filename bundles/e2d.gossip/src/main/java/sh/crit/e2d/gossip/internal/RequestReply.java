@@ -19,10 +19,10 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Questions and replies between the nodes of a group.
+ * Sends requests and replies between the nodes of a group.
  *
- * <p>They use the connections of the gossip, so that no other port needs certificates. The
- * dispatcher of JGroups does not fit, because it uses Java serialization.
+ * <p>They use the gossip connections, so that no other port needs certificates. The JGroups
+ * dispatcher is unsuitable, because it uses Java serialization.
  */
 final class RequestReply implements Questions, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestReply.class);
@@ -32,7 +32,7 @@ final class RequestReply implements Questions, AutoCloseable {
   private final AtomicLong lastId;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-  /** The peers heard last, by instance; guarded by itself. */
+  /** The peers that sent a message most recently, by instance; guarded by its own lock. */
   private final Map<String, Route> routes =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -71,7 +71,7 @@ final class RequestReply implements Questions, AutoCloseable {
     this.lastId = new AtomicLong(clock.getAsLong());
   }
 
-  /** Takes a peer's gossip message, after which the peer can be asked. */
+  /** Records a peer's gossip message. From then on, requests can be sent to that peer. */
   void received(Group.Peer from, GossipMessage message) {
     synchronized (routes) {
       routes.put(message.node().instance(), new Route(from, message));
@@ -156,7 +156,9 @@ final class RequestReply implements Questions, AutoCloseable {
         Reply.of(Outcome.SILENT, late), timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Ends the questions to peers that have left the group: they will not answer any more. */
+  /**
+   * Fails the pending requests to peers that have left the group, because those will never answer.
+   */
   void viewChanged() {
     for (Pending question : pending.values()) {
       if (!transport.reaches(question.peer())) {

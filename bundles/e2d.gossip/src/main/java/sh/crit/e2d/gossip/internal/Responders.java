@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.gossip.Questions.Responder;
 
 /**
- * Answers the questions of peers, on threads of its own. A question is refused and not queued when
- * too many are being answered; only topics that are answered in turn have a queue.
+ * Answers the requests of peers on dedicated threads. When all threads are busy, a request is
+ * refused, unless its topic was registered to use the queue.
  */
 final class Responders implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Responders.class);
@@ -37,9 +37,9 @@ final class Responders implements AutoCloseable {
   private static final int MAX_QUEUED = 256;
 
   /**
-   * How old a question may be. Peers receive a message of this node every second. An older question
-   * was held up in a queue because this process or its machine stood still, and the asker has given
-   * up since.
+   * The maximum age of a request. Peers receive a message from this node every second. An older
+   * request was held up in a queue because this process or its machine was stalled, and the sender
+   * has given up since.
    */
   static final Duration MAX_AGE = Duration.ofSeconds(20);
 

@@ -24,10 +24,10 @@ import org.jgroups.util.Responses;
 /**
  * Finds the group through addresses that change at run time.
  *
- * <p>One seed is enough, and it need not be the coordinator: every answer names all members that
- * its sender has in view, and those are asked as well. Only what a member says of itself counts as
- * its answer. So the coordinator has been asked, and knows this node's address, before it gets the
- * request to join, which it could not answer otherwise.
+ * <p>One seed is enough, and it need not be the coordinator: every response lists all members in
+ * its sender's view, and those are queried as well. Only a member's data about itself counts as its
+ * response. So the coordinator has been queried, and knows this node's address, before it gets the
+ * join request, which it could not answer otherwise.
  */
 final class SeedDiscovery extends Discovery {
   private static final short PROTOCOL_ID = 2080;
@@ -61,7 +61,10 @@ final class SeedDiscovery extends Discovery {
     messages = Optional.of(senders());
   }
 
-  /** A seed may hang, which must delay neither the others nor the threads of JGroups. */
+  /**
+   * Creates separate senders, because a hanging seed must delay neither the other seeds nor the
+   * threads of JGroups.
+   */
   private ProbeSenders senders() {
     return new ProbeSenders(message -> down_prot.down(message), getTransport().getThreadFactory());
   }
@@ -89,7 +92,7 @@ final class SeedDiscovery extends Discovery {
     askSeeds(initial);
   }
 
-  /** Whether all seeds are in view, so that there is hardly another group to find. */
+  /** Whether all seeds are in the view, which makes it unlikely that another group exists. */
   boolean isComplete() {
     View now = view;
     return now != null

@@ -8,8 +8,8 @@ import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 
 /**
- * Asks a suspected node before the group gives it up. JGroups looks for suspects every second; this
- * looks only while there are some.
+ * Probes a suspected node before the group excludes it. JGroups polls for suspects every second;
+ * this subclass polls only while there are any.
  */
 final class SuspectCheck extends VERIFY_SUSPECT2 {
   private boolean looking;
@@ -18,7 +18,7 @@ final class SuspectCheck extends VERIFY_SUSPECT2 {
    * @param millis the time that a node has to answer
    */
   SuspectCheck(long millis) {
-    // For the other nodes this is the protocol of JGroups.
+    // Use the ID of the JGroups superclass, so that other nodes see the standard protocol.
     setId(ClassConfigurator.getProtocolId(VERIFY_SUSPECT2.class));
     setTimeout(millis);
   }

@@ -16,9 +16,9 @@ final class Worker {
   private final Loop loop;
 
   /**
-   * @param name of the thread
-   * @param work what it does, as the subject of a sentence
-   * @param timeout after how long a task counts as standing still
+   * @param name the name of the thread
+   * @param work what the thread does, as the subject of a sentence
+   * @param timeout the time after which a task counts as stalled
    */
   Worker(String name, String work, Duration timeout) {
     loop = new Loop(work, timeout, LOG::error);
@@ -49,7 +49,7 @@ final class Worker {
     Loop.schedule(executor, delay, turn);
   }
 
-  /** Ends after the current task, which is interrupted when the timeout has passed. */
+  /** Stops the thread after the current task, which is interrupted when the timeout has passed. */
   void close(Duration timeout) {
     loop.close();
     executor.shutdown();

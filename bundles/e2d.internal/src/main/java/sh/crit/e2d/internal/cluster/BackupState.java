@@ -29,16 +29,18 @@ public record BackupState(
   /** The store is being read, and has not failed. */
   public static final BackupState READING = BackupState.of(Kind.READING, Optional.empty());
 
-  /** How a status says that its node waits for nothing but the reading of its own store. */
+  /** The status text of a node that only waits for its own store to be read. */
   public static final String STILL_READ = "it is still being read";
 
-  /** The same for the store of another node, after its name. */
+  /**
+   * The status text for waiting until another node has read its store. Follows that node's name.
+   */
   public static final String TO_FINISH_READING = " to finish reading its backup store";
 
-  /** The same for the owner of the store, after its name. */
+  /** The status text for waiting until the store's owner answers. Follows the owner's name. */
   public static final String TO_ANSWER = " to answer through the store";
 
-  /** How the state of backups says that changes are not stored yet, which is no failure. */
+  /** The backup status text for changes that are not stored yet, which is not a failure. */
   public static final String FIRST_BACKUP_AWAITED =
       "waiting for the first backup of this cluster, which the changes follow";
 
@@ -61,22 +63,22 @@ public record BackupState(
     choice = choice == null ? Optional.empty() : choice;
   }
 
-  /** For a store of this node only, without rejected backups. */
+  /** Returns a state for a store that only this node uses, without rejected backups. */
   public static BackupState of(Kind kind, Optional<Offer> newest) {
     return new BackupState(kind, newest, "", List.of(), Optional.empty());
   }
 
-  /** The same for a store that other nodes use too. */
+  /** Returns a copy for a store that other nodes use too. */
   public BackupState in(String sharedStore) {
     return new BackupState(kind, newest, sharedStore, rejected, choice);
   }
 
-  /** The same with rejected backups. */
+  /** Returns a copy with these rejected backups. */
   public BackupState rejecting(List<String> backups) {
     return new BackupState(kind, newest, store, backups, choice);
   }
 
-  /** The same with the operator's part in it. */
+  /** Returns a copy with the operator's choice. */
   public BackupState with(Choice asked) {
     return new BackupState(kind, newest, store, rejected, Optional.of(asked));
   }
@@ -92,15 +94,16 @@ public record BackupState(
   }
 
   /**
-   * The operator's choice of the state that is restored.
+   * The operator's choice of the state to restore.
    *
    * @param newest the state that would be restored otherwise
-   * @param why what speaks against that one, with the commands that choose; one line
-   * @param required whether the nodes wait for it; otherwise they try the newest state meanwhile
+   * @param why the objection to that state, with the commands for choosing; one line
+   * @param required whether the nodes wait for the choice; otherwise they try the newest state
+   *     meanwhile
    * @param made whether the operator has chosen
    */
   public record Choice(Offer newest, String why, boolean required, boolean made) {
-    /** The same after the operator has chosen. */
+    /** Returns a copy that records that the operator has chosen. */
     public Choice answered() {
       return new Choice(newest, why, required, true);
     }
@@ -161,9 +164,10 @@ public record BackupState(
     }
 
     /**
-     * Whether a restore should use this backup and not the other one, in any store: the one that
-     * contains more; of two clusters the later one, which has replaced the earlier one. Their times
-     * decide that only if neither was restored from the other, because a clock may have been wrong.
+     * Whether a restore should prefer this backup to the other one, in any store. Within a cluster,
+     * the backup that contains more wins. Between two clusters, the one that has replaced the other
+     * wins. Timestamps decide only if neither was restored from the other, because a clock may have
+     * been wrong.
      */
     public boolean isBetterThan(Offer other) {
       boolean comparable = clusterId != 0 && clusterId == other.clusterId;

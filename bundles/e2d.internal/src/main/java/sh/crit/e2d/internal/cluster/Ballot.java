@@ -24,7 +24,7 @@ public record Ballot(
     long instead,
     long time,
     RestoreTerms terms) {
-  /** The prefix of a backup that is in the store which a standby follows. */
+  /** The prefix of a backup ID that refers to the store which a standby follows. */
   public static final String FOLLOWED = "followed:";
 
   /**
@@ -42,7 +42,7 @@ public record Ballot(
     terms = terms == null ? RestoreTerms.NONE : terms;
   }
 
-  /** The same proposal with its terms. */
+  /** Returns a copy of this proposal with these terms. */
   public Ballot with(RestoreTerms decided) {
     return new Ballot(number, token, founders, backup, instead, time, decided);
   }
@@ -57,7 +57,7 @@ public record Ballot(
         : with(other.terms).equals(other);
   }
 
-  /** The token as people may see it. */
+  /** Returns the token in a form that is safe to display. */
   public String name() {
     return BootstrapNames.withoutClusterToken(token);
   }

@@ -3,9 +3,9 @@ package sh.crit.e2d.internal.cluster;
 import java.util.regex.Pattern;
 
 /**
- * The names of bootstraps. Those that a build before 1.0.0 has proposed begin with {@code
- * cluster.token}, which must not be shown. They arrive in ballots, in the words of other nodes, and
- * in the files of this one.
+ * Makes the names of bootstraps safe to display. Names proposed by a build before 1.0.0 begin with
+ * {@code cluster.token}, which must not be shown. They occur in ballots, in texts from other nodes,
+ * and in this node's files.
  */
 public final class BootstrapNames {
   /** The beginning of a name. The proposer's instance and the ballot's number follow it. */

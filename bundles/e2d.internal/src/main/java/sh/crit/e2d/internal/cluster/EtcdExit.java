@@ -1,7 +1,7 @@
 package sh.crit.e2d.internal.cluster;
 
 /**
- * How an etcd process ended.
+ * How an etcd process exited.
  *
  * @param reason the reason, from its exit code and its log
  * @param exitCode the exit code, -1 if not known (an adopted process)
@@ -28,7 +28,7 @@ public record EtcdExit(Reason reason, int exitCode, String detail) {
     ALREADY_BOOTSTRAPPED,
     /** It rejects its flags. */
     BAD_FLAGS,
-    /** A signal from elsewhere has ended it. */
+    /** It was killed by a signal that e2d did not send. */
     KILLED,
     /** Anything else. */
     CRASHED

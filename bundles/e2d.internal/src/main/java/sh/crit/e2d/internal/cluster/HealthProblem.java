@@ -35,7 +35,10 @@ public record HealthProblem(String member, Cause cause, String summary, String r
     }
   }
 
-  /** Returns a member with this problem. The member is unhealthy if the problem impairs it. */
+  /**
+   * Returns the member's view with this problem added. The member is unhealthy if the problem
+   * impairs it.
+   */
   public MemberView appliedTo(MemberView view) {
     boolean impaired = !view.name().isEmpty() && member.equals(view.name()) && cause.impairs();
     return new MemberView(

@@ -3,14 +3,14 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * The operator's operation to restore a running cluster from a backup, as a node has it on disk. It
- * is on disk before the node acts on it and before other nodes receive it.
+ * The operator's request to restore a running cluster from a backup, as a node stores it. It is on
+ * disk before the node acts on it and before other nodes receive it.
  *
- * <p>Only the node that got the order decides. Before that it is a proposal, which the others
- * accept by stopping their etcds; once decided it is final.
+ * <p>Only the node that received the command decides. Until then the restore is a proposal, which
+ * the other nodes accept by stopping their etcd; once decided it is final.
  *
- * @param mark the unique id of the order
- * @param initiator the peer URL of the node that got the order
+ * @param mark the unique id of the operation
+ * @param initiator the peer URL of the node that received the command
  * @param clusterId the cluster whose data is replaced
  * @param members the peer URLs of all its members
  * @param backup the id of the backup
@@ -27,12 +27,12 @@ public record InPlaceRestoreRecord(
     members = List.copyOf(members);
   }
 
-  /** The same order, decided. */
+  /** Returns a copy that is marked as decided. */
   public InPlaceRestoreRecord asDecided() {
     return new InPlaceRestoreRecord(mark, initiator, clusterId, members, backup, true);
   }
 
-  /** Whether the node with this peer URL got the order, with or without TLS. */
+  /** Whether the node with this peer URL received the command. The URL's scheme is ignored. */
   public boolean isBy(String peerUrl) {
     return MemberUrls.isSame(initiator, peerUrl);
   }
@@ -42,7 +42,7 @@ public record InPlaceRestoreRecord(
     return MemberUrls.contain(members, peerUrl);
   }
 
-  /** Whether it is the same order, decided or not. */
+  /** Whether both records describe the same operation, decided or not. */
   public boolean isSame(InPlaceRestoreRecord other) {
     return mark.equals(other.mark);
   }

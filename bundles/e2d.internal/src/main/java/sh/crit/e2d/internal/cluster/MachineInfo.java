@@ -4,11 +4,11 @@ import java.util.List;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * What a node tells its peers about its own machine, and about theirs.
+ * What a node reports to its peers about its own machine and about theirs.
  *
  * @param id the {@link CloudMachine#id}; empty if it is not known
  * @param zone empty if it is not known
- * @param placements where it has heard other nodes
+ * @param placements the machines on which it has seen other nodes
  * @param losesVolume whether {@code cluster.keepVolumes} is known to be off on this node; false if
  *     its version does not send that
  */
@@ -20,19 +20,22 @@ public record MachineInfo(
     placements = List.copyOf(placements);
   }
 
-  /** Whether a machine is there to stay. */
+  /** Whether a machine is expected to keep running. */
   public enum Tenure {
     /** Its platform is being asked for the first time. */
     UNKNOWN,
     STAYING,
-    /** Its platform lists other machines, and not this one. It keeps a seat, but takes none. */
+    /**
+     * Its platform lists other machines, but not this one. The node stays a voter if it is one, but
+     * does not become one.
+     */
     UNLISTED,
-    /** It has a notice, and gives up its seat. */
+    /** The machine has a termination notice, and its node gives up its voting membership. */
     LEAVING,
-    /** It has a notice, and nothing depends on it any more. */
+    /** The machine has a termination notice, and nothing depends on it any more. */
     RELEASED;
 
-    /** Whether the machine has a notice. */
+    /** Whether the machine has a termination notice. */
     public boolean ends() {
       return this == LEAVING || this == RELEASED;
     }

@@ -103,23 +103,23 @@ public record Measurements(
   }
 
   /**
-   * The exits of etcd that nobody asked for, since it last ran well for a while.
+   * The unrequested exits of etcd since it last ran well for a while.
    *
-   * @param forMemory whether the kernel killed the last one for lack of memory
-   * @param cause any other cause of the last one, as a clause such as "its disk is full"
+   * @param forMemory whether the kernel killed the last process for lack of memory
+   * @param cause any other cause of the last exit, as a clause such as "its disk is full"
    */
   public record Crashes(int count, boolean forMemory, String cause) {
     public static final Crashes NONE = new Crashes(0, false, "");
   }
 
   /**
-   * The way from this node to another.
+   * The network path from this node to another.
    *
-   * @param peerUrl names the other node
-   * @param unreachable those of its ports to which several connections in a row have failed
-   * @param roundTripMillis the shortest of the last round trips
-   * @param clockAheadMillis by how much the other's clock is at least ahead, or behind if this is
-   *     negative; 0 if that is not known
+   * @param peerUrl identifies the other node
+   * @param unreachable its ports to which several consecutive connections have failed
+   * @param roundTripMillis the shortest of the recent round trips
+   * @param clockAheadMillis by how much the other node's clock is at least ahead, or behind if this
+   *     is negative; 0 if that is not known
    */
   public record Link(
       String peerUrl, List<Port> unreachable, long roundTripMillis, long clockAheadMillis) {

@@ -9,7 +9,7 @@ import java.util.List;
 public final class MemberUrls {
   private MemberUrls() {}
 
-  /** Whether one of the URLs has the address of another. */
+  /** Whether one of the URLs has the same host and port as {@code wanted}. */
   public static boolean contain(List<String> urls, String wanted) {
     for (String url : urls) {
       if (isSame(url, wanted)) {
@@ -19,7 +19,7 @@ public final class MemberUrls {
     return false;
   }
 
-  /** Whether one of the URLs has the host of another, on any port. */
+  /** Whether one of the URLs has the same host as {@code wanted}, on any port. */
   public static boolean containHost(List<String> urls, String wanted) {
     return urls.stream().map(MemberUrls::host).anyMatch(host(wanted)::equalsIgnoreCase);
   }

@@ -4,7 +4,7 @@ package sh.crit.e2d.internal.cluster;
 public enum NodeStatus {
   /** Reading the current state; nothing is decided yet. */
   STARTING,
-  /** Cannot continue at the moment; the reason tells what it waits for. */
+  /** Cannot continue at the moment; the reason says what the node waits for. */
   WAITING,
   /** Agreeing with its peers on a new cluster. */
   FOUNDING,
@@ -23,11 +23,14 @@ public enum NodeStatus {
   /** Shutting down. */
   STOPPING;
 
-  /** The reason of a node that is {@link #DEGRADED} although clients can use its etcd. */
+  /** The reason reported by a node that is {@link #DEGRADED} although clients can use its etcd. */
   public static final String PASSWORD_REFUSED =
       "etcd serves its clients, but refuses this node's password, so the node changes nothing";
 
-  /** Likewise the reason of a voter beside a node that has returned with data of previous times. */
+  /**
+   * A similar reason, reported by a voter when another node has returned with the data of an older
+   * cluster.
+   */
   public static final String OLDER_CLUSTER_STOPPED =
       "etcd serves its clients, but another cluster exists, which has older data and does not run";
 }

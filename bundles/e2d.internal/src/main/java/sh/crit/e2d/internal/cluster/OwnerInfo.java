@@ -1,11 +1,11 @@
 package sh.crit.e2d.internal.cluster;
 
 /**
- * What a node tells its peers about its cluster and the backup store.
+ * What a node reports to its peers about its cluster and the backup store.
  *
  * @param address the node's address in the record of the store's owner
- * @param fingerprint tells its machine from another one with that address; may be empty
- * @param replacedBy the successor of its cluster, for people; empty if it has saved none
+ * @param fingerprint distinguishes its machine from another one with that address; may be empty
+ * @param replacedBy the successor of its cluster, for display; empty if it has saved none
  * @param takeover identifies an {@code e2d takeover} that it has received, until its cluster
  *     serves; or empty
  */
@@ -19,13 +19,16 @@ public record OwnerInfo(
   /** What the node knows. */
   public enum State {
     NONE,
-    /** Its store names its cluster as the owner. */
+    /** The node's store records the node's cluster as its owner. */
     OWNER,
-    /** Its cluster is a copy of an owner that has answered. */
+    /** The node's cluster runs on a copy of the owner's data, and the owner has answered. */
     COPY,
     /** It started etcd with neither a running quorum nor an answer from the store. */
     UNCHECKED,
-    /** Its cluster had been replaced before such a start, and the successor has answered. */
+    /**
+     * The node's cluster had been replaced before an unchecked start, and the successor has
+     * answered.
+     */
     OUTDATED
   }
 }

@@ -3,16 +3,16 @@ package sh.crit.e2d.internal.cluster;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * The machine on which a node was heard. A terminated machine has no address any more, and its
- * platform soon forgets it, so the nodes save this and tell each other.
+ * The machine on which a node was seen. A terminated machine has no address, and its platform soon
+ * forgets it, so the nodes save this record and share it.
  *
  * @param instance the node's {@link NodeInfo#instance}
- * @param memberId the member whose data it had; 0 for none
+ * @param memberId the member whose data the node had; 0 for none
  * @param machine the {@link CloudMachine#id}; empty if it is not known
- * @param gone whether the platform or the operator has said that the machine never returns
+ * @param gone whether the platform or the operator has reported that the machine will never return
  */
 public record Placement(String instance, long memberId, String machine, boolean gone) {
-  /** The same with a machine that never returns. */
+  /** Returns a copy that records that the machine will never return. */
   public Placement asGone() {
     return new Placement(instance, memberId, machine, true);
   }

@@ -41,7 +41,10 @@ public record PodSet(String name, int replicas, List<Pod> pods) {
     return pods.stream().filter(pod -> pod.name().equals(podName)).findFirst();
   }
 
-  /** Whether the set has become too small for this pod. A set of none is only switched off. */
+  /**
+   * Whether the StatefulSet was scaled down below this pod. Zero replicas count as switched off,
+   * not as scaled down.
+   */
   public boolean isSurplus(String podName) {
     return replicas > 0
         && podName.matches(Pattern.quote(name) + "-[0-9]+")

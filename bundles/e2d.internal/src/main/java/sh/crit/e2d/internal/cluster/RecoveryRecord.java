@@ -16,7 +16,7 @@ public record RecoveryRecord(long clusterId, long term, long index, List<Long> g
     givenUp = List.copyOf(givenUp);
   }
 
-  /** Whether the cluster has continued without this copy's member. */
+  /** Whether the recovery has removed the member that this data belongs to. */
   public boolean gaveUp(DataDescriptor copy) {
     return copy.isIntact() && copy.clusterId() == clusterId && givenUp.contains(copy.memberId());
   }

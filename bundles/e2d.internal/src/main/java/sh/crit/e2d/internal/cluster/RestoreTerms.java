@@ -19,7 +19,7 @@ public record RestoreTerms(
     Replay replay, long revision, long ageMillis, String leases, long index, String login) {
   public static final long DERIVED = -1;
 
-  /** Those of a ballot that restores nothing, or whose terms are not decided yet. */
+  /** The terms of a ballot that restores nothing, or whose terms are not decided yet. */
   public static final RestoreTerms NONE = new RestoreTerms(Replay.UNDECIDED, 0, DERIVED, "", 0, "");
 
   /** The ways to apply recorded changes. The names are gossiped and stored. */
@@ -27,7 +27,7 @@ public record RestoreTerms(
     UNDECIDED,
     /** A lease whose ID was used again keeps its first time to live. */
     FIRST_TTL,
-    /** Such a lease gets its latest time to live. */
+    /** A lease whose ID was used again gets its latest time to live. */
     LATEST_TTL
   }
 

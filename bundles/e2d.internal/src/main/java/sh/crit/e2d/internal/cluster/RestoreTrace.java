@@ -1,10 +1,13 @@
 package sh.crit.e2d.internal.cluster;
 
-/** What a store shows of a restore of a cluster since that cluster's own last backup. */
+/** The evidence in a store that a cluster was restored after that cluster's own last backup. */
 public enum RestoreTrace {
   NONE,
   /** A restore was begun. It may have been given up, or have been a test. */
   BEGUN,
-  /** The restored cluster has made a backup. An original that lives answers that with its own. */
+  /**
+   * The restored cluster has made a backup. If the original cluster is alive, it responds with a
+   * backup of its own.
+   */
   BACKED_UP
 }

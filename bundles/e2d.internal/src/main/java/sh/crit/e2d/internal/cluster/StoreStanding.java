@@ -4,14 +4,14 @@ import java.util.Set;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * Whose the backup store is, as a node has found out.
+ * What a node has found out about the ownership of the backup store.
  *
- * @param owner the cluster that the store names, for people
+ * @param owner the cluster that the store records as its owner, for display
  * @param trace what the store shows of a cluster that was restored in place of this node's
  * @param replaced the clusters that the owner has replaced
  * @param machines the {@link CloudMachine#id}s of the owner's members, as far as they are known
  * @param asked whether this node has had to ask the owner
- * @param rival the cluster that serves beside this one with the same store, for people; or empty
+ * @param rival another cluster that serves concurrently with the same store, for display; or empty
  * @param finding what the node has to remember beyond the verdict
  */
 public record StoreStanding(
@@ -42,18 +42,18 @@ public record StoreStanding(
     OUTDATED
   }
 
-  /** What follows for this node. */
+  /** What the ownership of the store means for this node. */
   public enum Verdict {
-    /** The store is nobody's until it gets a backup. */
+    /** The store has no owner until it gets a backup. */
     VACANT,
-    /** The store is this cluster's. */
+    /** This cluster owns the store. */
     OWNER,
-    /** The owner is gone or silent, so this cluster may claim the store. */
+    /** The owner is gone or does not answer, so this cluster may claim the store. */
     FREE,
     /** The owner still has time to answer. */
     ASKING,
     /**
-     * The owner lives or has replaced this cluster, so this node restores nothing and starts no
+     * The owner is alive or has replaced this cluster, so this node restores nothing and starts no
      * etcd.
      */
     TAKEN,
@@ -74,12 +74,12 @@ public record StoreStanding(
         StoreStanding.Finding.NONE);
   }
 
-  /** The same for a node that has had to ask this owner or an earlier one. */
+  /** Returns a copy that records that this node has had to ask this owner or an earlier one. */
   public StoreStanding afterAsking() {
     return new StoreStanding(verdict, owner, trace, replaced, machines, true, rival, finding);
   }
 
-  /** The same with another finding. */
+  /** Returns a copy with another finding. */
   public StoreStanding with(Finding other) {
     return new StoreStanding(verdict, owner, trace, replaced, machines, asked, rival, other);
   }

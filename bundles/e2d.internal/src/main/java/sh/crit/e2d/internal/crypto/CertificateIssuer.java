@@ -13,7 +13,10 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link CertificateFiles}.
  */
 public interface CertificateIssuer {
-  /** Why a text cannot be the name of a client, in words that follow it; empty if it can. */
+  /**
+   * Returns why a text is not a valid client name, as a phrase that follows the name; empty if it
+   * is valid.
+   */
   static Optional<String> problemOfName(String name) {
     if (name.equalsIgnoreCase("e2d-server") || name.equalsIgnoreCase("e2d-peer")) {
       return Optional.of("is the name under which the nodes log in; choose another");
@@ -45,9 +48,9 @@ public interface CertificateIssuer {
   Signed renew(Terms terms, byte[] content) throws E2dException;
 
   /**
-   * Who signs, and for how long.
+   * The signing CA and the validity period.
    *
-   * @param life empty for a year, or for the life that a renewed certificate had
+   * @param life empty for one year, or for the previous validity period of a renewed certificate
    * @param adopt whether certificates of a CA that is not in {@code caCert} are renewed too
    */
   record Terms(Path caCert, Path caKey, Optional<Duration> life, boolean adopt) {}
@@ -56,11 +59,11 @@ public interface CertificateIssuer {
    * A new certificate.
    *
    * @param name its common name
-   * @param files those that were written, the certificate's first
-   * @param text the certificate in PEM, with all that the renewed content had besides
+   * @param files the files that were written, beginning with the certificate
+   * @param text the certificate in PEM, with everything else that the renewed content contained
    * @param key a new private key in PEM; empty after a renewal
    * @param forClient false for the certificate of a node
-   * @param shortened whether it ends early, together with its CA
+   * @param shortened whether it expires early, together with its CA
    */
   record Signed(
       String name,
@@ -70,7 +73,7 @@ public interface CertificateIssuer {
       String key,
       boolean forClient,
       boolean shortened) {
-    /** Without the key. */
+    /** Omits the private key. */
     @Override
     public String toString() {
       return "Signed " + name;

@@ -20,7 +20,7 @@ public record CertificateView(
     String renewal,
     String problem,
     boolean usable) {
-  /** How the use of a client's certificate begins. */
+  /** The prefix of {@code use} for a client's certificate. */
   public static final String CLIENT = "client ";
 
   /** Whether the node can serve without it. */

@@ -28,7 +28,7 @@ public final class OwnHosts {
 
   private OwnHosts() {}
 
-  /** Whether a certificate can contain this host name; addresses are no names. */
+  /** Whether a certificate can contain this host name. False for an IP address. */
   public static boolean isName(String host) {
     return host.length() <= MAX && NAME.matcher(host).matches();
   }
@@ -67,12 +67,15 @@ public final class OwnHosts {
     }
   }
 
-  /** Without the name of the interface that Java appends to some addresses. */
+  /** Formats an address without the interface name that Java appends to some addresses. */
   private static String written(InetAddress address) {
     return address.getHostAddress().split("%", 2)[0];
   }
 
-  /** Link-local addresses are only valid on their own link. */
+  /**
+   * Whether other machines can use the address. Link-local addresses are only valid on their own
+   * link.
+   */
   private static boolean isForOthers(InetAddress address) {
     return !address.isLoopbackAddress() && !address.isLinkLocalAddress();
   }

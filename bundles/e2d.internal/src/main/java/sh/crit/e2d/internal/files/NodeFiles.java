@@ -83,7 +83,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("contradicted");
   }
 
-  /** What this node has asked of the store of its backups in the last day. */
+  /** This node's requests to its backup store in the last day. */
   public Path storeTraffic() {
     return home().resolve("store-traffic.json");
   }
@@ -113,7 +113,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.pid");
   }
 
-  /** The address that this node told others when its etcd was last started. */
+  /** The address that this node advertised when its etcd was last started. */
   public Path address() {
     return home().resolve("address");
   }
@@ -185,7 +185,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("history");
   }
 
-  /** When this node saw its member at which revision; may be lost. */
+  /** The times at which this node saw its member's revisions; may be lost. */
   public Path revisionTimes() {
     return home().resolve("revision-times");
   }
@@ -200,7 +200,10 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("owner.bookmark");
   }
 
-  /** Exists from a start of etcd before the framework until that etcd has a quorum. */
+  /**
+   * A marker that exists from an early start of etcd, before the OSGi framework, until that etcd
+   * has a quorum.
+   */
   public Path etcdFirst() {
     return home().resolve("etcd.first");
   }
@@ -220,7 +223,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("clusters");
   }
 
-  /** The members of the cluster that a companion looks after; may be lost. */
+  /** The members of the cluster that a companion accompanies; may be lost. */
   public Path companionMembers() {
     return home().resolve("members.json");
   }

@@ -26,7 +26,7 @@ public record ProcessRecord(long pid, String started, String command) {
   /** The kernel appends this to the name of a deleted executable. */
   private static final String DELETED = " (deleted)";
 
-  /** The record of a running process; empty if it has ended. */
+  /** The record of a running process; empty if it has exited. */
   public static Optional<ProcessRecord> of(long pid) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
@@ -101,8 +101,8 @@ public record ProcessRecord(long pid, String started, String command) {
   }
 
   /**
-   * After an upgrade the executable of a running process is deleted, and may have been moved
-   * before: the kernel shows its last name.
+   * Compares only file names. After an upgrade the executable of a running process is deleted, and
+   * may have been moved first; the kernel shows its last path.
    */
   private boolean sameCommand(String now) {
     return name(now).equals(name(command));

@@ -50,11 +50,11 @@ public interface RecoveryFiles {
   }
 
   /**
-   * All of a bundle but its backup.
+   * Everything in a bundle except its backup.
    *
    * @param configuration as {@link EffectiveConfiguration.Export#document}
    * @param files certificates and keys, by name
-   * @param backupBytes what {@link #unpack} writes
+   * @param backupBytes the number of bytes that {@link #unpack} writes
    */
   record Contents(
       Description description, String configuration, Map<String, byte[]> files, long backupBytes) {
@@ -80,7 +80,8 @@ public interface RecoveryFiles {
   Contents read(Path bundle, String passphrase) throws E2dException;
 
   /**
-   * The same, and writes the backup and its changes as a store for a {@code file} URL.
+   * Reads and authenticates the bundle, and writes the backup and its changes as a store for a
+   * {@code file} URL.
    *
    * @param directory exists and is empty; after a failure the caller deletes it
    */

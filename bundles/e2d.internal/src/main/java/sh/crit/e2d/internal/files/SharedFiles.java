@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Finds out whether another process sees the same files at a path as this one. In a container it
- * does not, and an etcd there has a different data directory. In the mount namespace that a service
- * manager creates for each start of a service it does.
+ * Checks whether another process sees the same files at a path as this one. A process in a
+ * container does not, so an etcd there has a different data directory. A process in the mount
+ * namespace that a service manager creates for each start of a service does.
  *
  * <p>Safe for use by any thread.
  */
@@ -55,7 +55,7 @@ public final class SharedFiles {
       return ours.equals(Files.getAttribute(theirs, "unix:ino"))
           && Files.getAttribute(place, "unix:dev").equals(Files.getAttribute(theirs, "unix:dev"));
     } catch (IOException | UnsupportedOperationException e) {
-      // The other process does not have it, or this one may not see it.
+      // The other process does not have the path, or this process is not allowed to see it.
       return false;
     }
   }

@@ -26,13 +26,19 @@ public interface Gossip {
   /** Sets where to look for peers; addresses that do not answer are tried again. */
   void seeds(List<HostPort> addresses);
 
-  /** What {@link #publish} was given last; empty before that, or if the provider does not tell. */
+  /**
+   * The last argument of {@link #publish}; empty before the first call, or if the provider does not
+   * report it.
+   */
   Optional<NodeInfo> published();
 
-  /** What {@link #seeds} was given last; empty before that, or if the provider does not tell. */
+  /**
+   * The last argument of {@link #seeds}; empty before the first call, or if the provider does not
+   * report it.
+   */
   List<HostPort> currentSeeds();
 
-  /** The last message of every peer since the start, also of those that are silent now. */
+  /** The last message of every peer since the start, including peers that are unreachable now. */
   List<PeerSighting> sightings();
 
   /** The state of gossip itself. */
@@ -41,7 +47,7 @@ public interface Gossip {
   /** Whether it listens only on loopback, so that no other machine can reach it. */
   boolean isOnLoopback();
 
-  /** Calls a listener when more than the time of a sighting has changed. */
+  /** Calls a listener when a sighting has changed in more than its time. */
   Subscription onChange(Runnable listener);
 
   /**

@@ -53,8 +53,8 @@ public interface Questions {
   Gossip.Subscription answerInTurn(String topic, Asker asker, Responder responder);
 
   /**
-   * Registers a responder as {@link #answerInTurn} does, whose answers are sent as they are instead
-   * of as text. Providers that cannot do that leave the topic unknown.
+   * Like {@link #answerInTurn}, but the answers are sent as raw bytes instead of text. Providers
+   * that cannot do that treat the topic as unknown.
    */
   Gossip.Subscription answerWithBytes(String topic, Asker asker, BytesResponder responder);
 

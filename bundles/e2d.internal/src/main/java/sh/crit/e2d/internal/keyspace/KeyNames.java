@@ -9,15 +9,16 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * Quotes the names of keys in a sentence, so that they can be left out wherever the sentence goes.
+ * Quotes key names in a sentence, so that they can be redacted wherever the sentence is sent.
  *
- * <p>Whoever words a warning, an alert, an event, an operation or an error passes each key, prefix,
- * namespace and resource through {@link #quote}. A command that contains one is quoted as a whole,
- * so that it can be copied. The sentence stays one string, which people, files and nodes of earlier
- * versions take as it is. Whoever must not show names passes it through {@link #hide}.
+ * <p>Code that builds a warning, an alert, an event, an operation or an error passes each key,
+ * prefix, namespace and resource through {@link #quote}. A command that contains such a name is
+ * quoted as a whole, so that it can be copied. The sentence stays a plain string, which people,
+ * files and nodes of earlier versions take unchanged. Code that must not show names passes it
+ * through {@link #hide}.
  */
 public final class KeyNames {
-  /** What stands in the place of a name. */
+  /** The placeholder for a redacted name. */
   public static final String HIDDEN = "«hidden»";
 
   private static final Pattern QUOTED = Pattern.compile("«[^»]*»?");
@@ -53,7 +54,10 @@ public final class KeyNames {
     return text.toString();
   }
 
-  /** A mark is shown only after a letter, so that it cannot change a quote or an escape. */
+  /**
+   * Appends the text with escapes. A combining mark is left unescaped only after a letter, so that
+   * it cannot alter a quote or an escape.
+   */
   private static void append(String valid, StringBuilder text) {
     boolean afterLetter = false;
     for (int at = 0; at < valid.length(); at = valid.offsetByCodePoints(at, 1)) {
@@ -71,7 +75,7 @@ public final class KeyNames {
     }
   }
 
-  /** The {@link #text} of a key in quotes, with three dots for what follows so many bytes. */
+  /** The {@link #text} of a key in quotes, cut off with three dots after {@code mostBytes}. */
   public static String quote(byte[] key, int mostBytes) {
     if (key.length <= mostBytes) {
       return quote(text(key));
@@ -88,7 +92,7 @@ public final class KeyNames {
     return "«" + name.replace("«", "\\xc2\\xab").replace("»", "\\xc2\\xbb") + "»";
   }
 
-  /** The sentence without what is quoted in it, also if its end was cut off within a name. */
+  /** Returns the sentence with all quoted names redacted, even if it was cut off within a name. */
   public static String hide(String sentence) {
     return QUOTED.matcher(sentence).replaceAll(HIDDEN);
   }

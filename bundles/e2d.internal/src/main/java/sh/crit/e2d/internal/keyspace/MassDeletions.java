@@ -10,6 +10,6 @@ import java.util.List;
  * none.
  */
 public interface MassDeletions {
-  /** Returns the last ones, the newest first. They survive a restart. */
+  /** Returns the latest mass deletions, newest first. They survive a restart. */
   List<MassDeletionView> recent();
 }

@@ -69,6 +69,6 @@ public record UsageView(
   /** A key that exists, with its size. */
   public record LargeKey(String key, long bytes) {}
 
-  /** A key that was written often of late. */
+  /** A key that was written often recently. */
   public record BusyKey(String key, double writesPerSecond, double growthBytesPerSecond) {}
 }

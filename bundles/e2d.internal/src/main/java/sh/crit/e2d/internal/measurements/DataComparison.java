@@ -26,7 +26,7 @@ public interface DataComparison {
   /** Whether any voters have different data, with or without a majority, as last seen. */
   boolean differs();
 
-  /** Adds a listener, which also learns of a contradiction that still stands. */
+  /** Adds a listener, which is also notified of a contradiction that is still unresolved. */
   void addListener(Listener listener);
 
   void removeListener(Listener listener);
@@ -34,17 +34,18 @@ public interface DataComparison {
   /** A member whose data a majority of the voters contradicts, or was given up in a dispute. */
   record Contradiction(long clusterId, long memberId, String name) {}
 
-  /** Learns of members that differ. */
+  /** Is notified of members whose data differs. */
   interface Listener {
     /**
-     * Takes a contradiction that this node has confirmed.
+     * Handles a contradiction that this node has confirmed.
      *
-     * @return completes when the member may be removed; that is awaited for some seconds
+     * @return completes when the member may be removed; the caller waits some seconds for it
      */
     Future<?> confirmed(Contradiction contradiction);
 
     /**
-     * Learns that another node reports a difference, which need not be true, or that one has ended.
+     * Called when another node reports a difference, which need not be true, or when a difference
+     * has ended.
      */
     void reported();
   }

@@ -15,7 +15,7 @@ public interface MeasurementSource {
   Measurements measurements();
 
   /**
-   * Calls back after each measurement that finds etcd silent, so that a node at rest reacts at
+   * Calls back after each measurement that finds etcd unresponsive, so that an idle node reacts at
    * once. The listener replaces the previous one, and must not block.
    */
   default void onSilence(Runnable listener) {}

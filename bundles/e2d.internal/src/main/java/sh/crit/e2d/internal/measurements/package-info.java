@@ -1,2 +1,2 @@
-/** Measurements that tell an unhealthy member from a healthy one. */
+/** Measurements that distinguish an unhealthy member from a healthy one. */
 package sh.crit.e2d.internal.measurements;

@@ -1,18 +1,18 @@
 package sh.crit.e2d.internal.node;
 
 /**
- * The part of a companion, which is a node that only looks after an etcd that somebody else runs.
- * One of a cluster's companions makes the backups and records the changes.
+ * The role of a companion, which is a node that accompanies an externally managed etcd. One of a
+ * cluster's companions makes the backups and records the changes.
  *
- * @param records whether that is this node
- * @param recorder the name of that node; empty if none is known
+ * @param records whether this node is that companion
+ * @param recorder the name of that companion; empty if none is known
  */
 public record CompanionView(boolean records, String recorder) {
 
   /** A companion that does not record, and knows no other that does. */
   public static final CompanionView NO_RECORDER = new CompanionView(false, "");
 
-  /** Why a companion refuses what would manage its cluster. */
+  /** The reason that a companion gives for refusing a command that would manage its cluster. */
   public static final String REFUSAL =
       "this node is a companion of an etcd that somebody else runs, and does not manage it";
 

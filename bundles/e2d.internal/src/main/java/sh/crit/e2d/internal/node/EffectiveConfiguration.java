@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The configuration of a running node, for use on another machine. An OSGi service; any thread. */
 public interface EffectiveConfiguration {
-  /** The folder of the files that a document names, relative to the document. */
+  /** The folder of the files that a document refers to, relative to the document. */
   String FOLDER = "pki";
 
   /** Begins the warning about settings that are in force, but are not in the file. */
@@ -35,7 +35,7 @@ public interface EffectiveConfiguration {
   Optional<Export> export();
 
   /**
-   * A configuration, divided into what strangers may see and the rest.
+   * A configuration, divided into what outsiders may see and the rest.
    *
    * @param withheld the values that are not shown in full, by their keys
    */
@@ -55,12 +55,12 @@ public interface EffectiveConfiguration {
     }
   }
 
-  /** The configuration in force; empty if there is none, or if the provider does not tell. */
+  /** The configuration in force; empty if there is none, or if the provider does not report it. */
   Optional<Disclosure> disclose();
 
   /**
-   * The content of the file with which the node runs, which has no bytes if there is no file. It is
-   * absent while a restart would bring other settings into force. It never blocks.
+   * The content of the configuration file with which the node runs; zero bytes if there is no file.
+   * Empty while a restart would apply different settings. Never blocks.
    */
   Optional<byte[]> fileInForce();
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Why a node has acted on an unhealthy member by itself. */
+/** Why a node has acted automatically on an unhealthy member. */
 public enum HealingCause {
   SICK_LEADER(23),
   HUNG_ETCD(24),
@@ -17,7 +17,10 @@ public enum HealingCause {
     this.situation = situation;
   }
 
-  /** The healing of which a decision is a step; empty if it is none, or only waits. */
+  /**
+   * Returns the healing that a decision is a step of; empty if the decision is unrelated or only
+   * waits.
+   */
   public static Optional<HealingCause> of(ExplanationView decision) {
     return Stream.of(values())
         .filter(each -> each.situation == decision.situation() && !decision.step().isEmpty())

@@ -17,7 +17,7 @@ public interface NodeAddress {
   boolean isProvisional();
 
   /**
-   * Returns if the current address remains in force. Otherwise it changes the address, which
+   * Returns normally if the current address remains in force. Otherwise changes the address, which
    * restarts the components that use it.
    *
    * @param peers gossip addresses, which may include this node's
@@ -25,7 +25,10 @@ public interface NodeAddress {
    */
   void follow(List<HostPort> peers) throws E2dException;
 
-  /** Empty unless these gossip addresses include one of this machine that the node does not use. */
+  /**
+   * Returns a mismatch if these gossip addresses include an address of this machine that the node
+   * does not use.
+   */
   Optional<Mismatch> mismatch(List<HostPort> peers);
 
   /**

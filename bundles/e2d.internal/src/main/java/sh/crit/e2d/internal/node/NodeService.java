@@ -74,7 +74,7 @@ public interface NodeService extends Appliance {
     return new HealthView(healthChecks().healthy());
   }
 
-  /** Whether somebody else runs the cluster, and this node only looks after it. Never blocks. */
+  /** Whether the cluster is managed externally, and this node only accompanies it. Never blocks. */
   boolean isCompanion();
 
   /** The health problems as in {@link #nodeStatus}, from what is known already. Never blocks. */
@@ -98,9 +98,9 @@ public interface NodeService extends Appliance {
   }
 
   /**
-   * Executes an operation, or returns its plan: an operation that needs a confirmation and does not
-   * have that of the current plan changes nothing. Blocks until it is done, including a backup if
-   * one is made before; ends soon if its thread is interrupted.
+   * Executes an operation, or returns its plan: an operation that needs a confirmation changes
+   * nothing unless the current plan was confirmed. Blocks until it is done, including any preceding
+   * backup; returns soon if its thread is interrupted.
    *
    * @param progress receives the progress of the backup, one line at a time, on the calling thread
    * @throws E2dException PRECONDITION_FAILED if the operation would cause damage or the

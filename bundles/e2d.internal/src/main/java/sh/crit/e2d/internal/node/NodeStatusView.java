@@ -108,7 +108,7 @@ public record NodeStatusView(
     codedWarnings = List.copyOf(codedWarnings);
   }
 
-  /** The same with the cluster's part beside a standby. */
+  /** Returns a copy with the cluster's role in a standby setup. */
   public NodeStatusView with(Optional<StandbyView> part) {
     return with(part, ailments, restores, codedWaits, codedWarnings, backups);
   }
@@ -151,22 +151,22 @@ public record NodeStatusView(
         health);
   }
 
-  /** The same with these health problems. */
+  /** Returns a copy with these health problems. */
   public NodeStatusView withHealthProblems(List<HealthProblem> found) {
     return with(standby, found, restores, codedWaits, codedWarnings, backups);
   }
 
-  /** The same with these restores. */
+  /** Returns a copy with these restores. */
   public NodeStatusView withRestores(List<RestoreView> running) {
     return with(standby, ailments, running, codedWaits, codedWarnings, backups);
   }
 
-  /** The same with the codes of its waits and warnings. */
+  /** Returns a copy with these coded waits and warnings. */
   public NodeStatusView withCodes(List<Notice> waits, List<Notice> warned) {
     return with(standby, ailments, restores, waits, warned, backups);
   }
 
-  /** The same with this state of the backups. */
+  /** Returns a copy with this state of the backups. */
   public NodeStatusView withBackups(BackupHealth health) {
     return with(standby, ailments, restores, codedWaits, codedWarnings, health);
   }

@@ -6,7 +6,7 @@ import sh.crit.e2d.internal.cluster.PodSet;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
 /**
- * Reads and evicts the pods of the StatefulSet that {@code discovery.matches} names. It decides
+ * Reads and evicts the pods of the StatefulSet that {@code discovery.matches} specifies. It decides
  * nothing.
  *
  * <p><b>Lifecycle.</b> May come and go at any time. <b>Threading.</b> Any thread; calls block.
@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
  * query's deadline and when interrupted.
  */
 public interface Orchestrator {
-  /** The set as it is now; empty if the query names none, or if it is being deleted. */
+  /** The current StatefulSet; empty if the query specifies none, or if it is being deleted. */
   Optional<PodSet> read(Query query) throws E2dException;
 
   /**

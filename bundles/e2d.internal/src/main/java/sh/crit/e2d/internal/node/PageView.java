@@ -1,13 +1,13 @@
 package sh.crit.e2d.internal.node;
 
 /**
- * The addresses of the status page. What does not apply is empty.
+ * The addresses of the status page. Fields that do not apply are empty.
  *
  * @param url on this machine
- * @param ssh the command that forwards it to another machine
- * @param forwardedUrl where it is on that machine then
+ * @param ssh the command that forwards the page to another machine
+ * @param forwardedUrl the page's URL on that machine
  * @param secureUrl with TLS, for other machines; it contains a token if the node has the CA's key
- * @param tokenExpiry when that token ends, ISO-8601 in UTC
+ * @param tokenExpiry when that token expires, ISO-8601 in UTC
  */
 public record PageView(
     String url, String ssh, String forwardedUrl, String secureUrl, String tokenExpiry) {}

@@ -5,8 +5,8 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Brings the advice of the configured {@link DiscoveryProvider}, or on the store, to {@code e2d
- * doctor}. An OSGi service of e2d, which plugins do not implement.
+ * Provides {@code e2d doctor} with the advice of the configured {@link DiscoveryProvider}, or with
+ * advice about the store. An OSGi service of e2d, which plugins do not implement.
  *
  * <p><b>Threading.</b> Any thread; blocks for seconds. <b>Errors.</b> None: a failure is a finding.
  */

@@ -49,7 +49,7 @@ public final class Triage {
 
   private Triage(NodeStatusView status, boolean quorum) {
     this.status = status;
-    // The quorum may be older than the stop of the local etcd, if a step has run since then.
+    // The quorum may have been observed before a later step stopped the local etcd.
     this.quorum = quorum && !(isLocalMemberStopped() && isMajorityUnreachable());
   }
 
@@ -58,14 +58,14 @@ public final class Triage {
     return assess(status, !status.members().isEmpty());
   }
 
-  /** The same for a caller that has more recent knowledge of the quorum. */
+  /** Assesses a status for a caller that has more recent knowledge of the quorum. */
   public static Assessment assess(NodeStatusView status, boolean quorum) {
     Triage triage = new Triage(status, quorum);
     Access access = triage.access();
     return new Assessment(access.condition(), access.writes(), triage.data(), triage.action());
   }
 
-  /** The same after a linearizable read from the local etcd has failed, which is more recent. */
+  /** Assesses a status after a more recent linearizable read from the local etcd has failed. */
   public static Assessment assessAfterFailedRead(NodeStatusView status) {
     Assessment last = assess(status);
     return last.writes().equals(WRITABLE)
@@ -276,7 +276,10 @@ public final class Triage {
         .findFirst();
   }
 
-  /** A planned restart explains one missing member, and an outage only if that is the only one. */
+  /**
+   * Whether more is wrong than a planned restart explains. It explains one missing member, and an
+   * outage only in a single-member cluster.
+   */
   private boolean isWorseThanRestart() {
     boolean outage = !quorum || isMajorityUnreachable();
     return waits(WaitingState.RESTART)
@@ -325,7 +328,7 @@ public final class Triage {
     return status.backups() == BackupHealth.NOT_CONFIGURED ? ENABLE_BACKUPS : "none";
   }
 
-  /** The advice is conditional, because this node may not have heard of a planned restart yet. */
+  /** Returns conditional advice, because this node may not know of a planned restart yet. */
   private String forMissingMembers() {
     List<MemberView> unresponsive = unreachableMembers();
     if (unresponsive.size() == 1
@@ -415,7 +418,10 @@ public final class Triage {
             .anyMatch(each -> each.cause() == HealthProblem.Cause.DATA_DIFFERS);
   }
 
-  /** A store conflict is no proof: the other cluster may be unrelated or gone. */
+  /**
+   * A store conflict does not prove a split brain, because the other cluster may be unrelated or
+   * gone.
+   */
   private boolean isSplit() {
     return warns(WarningCode.SPLIT_BRAIN);
   }
@@ -443,12 +449,18 @@ public final class Triage {
         && status.members().stream().anyMatch(this::isLocal);
   }
 
-  /** A follower's node reads the backup store only every few minutes. */
+  /**
+   * Whether another node's member leads. A follower's node reads the backup store only every few
+   * minutes, so it may not know the latest backup.
+   */
   private boolean isFollower() {
     return status.companion().isEmpty() && !List.of("", status.node()).contains(status.leader());
   }
 
-  /** A member has no administrative state if its node was not heard. */
+  /**
+   * Whether the leader's node is unreachable, which shows as a member without an administrative
+   * state.
+   */
   private boolean isLeaderUnreachable() {
     return warns(WarningCode.NODE_SILENT)
         && status.members().stream()

@@ -12,8 +12,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * An order of the operator, in the words of a command line. Code creates one from an {@link
- * Intent}, for example {@code new Order.Defrag(true).order()}, and reads it with {@link #intent}.
+ * An operator's request, in the words of a command line. Code creates one from an {@link Intent},
+ * for example {@code new Operation.Defrag(true).operation()}, and reads it with {@link #intent}.
  *
  * @param kind the kind of operation
  * @param subject the argument as text, which {@link Kind} describes; empty for none
@@ -29,15 +29,15 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     return new Operation(kind, subject, confirmation, false);
   }
 
-  /** The same order with the confirmation of a plan. */
+  /** Returns a copy with the confirmation of a plan. */
   public Operation confirmed(String planId) {
     return new Operation(kind, subject, planId, withoutBackup);
   }
 
   /**
-   * Reads the subject as the kind requires.
+   * Parses the subject as the kind requires.
    *
-   * @throws E2dException PRECONDITION_FAILED if an order of this kind cannot have the subject
+   * @throws E2dException PRECONDITION_FAILED if the subject is invalid for this kind of operation
    */
   public Intent intent() throws E2dException {
     Optional<String> named = Optional.of(subject).filter(text -> !text.isEmpty());
@@ -92,8 +92,8 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     /** This node only observes until RESUME, also after restarts. */
     PAUSE(false, false),
     /**
-     * Ends PAUSE and LEAVE. Otherwise, if this node waits for a RESTORE and the node with that
-     * operation is silent, it ends the waiting; that needs a confirmation.
+     * Ends PAUSE and LEAVE. Otherwise, if this node waits for a RESTORE whose initiating node is
+     * unreachable, it ends the wait; that needs a confirmation.
      */
     RESUME(false, false),
     /** This node leaves its cluster and does not join again until RESUME. */
@@ -109,7 +109,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     RESTART(false, false),
     /**
      * Like {@link #RESTART}, with another version of etcd: the subject is the absolute path of the
-     * program, or empty for the configured one. Another minor version needs a confirmation.
+     * binary, or empty for the configured one. Another minor version needs a confirmation.
      */
     UPGRADE(false, true),
     /**
@@ -134,7 +134,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
      */
     FOLLOW(true, true),
     /**
-     * Deleted keys come back while the cluster serves. The subject has the flags of the command,
+     * Restores deleted keys while the cluster serves. The subject has the flags of the command,
      * with percent escapes in their values.
      */
     UNDELETE(true, false),
@@ -168,7 +168,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** What is ordered, with typed arguments. There is one record for each {@link Kind}. */
+  /** What is requested, with typed arguments. There is one record for each {@link Kind}. */
   public sealed interface Intent {
     /** The operation for it, which is not confirmed yet and does not skip the backup. */
     Operation operation();

@@ -13,8 +13,8 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
 /**
- * What the commands that give an {@link Operation} share: their flags, and plans that are
- * confirmed.
+ * Shared code of the commands that request an {@link Operation}: their flags, and the confirmation
+ * of plans.
  */
 public final class Operations {
 
@@ -31,7 +31,8 @@ public final class Operations {
   private Operations() {}
 
   /**
-   * Gives the operation. A plan is a normal answer, but a confirmed operation must be carried out.
+   * Submits the operation. A plan is a normal result, but it is an error if a confirmed operation
+   * was not carried out.
    */
   public static CommandResult<OperationView> give(
       NodeService nodeService, Operation.Kind kind, String subject, Call call) throws E2dException {

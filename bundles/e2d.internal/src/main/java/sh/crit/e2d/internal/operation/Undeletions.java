@@ -5,11 +5,11 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Plans the operation that brings deleted keys back.
+ * Plans the operation that restores deleted keys.
  *
- * <p><b>Lifecycle.</b> A plan is kept for a while, so that its confirmation means the same state
- * and need not read it again. <b>Threading.</b> Any thread; a call is refused while another is at
- * work. <b>Cancellation.</b> An interrupt ends the work between two transactions.
+ * <p><b>Lifecycle.</b> A plan is cached for a while, so that its confirmation refers to the same
+ * state and need not read it again. <b>Threading.</b> Any thread; a call is refused while another
+ * is running. <b>Cancellation.</b> An interrupt stops the work between two transactions.
  */
 public interface Undeletions {
   /**

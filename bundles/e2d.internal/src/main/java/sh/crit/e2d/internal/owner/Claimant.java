@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A node that wants to know whose its store is.
+ * A node that wants to know which cluster owns its store.
  *
  * @param party its cluster, or the nodes with which it would restore one
  */
 public record Claimant(Party party, Role role, Intent intent, Place place, Past past) {
-  /** What the node has. */
+  /** Whether the node has data and a quorum. */
   public enum Role {
     /** No data, and it sees no cluster. */
     EMPTY,
@@ -21,24 +21,25 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     SERVING
   }
 
-  /** How far the node goes. An owner answers questions in any case. */
+  /** What the node may do about the store's ownership. An owner answers questions in any case. */
   public enum Intent {
-    /** It only reads. */
+    /** The node only reads the owner's record. */
     WATCH,
-    /** It asks another owner whether that lives. */
+    /** The node also asks the owner whether it is alive, if that is another cluster. */
     ASK,
-    /** It also takes the store if that is free. */
+    /** The node also claims the store if it is free. */
     CLAIM,
-    /** It takes the store, because an operator says so. */
+    /** The node takes the store on an operator's command. */
     ORDER,
     /**
-     * It only asks whether its own cluster has a quorum elsewhere. The verdict is TAKEN after an
-     * answer, FREE after silence or proof, ASKING until then, and VACANT if nobody can be asked.
+     * The node only asks whether its own cluster has a quorum elsewhere. The verdict is TAKEN after
+     * an answer, FREE after a timeout or a proof, ASKING until then, and VACANT if there is no
+     * cluster to ask.
      */
     PROBE
   }
 
-  /** What a node has saved, or has heard from the other members. */
+  /** Facts that a node has saved, or has learned from the other members. */
   public enum Mark {
     /** Its data comes from another address or machine, and has not owned the store since. */
     MOVED,
@@ -48,18 +49,23 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     UNLISTED,
     /** It has saved that its cluster was replaced. */
     REPLACED,
-    /** A directory has allowed its start, but the real store may have been mounted there since. */
+    /**
+     * A check of a directory has allowed the node's start, but the real store may have been mounted
+     * there since.
+     */
     CHECKED
   }
 
   /**
-   * What the node knows of machines.
+   * What the node knows about machines.
    *
    * @param address its own, as in {@link Party#machines}
-   * @param fingerprint tells its machine from one at that address in another network; may be empty
+   * @param fingerprint distinguishes its machine from one at the same address in another network;
+   *     may be empty
    * @param present the clusters whose data the present nodes have, by address; empty for no data
-   * @param gone the IDs of machines that never return
-   * @param patience for how long an owner that has answered must be silent before it is restored
+   * @param gone the IDs of machines that will never return
+   * @param patience how long an owner that has answered before must be unresponsive until it is
+   *     restored
    * @param boot identifies the running kernel; may be empty
    * @param members the fingerprints of its cluster's members by address, including its own; an
    *     empty text where the fingerprint is not known
@@ -88,12 +94,12 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    * Where the cluster comes from.
    *
    * @param restored whether it was restored, and has stored no backup here since
-   * @param fromHere whether that was from the history of this store
+   * @param fromHere whether it was restored from the history of this store
    * @param instead the cluster that it has replaced by an operation; or empty
    * @param servedMillis {@link Long#MAX_VALUE} if it was replaced while it served. Other values
    *     mean nothing, because the clocks of two sites cannot be compared
-   * @param startedMillis when it started without an answer of the store, if it has not owned that
-   *     since; or 0. With {@link Mark#CHECKED}, when it last started
+   * @param startedMillis when it started without an answer from the store, if it has not owned the
+   *     store since; or 0. With {@link Mark#CHECKED}, when it last started
    */
   public record Past(
       boolean restored,
@@ -102,15 +108,15 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
       long servedMillis,
       long startedMillis,
       Set<Mark> marks) {
-    /** For a cluster that has nothing to tell. */
+    /** For a cluster without a relevant past. */
     public static final Past NONE = new Past(false, false, "", 0, 0, Set.of());
 
-    /** The same with other facts about a restore. */
+    /** Returns a copy with other facts about a restore. */
     public Past withRestore(boolean restored, boolean fromHere, String instead) {
       return new Past(restored, fromHere, instead, servedMillis, startedMillis, marks);
     }
 
-    /** The same with one more mark. */
+    /** Returns a copy with one more mark. */
     public Past with(Mark mark) {
       Set<Mark> all = EnumSet.of(mark);
       all.addAll(marks);
@@ -118,22 +124,22 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     }
   }
 
-  /** The same with another intent. */
+  /** Returns a copy with another intent. */
   public Claimant with(Intent other) {
     return new Claimant(party, role, other, place, past);
   }
 
-  /** The same with another past. */
+  /** Returns a copy with another past. */
   public Claimant with(Past other) {
     return new Claimant(party, role, intent, place, other);
   }
 
-  /** The same for another cluster. */
+  /** Returns a copy for another cluster. */
   public Claimant with(Party other) {
     return new Claimant(other, role, intent, place, past);
   }
 
-  /** The same with another role. */
+  /** Returns a copy with another role. */
   public Claimant with(Role other) {
     return new Claimant(party, other, intent, place, past);
   }
@@ -142,7 +148,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     return past.marks().contains(mark);
   }
 
-  /** A companion knows no machines, so only its etcd's ID and history identify it. */
+  /** False for a companion, which is identified only by its etcd's cluster ID and history. */
   boolean knowsMachines() {
     return !place.address().isEmpty();
   }
@@ -152,7 +158,10 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     return knowsMachines() && party.leftTimeline() != 0;
   }
 
-  /** The cluster as the record names it once it owns the store, when it is no longer a copy. */
+  /**
+   * Returns the cluster as the record will show it once it owns the store, at which point it stops
+   * being a copy.
+   */
   Party asOwner() {
     return isKnownCopy() ? party.leaving(0) : party;
   }

@@ -25,10 +25,10 @@ public enum EarlyStart {
   /** It waits, because the store does not confirm its cluster. */
   OWNER_IN_DOUBT,
 
-  /** It waits, because only a shared store would show what has happened in so long a time. */
+  /** It waits, because after so long an outage only a shared store could show what has happened. */
   OFF_TOO_LONG,
 
-  /** It waits, because a successor may run on other nodes that discovery names. */
+  /** It waits, because a successor may run on other nodes that discovery lists. */
   OTHER_NODES;
 
   /** After this time a cluster may have replaced the member. */
@@ -59,11 +59,12 @@ public enum EarlyStart {
   }
 
   /**
-   * Decides. It is a pure function, which asks for the two slow facts only if they matter.
+   * Decides whether the member starts early. A pure function, which calls the two slow suppliers
+   * only if their results matter.
    *
    * @param answers of all other members
    * @param outage negative if the clock is wrong
-   * @param onlyMembers whether discovery names no other nodes
+   * @param onlyMembers whether discovery lists no other nodes
    */
   public static EarlyStart decide(
       List<Answer> answers,

@@ -19,8 +19,8 @@ import sh.crit.e2d.spi.storage.ObjectLink;
 public record OwnerBookmark(String cluster, ObjectLink link, String content, boolean shared) {
 
   /**
-   * Whether a node that owns the store may bookmark this record. Whoever wants the store has to
-   * change it.
+   * Whether a node that owns the store may bookmark this record. Any cluster that wants the store
+   * has to change the record.
    */
   public static boolean fits(OwnerRecord record, Claimant me) {
     return me.role() == Role.SERVING
@@ -31,7 +31,8 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
   }
 
   /**
-   * Whether another member has written the record, to which each node adds only its own boot ID.
+   * Whether another member has written the record. This shows in the boot IDs, because each node
+   * adds only its own.
    */
   public static boolean isShared(OwnerRecord record, Claimant me) {
     return record.boots().keySet().stream().anyMatch(at -> !at.equals(me.place().address()));

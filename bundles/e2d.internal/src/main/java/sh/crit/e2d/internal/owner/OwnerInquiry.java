@@ -5,15 +5,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.internal.owner.OwnerRule.Answer;
 
-/** What one node has heard from one owner. One thread at a time. */
+/** Tracks one node's questions to one owner, and the answers. One thread at a time. */
 final class OwnerInquiry {
-  /** An owner that has answered is asked again so often. */
+  /** The interval at which an owner that has answered is asked again. */
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
-  /** After a longer pause between two readings, the store may have been down for the owner too. */
+  /**
+   * The longest pause between two reads that keeps a question valid. In a longer one, the store may
+   * have been down for the owner too.
+   */
   private static final Duration UNWATCHED = Duration.ofSeconds(20);
 
-  /** One lost question may be an accident. */
+  /**
+   * How often the question must be overwritten before the owner counts as alive. A single loss may
+   * be an accident.
+   */
   private static final int OVERWRITES = 3;
 
   private int overwritten;
@@ -23,7 +29,7 @@ final class OwnerInquiry {
   private long skewMillis;
   private OptionalLong lastSeenNanos = OptionalLong.empty();
 
-  /** Notes a question that is in the store now. */
+  /** Records that a question is in the store. */
   void asked(long question, long nowNanos) {
     number = question;
     readNanos = nowNanos;
@@ -34,7 +40,7 @@ final class OwnerInquiry {
     return number != 0;
   }
 
-  /** The owner may have been unable to answer, so its time begins again. */
+  /** Restarts the owner's time to answer, because it may have been unable to answer. */
   void restart() {
     open = Optional.empty();
   }
@@ -44,7 +50,7 @@ final class OwnerInquiry {
     return open.isPresent() && exchange.answered() >= number;
   }
 
-  /** Takes a reading without an answer. An owner that keeps overwriting the question is alive. */
+  /** Handles a read without an answer. An owner that keeps overwriting the question is alive. */
   void noticeOverwriting(OwnerRecord.Exchange exchange, long nowNanos) {
     if (open.isPresent() && exchange.asked() != number) {
       restart();
@@ -55,7 +61,10 @@ final class OwnerInquiry {
     }
   }
 
-  /** Compares the clocks. The time for which an answer lay unread only adds to the result. */
+  /**
+   * Estimates the clock skew. The time for which the answer was unread can only increase the
+   * result.
+   */
   void compareClocks(OwnerRecord.Exchange answer, long nowMillis) {
     skewMillis = answer.answeredMillis() == 0 ? 0 : nowMillis - answer.answeredMillis();
   }
@@ -65,7 +74,7 @@ final class OwnerInquiry {
     return skewMillis;
   }
 
-  /** Takes a reading of the store. */
+  /** Handles a read of the store, and returns what is known about the owner. */
   Answer read(OwnerRecord.Exchange exchange, OwnerRule rule, long begunNanos, long nowNanos) {
     Claimant me = rule.me();
     boolean empty = me.role() == Claimant.Role.EMPTY;
@@ -73,14 +82,16 @@ final class OwnerInquiry {
       lastSeenNanos = OptionalLong.of(nowNanos);
       restart();
     }
-    // A question that vanishes may have met an owner with another key. That must not stop a cluster
-    // that has its data, because anybody can damage the record.
+    // A question may vanish because an owner with another key has overwritten it. Only an empty
+    // node restarts the wait then: anybody can damage the record, which must not block a cluster
+    // that has its data.
     if ((empty && !exchange.isOpen()) || begunNanos - readNanos > UNWATCHED.toNanos()) {
       restart();
     }
     readNanos = nowNanos;
     open.ifPresent(question -> question.unanswered(begunNanos, nowNanos));
-    // An owner that was heard may only be rebooting, and a restore would keep it from starting.
+    // Wait longer for an owner that has answered before. It may only be rebooting, and a restore
+    // would keep it from starting.
     Duration patience = empty && lastSeenNanos.isPresent() ? me.place().patience() : Duration.ZERO;
     if (open.filter(q -> q.isUnresponsiveFor(rule.timeToAnswer()) && q.isUnresponsiveFor(patience))
         .isPresent()) {

@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.owner.Claimant.Mark;
  */
 record OwnerMachines(OwnerRecord record, Claimant me) {
   /**
-   * Whether the node's cluster runs on the owner's machines. A record that was lost names none, and
-   * the node's own memory decides then.
+   * Whether the node's cluster runs on the owner's machines. If the record was lost, it lists no
+   * machines, and what the node has saved decides.
    */
   boolean areOwn() {
     if (me.isKnownCopy()) {
@@ -40,7 +40,10 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
         .equals(me.place().members().get(address));
   }
 
-  /** The member list alone proves nothing, because a clone has the list of its original. */
+  /**
+   * Whether the address is confirmed to belong to this node's cluster. The member list alone proves
+   * nothing, because a clone has the list of its original.
+   */
   private boolean isKnownMember(String address) {
     Claimant.Place place = me.place();
     return place.members().containsKey(address)
@@ -62,12 +65,15 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
         .anyMatch(at -> !isKnownMember(at) || !recorded.contains(at));
   }
 
-  /** Whether each of the owner's machines never returns, or is back without its data. */
+  /** Whether each of the owner's machines is permanently gone, or is back without its data. */
   boolean areGone() {
     return areGoneOr(this::isBackEmpty);
   }
 
-  /** The same, apart from the machines with which this node recovers the cluster. */
+  /**
+   * Whether all of the owner's machines are gone or empty, except those with which this node
+   * recovers the cluster.
+   */
   boolean areOthersGone() {
     Predicate<String> recovers =
         me.role() == Claimant.Role.SERVING ? this::isKnownMember : me.place().address()::equals;
@@ -91,8 +97,8 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * A copy of the owner's network has the same addresses. The same containers on another host even
-   * have the same fingerprints, but not the same kernel.
+   * Whether this node may be in a copy of the owner's network, which has the same addresses. The
+   * same containers on another host even have the same fingerprints, but not the same kernel.
    */
   private boolean mayBeOtherNetwork() {
     return (!record.fingerprints().isEmpty()
@@ -101,8 +107,9 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * One empty node that sees a difference holds a restore up. So a node that is not recorded has
-   * doubts only if enough others are not recorded either.
+   * Whether this node differs from the recorded machines. A single empty node that sees a
+   * difference delays a restore, so an unrecorded node reports one only if enough other nodes are
+   * unrecorded too.
    */
   private boolean differs(Map<String, String> recorded, String own) {
     if (recorded.containsKey(me.place().address())) {

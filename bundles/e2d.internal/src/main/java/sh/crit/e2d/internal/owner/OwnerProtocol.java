@@ -20,20 +20,26 @@ import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
 import sh.crit.e2d.internal.owner.OwnerRecord.History;
 
 /**
- * One node's part in the ownership of a store: it carries out what {@link OwnerRule} decides. It
- * has no threads and never waits, so that the simulator can run it. One thread at a time.
+ * One node's side of the store ownership protocol: it carries out what {@link OwnerRule} decides.
+ * It has no threads and never waits, so that the simulator can run it. One thread at a time.
  *
- * <p>Empty nodes ask before they choose a backup, because an owner that lives goes on storing. They
- * claim only when their data is ready, so an owner that returns during a download keeps its store.
+ * <p>Empty nodes ask the owner before they choose a backup, because a live owner keeps storing
+ * backups. They claim the store only when their data is ready, so an owner that returns during a
+ * download keeps its store.
  */
 public final class OwnerProtocol {
-  /** Each lost race means that another node has written the record. */
+  /**
+   * How often a turn is attempted. Each lost race means that another node has written the record.
+   */
   private static final int ATTEMPTS = 5;
 
-  /** A rival that has not asked for so long has gone. */
+  /** A rival cluster that has not asked for this long counts as gone. */
   private static final Duration RIVAL = Duration.ofSeconds(90);
 
-  /** The stored term follows ordinary elections in such steps, so they never add up to a jump. */
+  /**
+   * The stored term is updated after this many ordinary elections, so that they never add up to the
+   * jump of a recovery.
+   */
   private static final long TERMS = 1000;
 
   private final LongSupplier nanos;
@@ -42,7 +48,7 @@ public final class OwnerProtocol {
   private OwnerInquiry inquiry = new OwnerInquiry();
   private List<Object> subject = List.of();
 
-  /** As whom this node has asked while it served, until it owns the store itself. */
+  /** The cluster as which this node has asked while it served. Cleared when it owns the store. */
   private Optional<Party> askedAs = Optional.empty();
 
   private long lastQuestion = -1;
@@ -80,7 +86,8 @@ public final class OwnerProtocol {
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
           probe.restart();
-          // A store that fails now and then must not keep a cluster with its data down for ever.
+          // A cluster with data keeps its inquiry, so that an intermittently failing store cannot
+          // keep it down forever.
           if (me.role() != Role.DOWN) {
             inquiry.restart();
           }
@@ -93,7 +100,7 @@ public final class OwnerProtocol {
   /**
    * Answers for the owner without waiting for the listing of backups. It claims nothing.
    *
-   * @return empty unless the record is readable and names this node's cluster
+   * @return empty unless the record is readable and has this node's cluster as the owner
    */
   public Optional<StoreStanding> answer(Ledger ledger, Claimant me) throws E2dException {
     Optional<OwnerRecord> own =
@@ -188,7 +195,10 @@ public final class OwnerProtocol {
     return inquiry.read(exchange, rule, begunNanos, endedNanos);
   }
 
-  /** What another owner has said does not count, nor what was heard before etcd went down. */
+  /**
+   * Returns the current inquiry, or a new one if the situation has changed. Answers from another
+   * owner, or from before etcd went down, do not count.
+   */
   private OwnerInquiry inquiryInto(OwnerRule rule) {
     OwnerRecord record = rule.record();
     Claimant me = rule.me();
@@ -209,8 +219,9 @@ public final class OwnerProtocol {
   }
 
   /**
-   * A cluster that serves beside the owner asks too, because that is how the owner learns of it. A
-   * copy leaves an unreadable record to its original, which may have another key.
+   * Whether the node asks the owner. A cluster that serves concurrently with the owner asks too,
+   * because that is how the owner learns of it. A copy leaves an unreadable record to its original,
+   * which may have another key.
    */
   private static boolean asks(OwnerRule rule, Verdict verdict, boolean readable) {
     Claimant me = rule.me();
@@ -220,7 +231,10 @@ public final class OwnerProtocol {
         && (verdict != Verdict.APART || me.role() == Role.SERVING);
   }
 
-  /** A cluster that has read of its successor waits for an operation if it cannot ask. */
+  /**
+   * Asks the owner. A node with data ignores an unwritable store: if it has read of its successor
+   * and cannot ask, it waits for an operator's command.
+   */
   private void askIfAllowed(Ledger ledger, OwnerRule rule) throws E2dException {
     try {
       ask(ledger, rule);
@@ -235,7 +249,8 @@ public final class OwnerProtocol {
     Claimant me = rule.me();
     Exchange next = exchange(rule).withQuestion(millis.getAsLong());
     if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
-      // A rival's machines restore nothing, and this cluster may still turn out to be the owner.
+      // Omit the machines if this cluster may still turn out to be the owner, because machines
+      // recorded for a rival may not restore.
       boolean undecided =
           !rule.isCopy() && me.party().cluster().equals(rule.record().owner().cluster());
       next = next.withRivals(List.of(undecided ? me.party().on(Map.of()) : me.party()));
@@ -247,7 +262,10 @@ public final class OwnerProtocol {
     askedAs = Optional.of(me.party()).filter(any -> me.role() == Role.SERVING);
   }
 
-  /** Answers, forgets a rival that has gone, and names the present members. */
+  /**
+   * Returns the owner's next record, which answers open questions, drops a rival that has gone, and
+   * lists the current members.
+   */
   private OwnerRecord renewed(OwnerRecord record, History history, Claimant me) {
     Exchange before = record.exchange();
     if (before.asked() != lastQuestion) {
@@ -279,7 +297,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * The nodes of a cluster know more or less of its machines, and must not take turns in writing.
+   * Merges this node's view of the cluster into the stored one. The nodes know different amounts
+   * about the machines, and must not keep overwriting each other.
    */
   private static Party updated(Party stored, Party now) {
     Map<String, String> machines =
@@ -294,7 +313,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * A full or read-only store stops nobody who needs no answer. The next timeline names the owner.
+   * Ignores a full or read-only store, which must not stop a node that needs no answer. The next
+   * timeline identifies the owner.
    */
   private static void writeIfAllowed(Ledger ledger, OwnerRecord next) throws E2dException {
     try {
@@ -306,7 +326,10 @@ public final class OwnerProtocol {
     }
   }
 
-  /** An initial member without data knows its cluster only by the machines in the claim. */
+  /**
+   * Returns the evidence that this node's cluster was replaced. An initial member without data
+   * recognizes its cluster only by the machines in the claim.
+   */
   private static RestoreTrace trace(OwnerRule rule, History history) {
     if (rule.machines().areGone()) {
       return RestoreTrace.NONE;

@@ -10,20 +10,21 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
- * The record of who owns a store. Questions and answers are part of it, so a claim that is written
- * under a condition cannot cross an answer.
+ * The record of which cluster owns a store. Questions and answers are part of it, so a
+ * conditionally written claim cannot race with an answer.
  *
  * @param fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
  * @param timeline the highest one in the store when the owner last wrote the record
  * @param replaced previous owners, which do not simply start again; the latest first
- * @param mayReturn those of them that have the store back if they serve and the owner is silent
+ * @param mayReturn the previous owners that get the store back if they serve and the owner does not
+ *     answer
  * @param exchange the questions that every node with the owner's data answers
- * @param boots the kernels on which the owner has last served, by address. A record that 1.0.0 has
- *     written has none, and empty nodes then ask
+ * @param boots the kernels on which the owner has last served, by address. A record written by
+ *     1.0.0 has none, and empty nodes then ask
  * @param quorum the questions that only nodes with a quorum answer
- * @param replacedMillis when the previous owners before the last one were replaced. A record that
- *     1.0.0 has written lacks this, and the time of the last claim counts then
+ * @param replacedMillis when the previous owners before the last one were replaced. A record
+ *     written by 1.0.0 lacks this, and the time of the last claim is used instead
  */
 public record OwnerRecord(
     Party owner,
@@ -47,9 +48,12 @@ public record OwnerRecord(
     PROOF,
     /** The previous owner did not answer. */
     SILENCE,
-    /** It has served all the time, and the cluster that was restored beside it did not answer. */
+    /**
+     * It has served without interruption, and the cluster that was restored alongside it did not
+     * answer.
+     */
     RETURN,
-    /** An operator has said so. */
+    /** An operator has assigned the store to it. */
     ORDER
   }
 
@@ -78,8 +82,9 @@ public record OwnerRecord(
     }
 
     /**
-     * Nodes that ask at the same time share one question. The first number is the time, so that a
-     * question in a lost record differs from the one in the next.
+     * Opens a question unless one is open, so nodes that ask concurrently share it. Numbering
+     * starts at the current time, so that a question in a lost record differs from the one in the
+     * next record.
      */
     Exchange withQuestion(long now) {
       long number = answered == 0 ? Math.max(1, now) : answered + 1;
@@ -126,8 +131,9 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns the record that counts. Builds before 1.0.0 wrote only timelines, so a higher one of
-   * another cluster makes the stored record stale. When that cluster began is not known then.
+   * Returns the effective record. Builds before 1.0.0 wrote only timelines, so a higher timeline of
+   * another cluster makes the stored record stale. In that case it is unknown when that cluster
+   * began.
    */
   public static OwnerRecord inForce(Optional<OwnerRecord> stored, History history) {
     return stored
@@ -148,7 +154,10 @@ public record OwnerRecord(
                 Map.of()));
   }
 
-  /** Tells whether another cluster has replaced this one, and whether that has a backup yet. */
+  /**
+   * Returns whether another cluster has replaced this one, and whether the successor has a backup
+   * yet.
+   */
   public RestoreTrace trace(Party cluster, History history) {
     if (cluster.isSame(owner) || !cluster.isAmong(replaced)) {
       return RestoreTrace.NONE;
@@ -235,7 +244,10 @@ public record OwnerRecord(
         replacedMillis);
   }
 
-  /** An unrelated cluster that is given the store keeps no other from starting. */
+  /**
+   * Returns the record after a claim. An unrelated cluster that is given the store does not keep
+   * previous owners from starting.
+   */
   OwnerRecord claimedBy(Claimant claimant, Reason why, long now, long highest) {
     Party next = claimant.asOwner();
     boolean unrelated =
@@ -264,7 +276,10 @@ public record OwnerRecord(
     return replacedMillis.getOrDefault(key(previous), millis);
   }
 
-  /** The claim of a cluster that has never served does not count. */
+  /**
+   * Returns when each previous owner was replaced. The claim of a cluster that has never served
+   * does not count.
+   */
   private Map<String, Long> replacementTimes(Party next) {
     Map<String, Long> times = new HashMap<>();
     for (Party previous : replaced) {
@@ -284,7 +299,8 @@ public record OwnerRecord(
   }
 
   /**
-   * A previous owner that has stopped beside its successor gets the store back only by a command.
+   * Drops the rivals. A previous owner that was a rival of its successor and has stopped gets the
+   * store back only by a command.
    */
   OwnerRecord withoutRivals() {
     return new OwnerRecord(
@@ -301,7 +317,10 @@ public record OwnerRecord(
         replacedMillis);
   }
 
-  /** A cluster that went down before it could tell its ID is known only by its machines. */
+  /**
+   * Prepends the current owner to a list of previous owners. Its machines are kept only if it went
+   * down before it recorded its cluster ID, because nothing else identifies it then.
+   */
   private List<Party> withOwner(List<Party> formers, Party except) {
     return Stream.concat(
             Stream.of(owner.cluster().isEmpty() ? owner : owner.on(Map.of())), formers.stream())

@@ -14,10 +14,13 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   /** Lower numbers belong to backups that were written without a timeline. */
   private static final long FIRST_TIMELINE = 2;
 
-  /** An owner lists the store before it replaces a record that it cannot read. */
+  /**
+   * The extended time to answer, because an owner lists the store before it replaces a record that
+   * it cannot read.
+   */
   private static final Duration TIME_TO_REWRITE = Duration.ofSeconds(90);
 
-  /** What has come of asking the owner. */
+  /** The result of asking the owner. */
   enum Answer {
     PENDING,
     ALIVE,
@@ -74,13 +77,13 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return new OwnerMachines(record, me);
   }
 
-  /** Whether the record names this node's cluster. */
+  /** Whether the record has this node's cluster as the owner. */
   boolean isOwner() {
     if (record.owner().cluster().isEmpty()) {
       return isOwnClaim();
     }
     if (me.has(Mark.REPLACED) && record.reason() == Reason.TIMELINE) {
-      // The record that named the successor was lost before the successor's first backup.
+      // The record with the successor as owner was lost before the successor's first backup.
       return false;
     }
     return hasOwnersData()
@@ -88,7 +91,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
         && (!me.isKnownCopy() || me.role() == Role.SERVING);
   }
 
-  /** A claim of empty nodes names no cluster yet, and belongs to the one that they restore. */
+  /**
+   * Whether a claim without a cluster ID is this node's. Empty nodes write such a claim, and it
+   * belongs to the cluster that they restore.
+   */
   private boolean isOwnClaim() {
     return isOnMachineOf(record.owner())
         && !me.asOwner().isAmong(record.replaced())
@@ -105,7 +111,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return me.isKnownCopy() || me.has(Mark.COPY);
   }
 
-  /** A recovery has given up the members without a quorum, so their answers do not count. */
+  /**
+   * Whether only nodes with a quorum are asked. A recovery has given up the members without a
+   * quorum, so their answers do not count.
+   */
   boolean asksQuorum() {
     return !isCopy() && me.party().isRecoveredFrom(record.owner()) && machines().areOwn();
   }
@@ -123,7 +132,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
             && me.party().isRecoveredFrom(record.owner()));
   }
 
-  /** A record that 1.0.0 has written lacks the time that the clocks are compared by. */
+  /**
+   * Whether the answer lacks the timestamp that is needed to compare clocks, as in a record written
+   * by 1.0.0.
+   */
   private boolean hasLostItsTime(OwnerRecord.Exchange answer) {
     return answer.answeredMillis() == 0
         && answer.isOpen()
@@ -132,8 +144,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * An owner with another key cannot read a question, and overwrites it with a record that this
-   * node cannot read.
+   * Whether the owner may have another key. Such an owner cannot read a question, and overwrites it
+   * with a record that this node cannot read.
    */
   boolean mayMeetOtherKey() {
     return me.role() == Role.SERVING && me.has(Mark.MOVED) && record.owner().machines().isEmpty();
@@ -144,8 +156,9 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * A node on an unrecorded machine may hold the owner's last data, so it answers empty nodes. It
-   * does not answer a cluster with its ID, which may be its own.
+   * Whether this node answers on behalf of the owner. A node on an unrecorded machine may hold the
+   * owner's last data, so it answers empty nodes. It does not answer a cluster with the same ID,
+   * which may be its own.
    */
   boolean answersForOwner() {
     return me.role() == Role.DOWN
@@ -156,7 +169,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
             .noneMatch(rival -> rival.cluster().equals(me.party().cluster()));
   }
 
-  /** The machines of a cluster that only shared the store must not return with the owner's data. */
+  /**
+   * Decides for a node without data. The machines of a cluster that only shared the store must not
+   * restore the owner's data.
+   */
   private Ruling ofEmpty(Answer answer) {
     boolean ofRival = record.exchange().rivals().stream().anyMatch(this::isOnMachineOf);
     return ofRival && !isOnMachineOf(record.owner())
@@ -175,7 +191,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return !hasOwnersData() && record.replaced().stream().anyMatch(this::continues);
   }
 
-  /** A recovery does not make replaced data current. A bare claim is known only by its machines. */
+  /**
+   * Whether this node's data continues a previous owner. A recovery does not make replaced data
+   * current. A claim without a cluster ID is compared by its machines.
+   */
   private boolean continues(Party previous) {
     Party own = me.party();
     return previous.isSame(own)
@@ -184,8 +203,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * A cluster writes its ID into the record when it serves. The first cluster of a store is
-   * nobody's successor: it is a copy or a standby of the cluster whose data it got.
+   * Whether a successor has served, which shows as its cluster ID in the record. The first cluster
+   * of a store is not a successor: it is a copy or a standby of the cluster whose data it got.
    */
   private boolean hasSuccessorServed() {
     boolean first = record.reason() == Reason.TIMELINE && record.timeline() <= FIRST_TIMELINE;
@@ -200,7 +219,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return isReplaced() || (!hasOwnersData() && me.party().isSame(history.cluster()));
   }
 
-  /** A cluster that has served all the time is never stopped, and may get its store back. */
+  /**
+   * Decides for a serving cluster that has been replaced. If it has served without interruption, it
+   * is never stopped, and may get its store back.
+   */
   private Ruling ofPreviousOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
     long started = me.past().startedMillis();
     long replaced =
@@ -242,15 +264,16 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     if (past.restored() && inPlace) {
       return unlessCopy(machines().areOwn() || machines().areGone(), answer);
     }
-    // Any other cluster has other data, however long the owner is silent.
+    // Any other cluster has unrelated data, so it stays apart however long the owner is
+    // unresponsive.
     return past.restored() && (past.fromHere() || isOnMachineOf(record.owner()))
         ? unlessAlive(answer, Verdict.APART)
         : Ruling.of(Verdict.APART);
   }
 
   /**
-   * A node without a quorum has answered this cluster, and none of the owner's machines has joined
-   * it.
+   * Whether a node without a quorum has answered this cluster, while none of the owner's machines
+   * has joined the cluster.
    */
   private boolean wasAnsweredByStranger() {
     return !machines().areOwn()

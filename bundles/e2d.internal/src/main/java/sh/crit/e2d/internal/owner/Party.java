@@ -6,20 +6,20 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * A cluster as a store knows it. etcd's ID alone does not tell two clusters apart, because it
- * outlasts a recovery, and an emptied cluster may get it again.
+ * A cluster as a store identifies it. etcd's cluster ID alone does not distinguish two clusters,
+ * because it survives a recovery, and an emptied cluster may get it again.
  *
  * @param cluster the ID in hexadecimal digits; empty for nodes that have no data yet
  * @param term Raft's term, which jumps in a recovery; 0 if it is not known
  * @param leftTimeline the timeline of this ID that a copy or a companion's cluster does not
  *     continue; or 0
  * @param machines the address of each member, with its platform's ID or an empty text. A companion
- *     names none
+ *     lists none
  * @param node the name of one of its nodes
  */
 public record Party(
     String cluster, long term, long leftTimeline, Map<String, String> machines, String node) {
-  /** The texts come from a store, and go into messages. */
+  /** Validates the texts, because they come from a store and go into messages. */
   public Party {
     if (!cluster.matches("[0-9a-f]{0,16}")) {
       throw new IllegalArgumentException("not the ID of a cluster");
@@ -33,12 +33,12 @@ public record Party(
     return new Party(clusterId == 0 ? "" : HexId.format(clusterId), term, 0, Map.of(), node);
   }
 
-  /** The same with other members. */
+  /** Returns a copy with other members. */
   public Party on(Map<String, String> members) {
     return new Party(cluster, term, leftTimeline, members, node);
   }
 
-  /** The same after it has left a timeline; 0 for none. */
+  /** Returns a copy that has left this timeline; 0 for none. */
   public Party leaving(long timeline) {
     return new Party(cluster, term, timeline, machines, node);
   }
@@ -60,7 +60,7 @@ public record Party(
     return parties.stream().anyMatch(this::isSame);
   }
 
-  /** For people. */
+  /** Returns a description for messages. */
   public String describe() {
     return (cluster.isEmpty() ? "a cluster that is being restored" : "cluster " + cluster)
         + (node.isEmpty() ? "" : " (node " + node + ")");

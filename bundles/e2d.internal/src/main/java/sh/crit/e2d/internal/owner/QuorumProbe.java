@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
 final class QuorumProbe {
   private OwnerInquiry inquiry = new OwnerInquiry();
 
-  /** Takes a reading of the record, and returns the verdict for {@link Intent#PROBE}. */
+  /** Handles a read of the record, and returns the verdict for {@link Intent#PROBE}. */
   Verdict turn(OwnerProtocol.Ledger ledger, OwnerRule rule, long begunNanos, LongSupplier nanos)
       throws E2dException {
     OwnerRecord record = rule.record();

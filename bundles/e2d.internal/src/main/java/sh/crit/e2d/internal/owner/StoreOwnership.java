@@ -5,16 +5,18 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Finds out whose the store in {@code snapshot.file} is.
+ * Finds out which cluster owns the store in {@code snapshot.file}.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link
  * sh.crit.e2d.internal.snapshot.Backups}.
  */
 public interface StoreOwnership {
-  /** Every node of an owner takes a turn so often, in which it answers a question. */
+  /**
+   * The interval at which every node of the owner reads the record and answers an open question.
+   */
   Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** A node that waits for an answer takes a turn so often. */
+  /** The interval at which a node that waits for an answer reads the record. */
   Duration ASKING_INTERVAL = Duration.ofSeconds(1);
 
   /** The time that an owner has to answer. */

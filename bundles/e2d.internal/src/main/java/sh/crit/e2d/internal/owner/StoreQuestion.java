@@ -3,11 +3,11 @@ package sh.crit.e2d.internal.owner;
 import java.time.Duration;
 
 /**
- * Tells when a cluster that was asked through a store has had its time to answer. No clocks are
- * compared, and a slow store adds to that time. One thread at a time.
+ * Determines when a cluster that was asked through a store has had enough time to answer. No clocks
+ * are compared, and a slow store extends that time. One thread at a time.
  */
 public final class StoreQuestion {
-  /** The time to answer grows by so many calls of a slow store. */
+  /** The time to answer is extended by this many times the slowest read of the store. */
   private static final int CALLS = 4;
 
   private final long askedNanos;
@@ -20,13 +20,13 @@ public final class StoreQuestion {
     this.readNanos = askedNanos;
   }
 
-  /** Notes a reading of the store that has found no answer. */
+  /** Records a read of the store that has found no answer. */
   public void unanswered(long begunNanos, long endedNanos) {
     readNanos = begunNanos;
     slowest = Math.max(slowest, endedNanos - begunNanos);
   }
 
-  /** Whether the last such reading began when the time was over. */
+  /** Whether the last read without an answer began after the time to answer was over. */
   public boolean isUnresponsiveFor(Duration time) {
     return readNanos - askedNanos >= time.toNanos() + CALLS * slowest;
   }

@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 import sh.crit.e2d.common.process.JavaInstallation;
 
 /**
- * Work that is done in turns for as long as its bundle runs. Nothing that a turn throws ends the
- * loop, not even an {@link OutOfMemoryError}. A loop that keeps failing, or whose turn stands
- * still, is a warning in the status and fails the health check {@code loops}. A turn that stands
- * still in a wait is interrupted, see {@link #interruptStuck}.
+ * Background work that is repeated in iterations, called turns, for as long as its bundle runs. No
+ * exception of a turn stops the loop, not even an {@link OutOfMemoryError}. A loop that keeps
+ * failing, or whose turn is stalled, causes a warning in the status and fails the health check
+ * {@code loops}. A turn that is stalled in a wait is interrupted, see {@link #interruptStuck}.
  *
  * <p>A wait for a disk is not interrupted, because that would only close the file. A stuck loop
  * gets no second thread, because the first may still act.
@@ -33,25 +33,28 @@ import sh.crit.e2d.common.process.JavaInstallation;
  * <p><b>Errors.</b> None are passed on; they are logged.
  */
 public final class Loop implements AutoCloseable {
-  /** The patience for turns that take a moment. */
+  /** The stall timeout for short turns. */
   public static final Duration BRIEF = Duration.ofMinutes(1);
 
   /**
-   * The patience for turns that take as long as the database is large. They need limits of their
-   * own for their progress, because a loop with this patience or more is never interrupted.
+   * The stall timeout for turns whose duration grows with the database. They must limit their own
+   * time without progress, because a loop with this timeout or more is never interrupted.
    */
   public static final Duration LASTING = Duration.ofHours(6);
 
-  /** The patience for turns that may take any time, such as a wait for the next connection. */
+  /** The stall timeout for turns that may take any time, such as a wait for the next connection. */
   public static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
-  /** Fewer failures in a row happen while a bundle is replaced, and the next turn fixes them. */
+  /**
+   * The consecutive failures that count as a problem. Fewer can happen while a bundle is replaced,
+   * and the next turn recovers.
+   */
   private static final int FAILURES = 3;
 
   private static final long WITHOUT_MEMORY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int MAX_CAUSE = 200;
 
-  /** Of the whole process, because all bundles share this class. Guarded by itself. */
+  /** All loops of the process, because all bundles share this class. Guarded by its own lock. */
   private static final Set<Loop> ALL = Collections.newSetFromMap(new WeakHashMap<>());
 
   private final String name;
@@ -84,8 +87,8 @@ public final class Loop implements AutoCloseable {
    * Creates a loop that has no thread yet.
    *
    * @param name what it does, as the subject of a sentence: "the renewal of certificates"
-   * @param patience how long a turn may take without {@link #progress}
-   * @param log takes errors, for example {@code LOG::error}
+   * @param patience the stall timeout: how long a turn may take without {@link #progress}
+   * @param log receives errors, for example {@code LOG::error}
    */
   public Loop(String name, Duration patience, BiConsumer<String, Throwable> log) {
     this.name = name;
@@ -136,7 +139,10 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** The interrupt was meant for the turn, and must not reach what its thread does next. */
+  /**
+   * Clears an interrupt that was meant for the turn, so that it does not affect what the thread
+   * does next.
+   */
   private synchronized void endTurn() {
     turning = null;
     if (interrupted) {
@@ -145,7 +151,7 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Tells that the current turn has moved on, so that the patience begins again. */
+  /** Reports that the current turn has made progress, which restarts the stall timeout. */
   public void progress() {
     movedNanos = System.nanoTime();
   }
@@ -161,7 +167,10 @@ public final class Loop implements AutoCloseable {
     return start(threadName, first, () -> pause, work);
   }
 
-  /** The same with a pause that is asked for after each turn that has succeeded. */
+  /**
+   * Repeats turns on a daemon thread, and asks the supplier for the pause after each successful
+   * turn.
+   */
   public Thread start(String threadName, Duration first, Supplier<Duration> pause, Runnable work) {
     Thread thread = new Thread(turns(first, pause, work), threadName);
     thread.setDaemon(true);
@@ -183,7 +192,10 @@ public final class Loop implements AutoCloseable {
     pacedTurns(first, work, afterFailure).run();
   }
 
-  /** Ends the pause of a loop that has a thread. During a turn, it ends the pause after that. */
+  /**
+   * Ends the current pause of a loop that has a thread. If called during a turn, it skips the next
+   * pause.
+   */
   public void wake() {
     woken.set(true);
     LockSupport.unpark(repeating);
@@ -198,7 +210,7 @@ public final class Loop implements AutoCloseable {
     return pacedTurns(first, each, pause.get());
   }
 
-  /** Between its turns it needs no memory. */
+  /** Returns the task that repeats the turns. It allocates no memory between turns. */
   private Runnable pacedTurns(Duration first, PacedTurn work, Duration afterFailure) {
     Supplier<Duration> each = () -> work.take(woken.getAndSet(false));
     return () -> {
@@ -274,9 +286,9 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Runs what a loop needs to go on, such as scheduling its next turn. While another thread has
-   * used up the heap, that is tried again. A lambda that captures values needs memory too, so the
-   * step should have been made before.
+   * Runs a step that a loop needs in order to continue, such as scheduling its next turn, and
+   * retries it while the heap is full. Create the step in advance, because a capturing lambda needs
+   * memory too.
    */
   public static void insist(Runnable step) {
     while (true) {
@@ -291,7 +303,7 @@ public final class Loop implements AutoCloseable {
 
   /**
    * A pool of daemon threads for the turns of loops. While the heap is full, the JDK's pool loses
-   * its threads even between tasks, and then runs none of those that wait; this one replaces them.
+   * its threads even between tasks, and then runs no queued task; this pool replaces lost threads.
    */
   public static ScheduledThreadPoolExecutor scheduler(String threadName, int threads) {
     ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(threads);
@@ -314,7 +326,7 @@ public final class Loop implements AutoCloseable {
       log.accept(
           name + " has failed; " + JavaInstallation.explain(e).orElse("it will be tried again"), e);
     } catch (Throwable withoutMemory) {
-      // The line is lost. If the cause lasts, a later turn reports it.
+      // The log line is lost. If the cause persists, a later turn reports it.
       LockSupport.parkNanos(WITHOUT_MEMORY_NANOS);
     }
   }
@@ -332,11 +344,11 @@ public final class Loop implements AutoCloseable {
 
   /**
    * Interrupts each turn of this process that is stalled and waits for another thread, so that its
-   * loop goes on with the next one. Core calls this every few seconds.
+   * loop continues with the next turn. Core calls this every few seconds.
    *
-   * <p>A turn has to be found so by two calls, because after a pause of the whole machine every
-   * turn seems to stall. A thread that computes or waits for a disk is left alone: an interrupt
-   * would not end that, but close the file under it.
+   * <p>Two calls must find the turn stalled, because after a pause of the whole machine every turn
+   * seems stalled. A thread that computes or waits for a disk is left alone: an interrupt would not
+   * stop it, but would close its file.
    */
   public static void interruptStuck() {
     all().forEach(Loop::interruptIfStuck);
@@ -385,7 +397,7 @@ public final class Loop implements AutoCloseable {
             + remedy);
   }
 
-  /** Once for each standstill. */
+  /** Logs the thread's stack trace, once for each stall. */
   private void logPlace(Thread thread, long moved) {
     if (loggedNanos != moved) {
       loggedNanos = moved;

@@ -7,7 +7,7 @@ import java.util.List;
  * The log of the running node and its levels, for e2d's own commands. An OSGi service.
  *
  * <p><b>Lifecycle.</b> As that of the process. <b>Threading.</b> Any thread. A reader never delays
- * whoever logs. <b>Errors.</b> None.
+ * a thread that logs. <b>Errors.</b> None.
  */
 public interface NodeLog {
   /** Stands for the level that a logger had when the node started. */

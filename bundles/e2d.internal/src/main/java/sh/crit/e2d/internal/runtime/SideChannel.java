@@ -13,11 +13,11 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Writes lines that e2d can do without, such as its log, in their order and on a thread of its own.
- * Whoever offers a line never waits for a pipe or a disk. Lines that find no space in memory or
- * cannot be written are dropped, counted and reported.
+ * Writes nonessential lines, such as e2d's log, in order and on a dedicated thread. A caller that
+ * offers a line never waits for a pipe or a disk. Lines that do not fit in memory or cannot be
+ * written are dropped, counted and reported.
  *
- * <p>Logback's asynchronous appender does not fit, because it limits lines instead of bytes, and
+ * <p>Logback's asynchronous appender is unsuitable, because it limits lines instead of bytes, and
  * does not count what it drops. A blocked log fails no health check, because it often hits all
  * nodes at once.
  *
@@ -39,7 +39,7 @@ public final class SideChannel implements WarningSource {
   private final Setup setup;
   private final LongConsumer gap;
 
-  /** The first one is being written. */
+  /** The queued lines. The first one is being written. */
   private final Deque<Line> lines = new ArrayDeque<>();
 
   private long bytes;
@@ -90,7 +90,7 @@ public final class SideChannel implements WarningSource {
     offer(size, setup.space(), write);
   }
 
-  /** Offers a line of little value, which leaves half of the space to the others. */
+  /** Offers a low-priority line, which is dropped if the buffer would be more than half full. */
   public void offerMinor(long size, Write write) {
     offer(size, setup.space() / 2, write);
   }
@@ -165,7 +165,10 @@ public final class SideChannel implements WarningSource {
     return lines.peekFirst();
   }
 
-  /** Lines are dropped at the end of the queue, so the gap is told after those before it. */
+  /**
+   * Returns the number of dropped lines to report now. Lines are dropped at the end of the queue,
+   * so the gap is reported after the lines before it.
+   */
   private synchronized long takeGap() {
     long missing = lines.size() == 1 ? untold : 0;
     untold -= missing;

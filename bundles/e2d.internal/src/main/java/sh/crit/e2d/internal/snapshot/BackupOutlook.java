@@ -16,13 +16,13 @@ public record BackupOutlook(Optional<Restorable> restorable, Optional<Traffic> t
   /**
    * What the store holds. Times are ISO-8601 in UTC.
    *
-   * @param time when the store was asked
-   * @param fromTime from when on any second can be restored; empty if no changes are stored
-   * @param toTime up to when; empty likewise
+   * @param time when the store was queried
+   * @param fromTime the start of the point-in-time recovery window; empty if no changes are stored
+   * @param toTime the end of that window; empty likewise
    * @param changesSize the stored bytes of the changes after the newest backup
    * @param restoreMillis how long a restore of the newest state would take until etcd has started;
    *     0 without a restore test
-   * @param testTime when the restore test was that this is scaled from; empty for none
+   * @param testTime the time of the restore test that this estimate is scaled from; empty for none
    */
   public record Restorable(
       String time,
@@ -33,7 +33,7 @@ public record BackupOutlook(Optional<Restorable> restorable, Optional<Traffic> t
       String testTime) {}
 
   /**
-   * What the nodes have asked of the store in the last 24 hours.
+   * The nodes' traffic with the store in the last 24 hours.
    *
    * @param requests HTTP requests; for a store without them, its operations
    * @param uploaded bytes of objects that were sent to it
@@ -41,7 +41,7 @@ public record BackupOutlook(Optional<Restorable> restorable, Optional<Traffic> t
    * @param sinceTime when the last of these nodes began to count, ISO-8601 in UTC; empty if all
    *     have counted for the whole day
    * @param nodes the names of the nodes that are included
-   * @param missing the names of those that have not told their figures
+   * @param missing the names of those that have not reported their traffic
    */
   public record Traffic(
       long requests,

@@ -1,11 +1,11 @@
 package sh.crit.e2d.internal.snapshot;
 
-/** Words of {@link BackupView#problem} by which others recognise a problem. */
+/** Phrases in {@link BackupView#problem} by which other code recognizes a problem. */
 public final class BackupProblems {
   /** How the problem begins after a restore test that failed. */
   public static final String TEST_FAILED = "its restore test failed: ";
 
-  /** How the problem ends if a backup is restored only by an operation that names it. */
+  /** How the problem ends if a backup is restored only when an operator specifies it. */
   public static final String NOT_ENCRYPTED =
       "is not encrypted, but snapshot.encryption is enabled: anybody who can write there may have"
           + " made it";

@@ -41,16 +41,16 @@ public record BackupView(
     String node,
     boolean diverged) {
 
-  /** Names its cluster and its node, in words that can follow "the data of". */
+  /** Describes the backup's cluster and node, in words that can follow "the data of". */
   public String whose() {
     return (clusterId.isEmpty() ? "an unknown cluster" : "cluster " + clusterId)
         + (node.isEmpty() ? "" : " (backed up by " + node + ")");
   }
 
   /**
-   * Says in one line whose data it is, and whether that is another cluster's.
+   * Describes in one line which cluster the data is from, and whether that is the running one.
    *
-   * @param running the ID of the cluster that is told; empty for none
+   * @param running the ID of the running cluster; empty for none
    */
   public String whoseFor(String running) {
     if (diverged) {

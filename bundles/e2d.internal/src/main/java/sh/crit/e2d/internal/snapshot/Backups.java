@@ -30,7 +30,7 @@ public interface Backups {
    */
   Optional<Offer> newest() throws E2dException;
 
-  /** The same, and tells how far the check of the changes is. */
+  /** Returns the newest restorable backup, and reports the progress of checking the changes. */
   Optional<Offer> newest(RestoreMeter progress) throws E2dException;
 
   /**
@@ -40,17 +40,16 @@ public interface Backups {
   long progress();
 
   /**
-   * The ID of the backup that {@link #newest} last refused to offer without an operator's
-   * operation, because it is not encrypted although backups have to be. Or, as {@code ID@REVISION},
-   * the last state that works of a backup whose changes cannot all be applied. Or the state that
-   * waits for a {@link #choice}.
+   * The ID of what {@link #newest} last refused to offer without an operator's command. That is a
+   * backup that lacks the required encryption; or, as {@code ID@REVISION}, the last working state
+   * of a backup whose changes cannot all be applied; or the state that waits for a {@link #choice}.
    */
   Optional<String> withheld();
 
   /**
-   * The choice that the operator was last given, as when the newest keys can be had only with
-   * previous users. While it is required and not made, {@link #newest} fails with its words. {@link
-   * #release} makes it, with any state in the store. Returns at once.
+   * The choice that was last put to the operator, for example when the newest keys can be restored
+   * only with outdated users. While a required choice is open, {@link #newest} fails with its text.
+   * {@link #release} makes the choice, with any state in the store. Returns at once.
    */
   Optional<BackupState.Choice> choice();
 
@@ -69,20 +68,20 @@ public interface Backups {
    */
   Fetched fetch(String id, Path to) throws E2dException;
 
-  /** The same, and tells how far it is. */
+  /** Fetches a backup, and reports the progress. */
   Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException;
 
-  /** The same, where a lease whose ID was used again keeps its first time to live. */
+  /** Fetches a backup so that a lease whose ID was used again keeps its first time to live. */
   Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException;
 
   /**
-   * Tells what the store knows of a state, for the terms of its restore.
+   * Returns what the store knows about a state, for the terms of its restore.
    *
    * @param id as for {@link #fetch}
    * @param now the time of the restore
    * @param inPlaceRestores whether it replaces a running cluster, whose later states are given up
    *     on purpose
-   * @return empty if the provider cannot tell
+   * @return empty if the provider does not know
    */
   Optional<Basis> basis(String id, Instant now, boolean inPlaceRestores) throws E2dException;
 
@@ -92,22 +91,25 @@ public interface Backups {
   /** Returns what the store knows of the locks of a cluster. */
   LastSessions lastSessions(long clusterId) throws E2dException;
 
-  /** Returns about the highest revision that any cluster of this store is known to have reached. */
+  /**
+   * Returns approximately the highest revision that any cluster of this store is known to have
+   * reached.
+   */
   long highestRevision() throws E2dException;
 
   /**
-   * Tells whether a cluster was restored from this store since it made its last backup. Reads only
-   * the catalog and the record of its owner.
+   * Returns whether a cluster was restored from this store since it made its last backup. Reads
+   * only the catalog and the owner's record.
    *
-   * @param revision that the cluster has reached
+   * @param revision the revision that the cluster has reached
    */
   RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException;
 
-  /** Makes {@link #highestRevision} know of a revision, even if no backup will ever have it. */
+  /** Records a revision for {@link #highestRevision}, even if no backup will ever have it. */
   void noteRevision(long revision) throws E2dException;
 
   /**
-   * Tells which etcd the cluster ran when it was last backed up. Reads only the catalog.
+   * Returns which etcd the cluster ran when it was last backed up. Reads only the catalog.
    *
    * @param id the state that is restored, which may be older
    */
@@ -180,7 +182,7 @@ public interface Backups {
       Objects.requireNonNull(time, "time");
     }
 
-    /** The same as nodes announce it to each other. */
+    /** Returns this offer in the form in which nodes announce it to each other. */
     public BackupState.Offer announced() {
       return new BackupState.Offer(
           id, revision, clusterId, term, index, time.toEpochMilli(), verified, follows);

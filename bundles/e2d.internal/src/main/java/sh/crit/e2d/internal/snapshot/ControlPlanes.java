@@ -6,8 +6,8 @@ import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Knows which files a Kubernetes control plane needs beside etcd's data. No message quotes their
- * contents. Any thread may call, and an interrupt cancels the call.
+ * Knows which files a Kubernetes control plane needs in addition to etcd's data. No message quotes
+ * their contents. Any thread may call, and an interrupt cancels the call.
  */
 public interface ControlPlanes {
   /**
@@ -33,7 +33,7 @@ public interface ControlPlanes {
      *
      * @param snapshot the exported snapshot file
      * @param directory the export's directory, which has the saved files below {@code files/}
-     * @param etcdutl the program that restores the snapshot
+     * @param etcdutl the binary that restores the snapshot
      */
     RestoreGuide guide(ControlPlaneFiles files, Path snapshot, Path directory, Path etcdutl);
   }

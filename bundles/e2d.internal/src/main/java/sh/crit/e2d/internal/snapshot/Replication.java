@@ -9,10 +9,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The store between a primary cluster and its standbys: backups and changes of any store, and small
- * texts beside them.
+ * Access to the store between a primary cluster and its standbys: the backups and changes of any
+ * store, and small texts that are stored with them.
  *
- * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link Backups}. Each URL is one like
+ * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link Backups}. Each URL has the form of
  * {@code snapshot.file}. A {@link Tail} belongs to one thread at a time.
  */
 public interface Replication {
@@ -23,14 +23,17 @@ public interface Replication {
   /** How soon this node stores the changes between its backups; zero for never. */
   Duration deltaInterval();
 
-  /** Stores the changes as soon as this revision, the last for now, is there. Returns at once. */
+  /**
+   * Stores the changes as soon as this revision, currently the last, has been recorded. Returns at
+   * once.
+   */
   void flush(long revision);
 
   /** Reads a text; empty if there is none. */
   Optional<Note> read(String url, String name) throws E2dException;
 
   /**
-   * Writes a text, encrypted where the backups are.
+   * Writes a text, which is encrypted if the backups are.
    *
    * @throws E2dException PRECONDITION_FAILED if the condition does not hold
    */
@@ -56,7 +59,7 @@ public interface Replication {
    */
   record Users(long backedUp, long latest) {}
 
-  /** Begins to read the changes of a history; uses the store when it is asked. */
+  /** Returns a reader of a history's changes, which accesses the store only when it is called. */
   Tail tail(String url, History history);
 
   /**
@@ -81,13 +84,13 @@ public interface Replication {
   interface Tail {
 
     /**
-     * Reads some megabytes of changes, among them the revision after this one.
+     * Reads some megabytes of changes, including the revision after this one.
      *
      * @param search whether to list the store if they are not where they are expected
      * @return empty if there are none yet
-     * @throws E2dException COMPACTED if only a newer backup of this history goes on;
-     *     SNAPSHOT_DAMAGED if changes are missing or damaged and none does, or if the store has
-     *     gone on with another history
+     * @throws E2dException COMPACTED if this history continues only with a newer backup;
+     *     SNAPSHOT_DAMAGED if changes are missing or damaged and there is no such backup, or if the
+     *     store has continued with another history
      */
     Optional<Changes> after(long revision, boolean search) throws E2dException;
 
@@ -98,7 +101,8 @@ public interface Replication {
     long users() throws E2dException;
 
     /**
-     * For a caller that cannot wait, after a search that has found no changes.
+     * Checks that the store has no later revisions. For a caller that cannot wait, after a search
+     * that has found no changes.
      *
      * @throws E2dException COMPACTED if a backup has later revisions, whose changes may yet arrive
      */

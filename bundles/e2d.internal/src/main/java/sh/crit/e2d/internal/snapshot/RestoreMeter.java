@@ -21,7 +21,7 @@ public final class RestoreMeter implements Consumer<String> {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long BETWEEN_LINES = 5 * SECOND;
 
-  /** After this time the pace of a phase counts as much as what was expected of it. */
+  /** After this time, the measured pace of a phase has the same weight as its forecast. */
   private static final double SETTLING = SECOND;
 
   private String backup;
@@ -58,12 +58,15 @@ public final class RestoreMeter implements Consumer<String> {
     this.begun = nanos.getAsLong();
   }
 
-  /** Returns one whose clock is stalled, so that it only passes on the lines that it is given. */
+  /**
+   * Returns a meter whose clock never advances, so that it only passes on the lines that it is
+   * given.
+   */
   public static RestoreMeter untimed(Consumer<String> lines) {
     return new RestoreMeter("", "", lines, () -> 0);
   }
 
-  /** Returns one for a restore test, which measures the phases, but adds no lines of its own. */
+  /** Returns a meter for a restore test, which measures the phases but adds no lines of its own. */
   public static RestoreMeter ofTest(Consumer<String> lines, LongSupplier nanos) {
     RestoreMeter progress = new RestoreMeter("", "", lines, nanos);
     progress.unresponsive = true;
@@ -75,7 +78,7 @@ public final class RestoreMeter implements Consumer<String> {
     lines.accept(line);
   }
 
-  /** Names the state that is restored, once it is found. */
+  /** Sets the ID of the state that is restored, once it is found. */
   public synchronized void chosen(String id) {
     backup = id;
   }
@@ -96,7 +99,7 @@ public final class RestoreMeter implements Consumer<String> {
     return Duration.ofMillis(500 + bytes / 250_000);
   }
 
-  /** Goes on from where the search for the newest state has ended. */
+  /** Continues with the progress that the search for the newest state has reached. */
   public synchronized void resume(RestoreView search) {
     begun -= search.seconds() * SECOND;
     percent = search.percent();
@@ -127,7 +130,7 @@ public final class RestoreMeter implements Consumer<String> {
     tellIfOwner();
   }
 
-  /** Notes how much of the phase is done. Cheap enough for each block, or each revision. */
+  /** Records how much of the phase is done. Cheap enough to call for each block or revision. */
   public void reached(long work) {
     synchronized (this) {
       done = work;
@@ -138,7 +141,7 @@ public final class RestoreMeter implements Consumer<String> {
     tellIfOwner();
   }
 
-  /** Notes that a restore test has waited in this phase, where a restore would have gone on. */
+  /** Records that a restore test has waited in this phase, where a real restore would not have. */
   public synchronized void paused(Duration time) {
     paused += time.toNanos();
     worked.computeIfPresent(phase, (any, before) -> before.minus(time));
@@ -170,7 +173,7 @@ public final class RestoreMeter implements Consumer<String> {
     return view();
   }
 
-  /** Returns how far it is; empty before the first phase. Never waits for the restore. */
+  /** Returns the current progress; empty before the first phase. Never waits for the restore. */
   public synchronized Optional<RestoreView> view() {
     if (phase == null) {
       return Optional.empty();
@@ -191,7 +194,10 @@ public final class RestoreMeter implements Consumer<String> {
         new RestoreView(backup, to, phase, ofPhase, percent, spent / SECOND, secondsLeft, summary));
   }
 
-  /** Returns nanoseconds; less than 0 if nothing is measured and the forecast has passed. */
+  /**
+   * Estimates the remaining nanoseconds of the phase; negative if nothing is measured and the
+   * forecast has passed.
+   */
   private double leftOfPhase(long spent, double share) {
     double forecast = (double) expected.getOrDefault(phase, Duration.ZERO).toNanos();
     if (share <= 0) {
@@ -205,7 +211,10 @@ public final class RestoreMeter implements Consumer<String> {
     return (1 - share) * (spent + weight) / (share + weight / forecast);
   }
 
-  /** The percentage never falls, so a slow phase must not use up the share of the later ones. */
+  /**
+   * Returns the highest percentage for this phase. The percentage never falls, so a slow phase must
+   * not use up the share of the later ones.
+   */
   private double ceiling() {
     double all =
         expected.entrySet().stream()

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The time of a restore, from which follow its revision and the age of its leases.
+ * The time of a restore, which determines its revision and the age of its leases.
  *
  * @param millis since 1970
  */
@@ -23,42 +23,55 @@ public record RestoreTime(long millis) {
    */
   private static final long REVISIONS_PER_MILLI = 1000;
 
-  /** A clock that is not even a second ahead of a known revision is wrong, or was then. */
+  /**
+   * The minimum lead of the time-based revision over the highest known one. With less than a second
+   * of lead, the clock is wrong or was wrong earlier.
+   */
   private static final long MIN_LEAD = 1000 * REVISIONS_PER_MILLI;
 
-  /** The revisions of ten seconds. No backup is made and followed between two jumps so close. */
+  /**
+   * The smallest revision increase that counts as a jump, which equals ten seconds. No backup is
+   * made and followed between two jumps that are closer.
+   */
   private static final long LEAST_JUMP = 10_000 * REVISIONS_PER_MILLI;
 
   private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
-  /** A lock of which nothing is known may have changed hands in the lost writes. */
+  /**
+   * The minimum age for leases, because an unknown lock may have changed hands in the lost writes.
+   */
   private static final Duration MIN_AGE = Duration.ofMinutes(1);
 
   private static final Duration UNKNOWN_AGE = Duration.ofHours(1);
 
-  /** The milliseconds since revisions began to follow from the time. */
+  /** The milliseconds since the epoch of time-based revisions. */
   public long elapsed() {
     return Math.max(0, millis - SINCE);
   }
 
   /**
-   * Returns the revision of a restored cluster. It follows from the time, so that it is also above
-   * those of clusters which nobody remembers, as after a restore from an old copy of the store.
+   * Returns the revision of a restored cluster. It is derived from the time, so that it also
+   * exceeds those of clusters that no node remembers, as after a restore from an old copy of the
+   * store.
    *
-   * @param highest about the highest revision that any node or store knows of
+   * @param highest approximately the highest revision that any node or store knows of
    */
   public long revision(long highest) {
     return above(highest, BUMP);
   }
 
-  /** The same for a recovery. It stays below that of a later restore that knows nothing of it. */
+  /**
+   * Returns the revision of a recovered cluster. It stays below that of a later restore that is
+   * unaware of the recovery.
+   */
   public long recoveredRevision(long highest) {
     return above(highest, BUMP / 10);
   }
 
   /**
-   * Whether a recovery that may have lost writes lies between two states of a cluster. Every backup
-   * has its term, whoever made it. Where a term is unknown, and so 0, the revisions have to tell.
+   * Whether a recovery that may have lost writes happened between two states of a cluster. Every
+   * backup has its term, regardless of what made it. If a term is unknown (0), the revisions
+   * decide.
    */
   public static boolean hasJumped(long term, long revision, long laterTerm, long laterRevision) {
     // The recovered member may have missed some elections.

@@ -11,7 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface SnapshotFiles {
 
-  /** Whether a file begins like a database with nothing around it, which can be read in place. */
+  /** Whether a file begins like a plain database, which can be read in place. */
   boolean isDatabase(Path file) throws E2dException;
 
   /**

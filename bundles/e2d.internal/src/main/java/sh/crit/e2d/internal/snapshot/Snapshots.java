@@ -26,14 +26,14 @@ public interface Snapshots {
   /** A revision that the stored changes are known to reach, without using the store; 0 for none. */
   long changesRevision();
 
-  /** How far the calls of {@link #unpack} are that are under way. Never blocks. */
+  /** The progress of the running calls of {@link #unpack}. Never blocks. */
   List<RestoreView> unpacking();
 
   /**
-   * Tells what can be restored, how fast, and at what cost. The store and the other nodes are asked
-   * on another thread.
+   * Returns what can be restored, how fast, and at what cost. The store and the other nodes are
+   * queried on another thread.
    *
-   * @param age how old the last answer may be before they are asked again
+   * @param age how old the last answer may be before they are queried again
    * @param patience how long to wait for them; after that the last answer is returned
    */
   BackupOutlook outlook(Duration age, Duration patience);
@@ -45,8 +45,9 @@ public interface Snapshots {
   void storeChanges();
 
   /**
-   * Puts into the store what this node's member has beyond it, because its data is about to be
-   * lost. The local etcd must be stopped. Blocks until a restore would bring all of it back.
+   * Stores the data that this node's member has and the store lacks, because the member's data is
+   * about to be lost. The local etcd must be stopped. Blocks until a restore would bring all of it
+   * back.
    *
    * @throws E2dException if that could not be achieved
    */
@@ -155,8 +156,8 @@ public interface Snapshots {
   RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException;
 
   /**
-   * Tries the store, and finds out whether it keeps old versions. Returns within seconds, and a
-   * failure is a finding.
+   * Tests the store, and finds out whether it keeps old versions. Returns within seconds; a failure
+   * is reported as a finding.
    *
    * @param node the name in the findings
    */

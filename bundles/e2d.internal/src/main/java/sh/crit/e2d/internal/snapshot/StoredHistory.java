@@ -11,8 +11,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 /**
  * Reads a cluster's backups and recorded changes as one history, without restoring anything.
  *
- * <p>The history is the cluster's latest timeline. Those from which it was restored or recovered
- * come before it, as far back as no revision has two meanings. A gap separates any two of them.
+ * <p>The history is the cluster's latest timeline, preceded by the timelines from which it was
+ * restored or recovered, as far back as every revision is unambiguous. A gap separates any two
+ * timelines.
  *
  * <p><b>Lifecycle, errors, cancellation</b> as {@link Backups}. <b>Threading.</b> Any thread may
  * open a {@link Reading}, which one thread uses and closes.
@@ -36,7 +37,10 @@ public interface StoredHistory {
     /** Returns the backups that are not known to be bad, in the order of their revisions. */
     List<FullBackup> backups();
 
-    /** Returns the revisions whose changes are stored, in order. A gap lies between any two. */
+    /**
+     * Returns the ranges of revisions whose changes are stored, in order. There is a gap between
+     * any two.
+     */
     List<Stretch> recorded();
 
     /**
@@ -80,6 +84,6 @@ public interface StoredHistory {
   record FullBackup(
       String id, long revision, Instant time, long timeline, long bytes, String whose) {}
 
-  /** The revisions after one, up to and including another. */
+  /** A range of revisions, excluding {@code after} and including {@code upTo}. */
   record Stretch(long after, long upTo) {}
 }

@@ -7,10 +7,10 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
- * One node's part in standby clusters.
+ * Controls one node's role in a standby setup.
  *
- * <p><b>Lifecycle.</b> The cluster's role is on the disk and in etcd, so the next instance goes on
- * where a closed one has stopped.
+ * <p><b>Lifecycle.</b> The cluster's role is stored on disk and in etcd, so the next instance
+ * continues where a closed one has stopped.
  *
  * <p><b>Threading.</b> Methods may be called from any thread.
  */
@@ -21,16 +21,16 @@ public interface StandbyControl extends StandbyOperations, AutoCloseable {
   /** The backups to restore: those of the followed store for a standby, and otherwise its own. */
   Backups backups(Backups own);
 
-  /** Notes the backup that this node is about to start with. */
+  /** Records the backup that this node is about to start with. */
   void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
 
-  /** The cluster's part beside a standby; empty if it has none and is none. */
+  /** The cluster's role in a standby setup; empty if it neither has nor is a standby. */
   Optional<StandbyView> view();
 
   /** Starts to follow the primary, or to watch for a failover. */
   void start();
 
-  /** Ends that work; etcd keeps running. */
+  /** Stops following or watching; etcd keeps running. */
   @Override
   void close();
 }

@@ -22,7 +22,7 @@ public interface StandbyHost {
   /** Whether this node's member was the leader at the last observation. */
   boolean leads();
 
-  /** The names of the nodes that are paused or leave, and so restart no etcd. */
+  /** The names of the nodes that are paused or leaving, and so do not restart their etcd. */
   List<String> inactive();
 
   /** False while this node is paused, leaves, or takes part in a restore. */

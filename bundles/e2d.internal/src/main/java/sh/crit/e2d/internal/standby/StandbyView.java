@@ -1,7 +1,7 @@
 package sh.crit.e2d.internal.standby;
 
 /**
- * The part of a cluster that has a standby, is one, or was one.
+ * The role and state of a cluster that has a standby, is one, or was one.
  *
  * @param store the store of the other cluster; empty if it is not known
  * @param revision the last revision of the primary that this cluster has; 0 if it is not known
@@ -22,7 +22,7 @@ public record StandbyView(
     String problem,
     boolean refusesClients) {
 
-  /** The parts. */
+  /** The roles of a cluster. */
   public enum Role {
     /** It takes writes. */
     PRIMARY,

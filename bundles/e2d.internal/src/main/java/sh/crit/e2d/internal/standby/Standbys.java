@@ -4,8 +4,8 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Gives a node its part in standby clusters. Every node has one, because any cluster may get a
- * standby, or may have been fenced by one.
+ * Creates a node's standby control. Every node has one, because any cluster may get a standby, or
+ * may have been fenced by one.
  *
  * <p><b>Lifecycle.</b> Core requires this service, and has no other way to start etcd than {@link
  * StandbyControl#process}. So no etcd is started while the service is missing, and a running one
@@ -24,6 +24,9 @@ public interface Standbys {
     return backup.startsWith(FOLLOWED);
   }
 
-  /** Creates a node's part without calling the host. It must be closed before this service goes. */
+  /**
+   * Creates a node's standby control without calling the host. It must be closed before this
+   * service is unregistered.
+   */
   StandbyControl open(NodeFiles files, StandbyHost host);
 }

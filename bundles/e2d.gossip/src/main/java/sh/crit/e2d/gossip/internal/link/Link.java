@@ -199,7 +199,7 @@ final class Link extends Socket {
     }
   }
 
-  /** Reads from the socket, with a deadline for everything until that is lifted. */
+  /** Reads from the socket, with one overall deadline until {@code lift} is called. */
   private final class DeadlineInput extends FilterInputStream {
     private final long deadlineNanos;
     private volatile boolean lifted;

@@ -49,7 +49,10 @@ public final class LinkFactory extends DefaultSocketFactory {
     }
   }
 
-  /** The blocked writers fail, and JGroups connects again with the next message. */
+  /**
+   * Closes stalled connections. Their blocked writers fail, and JGroups reconnects with the next
+   * message.
+   */
   private void closeStalled() {
     open.forEach(Link::closeIfStalled);
   }

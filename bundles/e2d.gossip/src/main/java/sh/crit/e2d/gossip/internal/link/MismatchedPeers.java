@@ -58,24 +58,24 @@ public final class MismatchedPeers {
     }
   }
 
-  /** A connection from there was rejected. */
+  /** Records that an incoming connection was rejected. */
   synchronized void rejected(InetAddress from, SecurityMismatch.Kind kind) {
     Entry entry = add(incoming, from, kind);
     log(entry, incoming(from.getHostAddress(), entry));
   }
 
-  /** A connection to there has failed. */
+  /** Records that an outgoing connection has failed. */
   synchronized void failed(InetSocketAddress to, SecurityMismatch.Kind kind) {
     Entry entry = add(outgoing, to, kind);
     log(entry, outgoing(to, entry, true));
   }
 
-  /** A connection from there was accepted, so earlier mismatches are solved. */
+  /** Forgets the mismatches of an address after a connection from it was accepted. */
   synchronized void accepted(InetAddress from) {
     incoming.remove(from);
   }
 
-  /** As {@link #accepted}, for a connection to there. */
+  /** Like {@link #accepted}, for an outgoing connection. */
   synchronized void reached(InetSocketAddress to) {
     outgoing.remove(to);
   }
@@ -139,7 +139,7 @@ public final class MismatchedPeers {
     return Math.floorDiv(clock.getAsLong(), MINUTE);
   }
 
-  /** Logs each address once while it is recorded, with an interval between any two. */
+  /** Logs each address once while it is recorded, with a minimum interval between log lines. */
   private void log(Entry entry, String line) {
     long now = clock.getAsLong();
     if (!entry.logged && (!logged || now - loggedNanos >= LOG_INTERVAL)) {

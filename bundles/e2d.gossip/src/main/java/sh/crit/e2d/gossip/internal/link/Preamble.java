@@ -16,7 +16,7 @@ final class Preamble {
   private static final byte TLS_HANDSHAKE = 22;
   private static final byte TLS_MAJOR = 3;
 
-  /** The number of bytes that tell a node with TLS from one without. */
+  /** The number of bytes needed to distinguish a node with TLS from one without. */
   static final int OPENING = Integer.BYTES;
 
   private static final int FIXED = Integer.BYTES + 2 * Short.BYTES;

@@ -51,9 +51,9 @@ public final class Security {
   }
 
   /**
-   * Takes note that a node is secured differently.
+   * Records that a node is secured differently.
    *
-   * @return whether the next connection to it will be secured as the node expects it
+   * @return whether the next connection to the node will be secured as the node expects
    */
   boolean learn(InetSocketAddress node, SecurityMismatch.Kind kind) {
     if (kind == SecurityMismatch.Kind.ONLY_THIS_SECURED && plaintext) {

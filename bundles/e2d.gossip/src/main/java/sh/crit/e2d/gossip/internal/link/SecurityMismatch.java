@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
-/** The other side is a node that is secured differently, and not any other program or failure. */
+/**
+ * Thrown if the other side is a node that is secured differently, as opposed to another application
+ * or any other failure.
+ */
 final class SecurityMismatch extends IOException {
   private static final long serialVersionUID = 1L;
   private static final int MAX_CAUSES = 8;

@@ -34,10 +34,10 @@ enum TlsAlert {
   }
 
   /**
-   * Sends the alert and ends the output. Then it reads what the other side still sends: closing a
-   * connection with unread bytes resets it, and the alert could be lost.
+   * Sends the alert and shuts down the output. Then drains the input, because closing a connection
+   * with unread bytes resets it, and the alert could be lost.
    *
-   * @param in has a deadline
+   * @param in the input, which must have a deadline
    */
   void sendAndEnd(Link link, OutputStream out, InputStream in) throws IOException {
     out.write(new byte[] {RECORD, MAJOR, 3, 0, 2, FATAL, (byte) code});

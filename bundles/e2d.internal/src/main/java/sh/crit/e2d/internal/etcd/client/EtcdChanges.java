@@ -34,9 +34,9 @@ public interface EtcdChanges {
   OptionalLong grantedTtl(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
-   * Returns the leases that have not run out. It asks for each of them.
+   * Returns the leases that have not expired, with one request for each.
    *
-   * @param most how many are wanted at most
+   * @param most the maximum number of leases
    * @param deadline for each call
    * @return empty if there are more, or if the provider cannot list them
    */
@@ -53,8 +53,8 @@ public interface EtcdChanges {
   /**
    * A lease of a running etcd.
    *
-   * @param ttlSeconds what it was granted for
-   * @param deadline by when it runs out unless it is renewed, by this machine's clock
+   * @param ttlSeconds the time to live that it was granted with
+   * @param deadline when it expires unless it is renewed, by this machine's clock
    */
   record LiveLease(long id, long ttlSeconds, Instant deadline) {}
 
@@ -92,8 +92,8 @@ public interface EtcdChanges {
     void grant(long lease, long ttlSeconds) throws E2dException;
 
     /**
-     * The same, but an existing lease gets this time to live. A client may have revoked it, and
-     * granted another one with the same ID.
+     * Grants a lease, and gives an existing lease with this ID the new time to live. A client may
+     * have revoked the lease and granted another one with the same ID.
      */
     void regrant(long lease, long ttlSeconds) throws E2dException;
 
@@ -108,8 +108,8 @@ public interface EtcdChanges {
     long apply(Revision revision) throws E2dException;
 
     /**
-     * Whether a lease has run out although it was kept alive, because etcd or this process stood
-     * still. The changes are not to blame for a failure then.
+     * Whether a lease has expired despite its keep-alives, because etcd or this process was
+     * stalled. In that case a failure was not caused by the changes.
      */
     boolean hasLostLease() throws E2dException;
 

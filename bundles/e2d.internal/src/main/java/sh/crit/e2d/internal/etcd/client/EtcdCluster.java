@@ -33,9 +33,9 @@ public interface EtcdCluster {
   MemberStatus status(String endpoint, Duration deadline) throws E2dException;
 
   /**
-   * Whether a member takes part in its cluster although it gives no status: its peer port answers
-   * for that cluster. An etcd that accepts clients and does not answer them hangs, and does not
-   * count.
+   * Whether a member that returns no status still takes part in its cluster, because its peer port
+   * answers for that cluster. An etcd that accepts clients without answering them is hung, and does
+   * not count.
    *
    * @param proxied whether e2d serves the client ports of the cluster, so that they say nothing
    *     about etcd
@@ -65,16 +65,16 @@ public interface EtcdCluster {
   void moveLeader(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * The same for a leader whose database may stall, so that it tells no status. It hands over all
-   * the same, unless it has to look up a user first.
+   * Transfers leadership away from a leader that may return no status because its database is
+   * stalled. Such a leader still hands over, unless it has to look up a user first.
    */
   void handOver(String leader, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * Releases the free space in a member's database; the member does not answer meanwhile, and goes
-   * on after the deadline. REFUSED_FOR_NOW while a snapshot of it is read here: the member would
-   * not answer until its end. A learner refuses this. A leader lets leases run out meanwhile, so
-   * e2d prefers a {@link Defragmenter}.
+   * Releases the free space in a member's database. The member does not answer meanwhile, and
+   * continues after the deadline. Fails with REFUSED_FOR_NOW while this node reads a snapshot of
+   * the member, which would not answer until the snapshot is complete. A learner refuses this call.
+   * A leader lets leases expire meanwhile, so e2d prefers a {@link Defragmenter}.
    */
   void defragment(String endpoint, Duration deadline) throws E2dException;
 
@@ -98,7 +98,7 @@ public interface EtcdCluster {
   boolean renewLease(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
-   * Lifts the alarm with which a cluster refuses writes since a member's database has reached its
+   * Disarms the alarm that makes a cluster refuse writes after a member's database has reached its
    * quota. That member raises it again if the database is still too large.
    */
   void acceptWrites(List<String> endpoints, Duration deadline) throws E2dException;
@@ -106,19 +106,22 @@ public interface EtcdCluster {
   /** etcd's own hash of a voter's keys. The member reads its whole database for it. */
   KeysHash keysHash(String endpoint, Duration deadline) throws E2dException;
 
-  /** Members have the same keys if these are equal, and nobody has written in between. */
+  /**
+   * A hash with its revisions. Members with equal values have the same keys, provided that nothing
+   * was written in between.
+   */
   record KeysHash(long revision, long compactedRevision, long hash) {}
 
-  /** Disarms the alarms CORRUPT, except for those that are fences of a standby. */
+  /** Disarms all CORRUPT alarms, except those that are fences of a standby. */
   void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException;
 
   /** Removes a member; NOT_FOUND if it was removed already. */
   void remove(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * Writes another entry without effect to the log, so that earlier entries count as committed
-   * after a power failure too. {@link #remove} does this itself; after a removal by somebody else a
-   * single voter may lack it.
+   * Writes a no-op entry to the log, so that earlier entries count as committed even after a power
+   * failure. {@link #remove} does this automatically; after a removal by another client, a single
+   * voter may lack such an entry.
    */
   void settle(String endpoint, Duration deadline) throws E2dException;
 
@@ -172,7 +175,7 @@ public interface EtcdCluster {
       problems = List.copyOf(problems);
     }
 
-    /** Whether it reports an alarm CORRUPT that is no fence of a standby. */
+    /** Whether the member reports a CORRUPT alarm that is not a fence of a standby. */
     public boolean reportsCorruption() {
       return problems.stream()
           .anyMatch(p -> p.contains("CORRUPT") && EtcdStandby.fences(List.of(p)).isEmpty());

@@ -60,11 +60,13 @@ public interface EtcdContent {
   long authVersion(Path database) throws E2dException;
 
   /**
-   * The same, after waiting a moment for the file to include what etcd has applied.
+   * Returns the authentication version from the file, after waiting briefly for the file to include
+   * what etcd has applied.
    *
-   * @param revision that the file must have
-   * @param index of the raft log, which the file need not reach: not every entry is written to it
-   * @return 0 also if the file lacks the revision for too long
+   * @param revision the revision that the file must have
+   * @param index a raft index, which the file need not reach, because not every entry is written to
+   *     it
+   * @return 0 if the version is unknown, or if the file lacks the revision for too long
    */
   long authVersion(Path database, long revision, long index) throws E2dException;
 

@@ -12,10 +12,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
  * own deadline, and may be repeated after any failure.
  */
 public interface EtcdKeys {
-  /** The most keys in one call, as this node's etcd is configured. */
+  /** The maximum number of keys in one call, according to the configuration of this node's etcd. */
   int mostKeys();
 
-  /** The most bytes of a request, as this node's etcd is configured. */
+  /** The maximum size of a request in bytes, according to the configuration of this node's etcd. */
   int mostBytes();
 
   /**
@@ -27,12 +27,12 @@ public interface EtcdKeys {
   /** Returns a key with its value; empty if it is absent. */
   Optional<Entry> get(List<String> endpoints, Bytes key) throws E2dException;
 
-  /** Whether a lease has not ended yet. */
+  /** Whether a lease still exists. */
   boolean isAlive(List<String> endpoints, long lease) throws E2dException;
 
   /**
    * Writes all entries in one revision, if each key was last changed at the revision that its entry
-   * names. Otherwise it writes none.
+   * specifies. Otherwise writes none.
    */
   Outcome put(List<String> endpoints, List<Entry> entries) throws E2dException;
 
@@ -44,7 +44,7 @@ public interface EtcdKeys {
    */
   record Entry(Bytes key, Bytes value, long lease, long modified) {}
 
-  /** How a conditional write has ended. */
+  /** The result of a conditional write. */
   enum Outcome {
     WRITTEN,
     /** A key has changed, or a lease has ended. */

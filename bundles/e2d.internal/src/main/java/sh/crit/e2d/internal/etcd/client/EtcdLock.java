@@ -17,11 +17,13 @@ public interface EtcdLock {
   String KEY = "/_e2d/lock/orders";
 
   /**
-   * Takes the lock if it is free, or if an earlier process of this node has left it. Never waits.
+   * Takes the lock if it is free, or if an earlier process of this node has left it behind. Never
+   * waits.
    *
    * @param endpoints client URLs to try, in this order; not empty
-   * @param claim who takes it and why, in words for operators whose order is refused because of it
-   * @param life when it expires unless it is renewed; whole seconds
+   * @param claim who takes the lock and why; shown to operators whose command is refused because of
+   *     it
+   * @param life when the lock expires unless it is renewed; whole seconds
    * @param deadline for the whole call
    */
   Answer take(List<String> endpoints, String claim, Duration life, Duration deadline)

@@ -23,8 +23,8 @@ public interface EtcdRecords {
   Slice slice(Position from, Position to, long mostRecords, long mostBytes) throws E2dException;
 
   /**
-   * Returns a digest of what one member serves for a key, without quorum. All sound members of a
-   * cluster give the same, whatever their versions are.
+   * Returns a digest of what one member serves for a key, without quorum. All undamaged members of
+   * a cluster return the same digest, regardless of their versions.
    *
    * @throws E2dException NOT_FOUND if the revision was compacted, REFUSED_FOR_NOW if the member has
    *     not reached it, PRECONDITION_FAILED if another member or cluster has answered
@@ -74,7 +74,7 @@ public interface EtcdRecords {
       long compacted,
       boolean settled,
       String damage) {
-    /** The most keys that a slice names. */
+    /** The maximum number of keys that a slice lists. */
     public static final int MOST_KEYS = 4;
 
     public Slice {

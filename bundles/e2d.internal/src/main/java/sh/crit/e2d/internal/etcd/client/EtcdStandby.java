@@ -27,8 +27,9 @@ public interface EtcdStandby {
   String PREFIX = "/_e2d.standby/";
 
   /**
-   * A fence is etcd's alarm CORRUPT, the only state in which all members refuse puts, deletions and
-   * changes of leases. It names a member that does not exist: these bits, and the ID of the fence.
+   * A fence is etcd's CORRUPT alarm, the only state in which all members refuse puts, deletions and
+   * lease changes. The alarm is raised for a nonexistent member, whose ID combines these bits with
+   * the ID of the fence.
    */
   long FENCE_MARK = 0xe2d0L << 48;
 
@@ -72,7 +73,7 @@ public interface EtcdStandby {
     return fences;
   }
 
-  /** Whether an alarm CORRUPT in the name of this member is a fence. */
+  /** Whether a CORRUPT alarm for this member ID is a fence. */
   static boolean isFence(long memberId) {
     long id = memberId ^ FENCE_MARK;
     return id > 0 && id <= HIGHEST_FENCE;
@@ -96,7 +97,8 @@ public interface EtcdStandby {
   void expireLeases(String endpoint, State read, Duration age) throws E2dException;
 
   /**
-   * Takes from leases the keys that they had given up on the primary, unless the role has changed.
+   * Removes from leases the keys that they had released on the primary, unless the role has
+   * changed.
    */
   void releaseLocks(String endpoint, State read, LastSessions sessions) throws E2dException;
 
@@ -135,14 +137,14 @@ public interface EtcdStandby {
   }
 
   /**
-   * How far a standby has come.
+   * The replication progress of a standby.
    *
    * @param revision the last revision of the primary that was applied
    * @param millis when the primary made it, since 1970
    */
   record Position(long revision, long millis) {
 
-    /** Of a cluster that was never a standby. */
+    /** The position of a cluster that was never a standby. */
     public static final Position NONE = new Position(0, 0);
   }
 
@@ -178,7 +180,7 @@ public interface EtcdStandby {
     void dropUnusedLeases(State read) throws E2dException;
   }
 
-  /** Keeps the leases of a standby alive, because only the primary ends them. */
+  /** Keeps the leases of a standby alive, because only the primary may end them. */
   interface Leases extends AutoCloseable {
 
     /** Finds new leases, and connects again after a failure. Called about once a second. */

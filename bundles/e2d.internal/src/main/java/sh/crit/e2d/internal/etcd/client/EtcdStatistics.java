@@ -6,7 +6,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Figures of members, for monitoring.
+ * Reads statistics of members, for monitoring.
  *
  * <p><b>Lifecycle.</b> As that of {@link EtcdCluster}. <b>Threading.</b> Any thread. <b>Errors.</b>
  * See the methods. <b>Cancellation.</b> Interrupt the thread.
@@ -38,19 +38,21 @@ public interface EtcdStatistics {
   Reaction reaction(String endpoint, Duration deadline);
 
   /**
-   * The same over the connection of the last such call, if that is still open. A member at its
-   * limit of open files accepts no other. A broken network looks like {@link Reaction#STUCK} here.
+   * Checks a member's reaction over the connection of the previous call, if that is still open,
+   * because a member at its open-file limit accepts no new connection. A broken network looks like
+   * {@link Reaction#STUCK} here.
    */
   Reaction lastingReaction(String endpoint, Duration deadline);
 
   /** What became of a request for a member's status. */
   enum Reaction {
-    /** It has answered from its database. A refusal alone does not count. */
+    /** The member has answered from its database. A refusal alone does not count. */
     ANSWER,
-    /** It was connected, this process was ready for its answer, and none came. */
+    /** The member was connected and this process was ready for the answer, but none came. */
     SILENCE,
     /**
-     * The same, although it has taken the request. etcd takes none before its start is complete.
+     * No answer came, although the member has accepted the request. etcd accepts none before its
+     * start is complete.
      */
     STUCK,
     /** The network, TLS or this process has failed, or the member has refused every question. */

@@ -5,7 +5,7 @@ import java.time.Duration;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Tells what etcd's users and roles allow.
+ * Checks what etcd's users and roles allow.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. Each call needs a
  * quorum.

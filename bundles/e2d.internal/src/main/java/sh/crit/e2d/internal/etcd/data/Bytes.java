@@ -14,12 +14,12 @@ public final class Bytes {
     this.content = content;
   }
 
-  /** A copy of these. */
+  /** Returns a copy of the array. */
   public static Bytes of(byte[] bytes) {
     return new Bytes(bytes.clone());
   }
 
-  /** A copy of a part of these. */
+  /** Returns a copy of a part of the array. */
   public static Bytes of(byte[] bytes, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, bytes.length);
     return new Bytes(Arrays.copyOfRange(bytes, offset, offset + length));

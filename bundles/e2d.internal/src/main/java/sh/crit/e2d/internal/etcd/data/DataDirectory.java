@@ -22,7 +22,7 @@ public interface DataDirectory {
 
   /**
    * Whether the log proves that this member was bootstrapped empty, was always alone, and never
-   * took a write of any kind. False in doubt. No etcd may be using the directory.
+   * accepted a write of any kind. False if in doubt. No etcd may be using the directory.
    */
   boolean isUnused();
 

@@ -29,7 +29,7 @@ public interface DatabaseRecords {
   /** Returns a reader of another file, such as an unpacked backup. */
   DatabaseRecords of(Path database);
 
-  /** Returns what the reader of an answer must know about its source, such as its age. */
+  /** Returns remarks about the source, such as its age, that must be shown with a result. */
   List<String> notes();
 
   /** Returns which revisions the file has. This reads only a few pages. */

@@ -28,7 +28,10 @@ public final class Lineage {
   /** The first minor version from which etcd can be downgraded. */
   private static final Version REVERSIBLE = new Version(3, 6, 0, "3.6");
 
-  /** From which patch of a minor version on a learner stays one when its peer URL is changed. */
+  /**
+   * For each minor version, the first patch release in which a learner stays a learner when its
+   * peer URL is changed.
+   */
   private static final Map<String, Integer> KEEPS_LEARNERS = Map.of("3.5", 31, "3.6", 12);
 
   private Lineage() {}
@@ -179,7 +182,10 @@ public final class Lineage {
         .isPresent();
   }
 
-  /** What etcd's guide asks for before a change of the minor version; empty if that is so. */
+  /**
+   * Returns what etcd's guide asks for before a change of the minor version; empty if that is
+   * already met.
+   */
   public static Optional<String> advice(String now, String next) {
     return parse(now)
         .filter(v -> v.line().equals(BEST.line()) && v.compareTo(BEST) < 0)

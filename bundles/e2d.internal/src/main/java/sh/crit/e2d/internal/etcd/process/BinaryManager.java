@@ -8,14 +8,14 @@ import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The program and settings that the local etcd was started with, and those that it would be started
+ * The binary and settings that the local etcd was started with, and those that it would be started
  * with now.
  *
- * <p>A changed file or setting never causes a change of the minor version: the last program is
- * executed until {@link #replace} is called.
+ * <p>A changed file or setting never changes the minor version: the previous binary is used until
+ * {@link #replace} is called.
  *
  * <p><b>Lifecycle, threading, errors</b> as {@link EtcdProcess}, whose {@link EtcdProcess#start}
- * executes this program. <b>Cancellation.</b> Every method ends within seconds.
+ * executes this binary. <b>Cancellation.</b> Every method returns within seconds.
  */
 public interface BinaryManager {
   /**
@@ -41,11 +41,11 @@ public interface BinaryManager {
   }
 
   /**
-   * Remembers the flags of the running etcd once it serves, and tries changed ones before {@link
-   * #difference} leads to a restart for them. Called again and again.
+   * Remembers the flags of the running etcd once it serves, and tests changed flags before {@link
+   * #difference} leads to a restart for them. Called periodically.
    *
-   * @param serves asks the local etcd now
-   * @throws E2dException ETCD_MISSING, or FAILED if they cannot be tried
+   * @param serves checks whether the local etcd serves at this moment
+   * @throws E2dException ETCD_MISSING, or FAILED if the flags cannot be tested
    */
   void reviewFlags(BooleanSupplier serves) throws E2dException;
 
@@ -71,7 +71,7 @@ public interface BinaryManager {
   boolean trusts(X509Certificate ca);
 
   /**
-   * The configured program, or the one that was found if none is configured, even if {@link
+   * The configured binary, or the one that was found if none is configured, even if {@link
    * #replace} has selected another one.
    *
    * @throws E2dException ETCD_MISSING
@@ -79,7 +79,7 @@ public interface BinaryManager {
   Path configured() throws E2dException;
 
   /**
-   * The program that comes with e2d in a version like {@code 3.6}.
+   * The binary that is bundled with e2d for a version like {@code 3.6}.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -102,23 +102,24 @@ public interface BinaryManager {
   String nextVersion() throws E2dException;
 
   /**
-   * The version of a program that may replace the running one, for example {@code 3.5.30}.
+   * The version of a binary that may replace the running one, for example {@code 3.5.30}.
    *
-   * @throws E2dException ETCD_MISSING if it is no etcd that can be executed here, BAD_CONFIGURATION
-   *     if it refuses the configured flags, which other versions may call otherwise
+   * @throws E2dException ETCD_MISSING if it is not an etcd that can be executed here,
+   *     BAD_CONFIGURATION if it rejects the configured flags, which may have other names in other
+   *     versions
    */
   String version(Path binary) throws E2dException;
 
   /**
-   * Checks that a program can follow the running one on this node's data, and can stay.
+   * Checks that a binary can succeed the running one on this node's data, and can stay in use.
    *
    * @return what the operator has to do afterwards, one line each
-   * @throws E2dException PRECONDITION_FAILED with the cause and the way out
+   * @throws E2dException PRECONDITION_FAILED with the cause and the remedy
    */
   List<String> checkUpgrade(Path binary) throws E2dException;
 
   /**
-   * Checks that {@link EtcdProcess#start} would find its program and the configured files, and that
+   * Checks that {@link EtcdProcess#start} would find its binary and the configured files, and that
    * the certificates were issued by the configured CA.
    *
    * @throws E2dException ETCD_MISSING, STORAGE_UNUSABLE, BAD_CONFIGURATION with the problem
@@ -126,40 +127,41 @@ public interface BinaryManager {
   void check() throws E2dException;
 
   /**
-   * The running program, so that it can be executed again: a copy if its file was replaced.
+   * Returns a path from which the running binary can be executed again. This is a copy if its file
+   * was replaced.
    *
-   * @throws E2dException PRECONDITION_FAILED if none is running, STORAGE_UNUSABLE if there is no
+   * @throws E2dException PRECONDITION_FAILED if no etcd is running, STORAGE_UNUSABLE if there is no
    *     space for a copy
    */
   Path keep() throws E2dException;
 
   /**
-   * Keeps what the running program needs: copies of certificates that it reads at each connection,
-   * and a copy of itself if its file was replaced by another minor version. A node that restarts
-   * before the upgrade is ordered needs the latter. Called again and again.
+   * Keeps what the running etcd needs: copies of the certificates that it reads at each connection,
+   * and a copy of its binary if the file was replaced by another minor version. A node that
+   * restarts before the upgrade is requested needs that binary. Called periodically.
    *
    * @throws E2dException STORAGE_UNUSABLE if there is no space for a copy
    */
   void preserve() throws E2dException;
 
   /**
-   * Selects another program instead of the configured one from the next start on. This holds until
-   * a different program is configured or this is called again, also after restarts.
+   * Selects a binary to use instead of the configured one from the next start on. The selection
+   * survives restarts, and lasts until a different binary is configured or this is called again.
    *
    * @param binary absolute path; may be the configured one
-   * @param why the reason, shown while this holds
+   * @param why the reason, shown while the selection lasts
    * @throws E2dException STORAGE_UNUSABLE if it cannot be recorded
    */
   void replace(Path binary, String why) throws E2dException;
 
   /**
-   * A number of bytes that grows while the running etcd loads or receives a database. It means
-   * nothing by itself; 0 if there is no way to tell.
+   * A byte count that grows while the running etcd loads or receives a database. Its absolute value
+   * has no meaning; 0 if it cannot be determined.
    */
   long loaded();
 
   /**
-   * The tool that defragments this program's database.
+   * The tool that defragments this binary's database.
    *
    * @throws E2dException PRECONDITION_FAILED if the provider has none
    */

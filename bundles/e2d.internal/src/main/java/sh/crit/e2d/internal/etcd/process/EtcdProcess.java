@@ -34,24 +34,24 @@ public interface EtcdProcess {
   void start(EtcdLaunch launch) throws E2dException;
 
   /**
-   * Ends the process, by force after the timeout. Returns when it has ended; does nothing if none
-   * is running.
+   * Stops the process, and kills it after the timeout. Returns when it has exited; does nothing if
+   * none is running.
    *
    * @param timeout how long to wait before the process is killed
-   * @throws E2dException FAILED if it could not be ended
+   * @throws E2dException FAILED if it could not be stopped
    */
   void stop(Duration timeout) throws E2dException;
 
   /**
-   * Ends a process that hangs. It is asked for its stack dump first, which is kept in a file.
+   * Kills a hung process, after requesting its stack dump, which is kept in a file.
    *
-   * @throws E2dException FAILED if it could not be ended
+   * @throws E2dException FAILED if it could not be killed
    */
   void abort() throws E2dException;
 
   /**
-   * Lets the process stall for a time, and returns when it runs again. It continues also if e2d
-   * ends meanwhile.
+   * Suspends the process for a time, and returns when it runs again. It resumes even if e2d exits
+   * meanwhile.
    *
    * @throws E2dException FAILED if that is not possible
    */
@@ -90,13 +90,13 @@ public interface EtcdProcess {
   int configurationStamp();
 
   /**
-   * Ends the permit. When this returns, not even a power failure brings it back.
+   * Revokes the permit. When this returns, not even a power failure brings it back.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
   void forbidRestart() throws E2dException;
 
-  /** The program that {@link #start} executes, and how it differs from the running one. */
+  /** The binary that {@link #start} executes, and how it differs from the running one. */
   BinaryManager binaryManager();
 
   /**

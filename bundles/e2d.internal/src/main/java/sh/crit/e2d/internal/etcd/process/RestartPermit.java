@@ -21,7 +21,7 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
   /**
    * Another member of the cluster.
    *
-   * @param memberId its ID, by which members tell continuations of one cluster apart
+   * @param memberId its ID, by which members distinguish diverged continuations of one cluster
    * @param peerUrl where the cluster lists it
    * @param gossip where its node is reachable
    */
@@ -29,13 +29,16 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
 
   /** What another member answers. */
   public enum Answer {
-    /** Its machine is off, or the network does not lead there yet. */
+    /** Its machine is off, or not reachable yet. */
     SILENT,
-    /** Its etcd runs, and lists just these members of this cluster, this one at this address. */
+    /**
+     * Its etcd runs, and lists exactly these members of this cluster, with the local member at the
+     * same address.
+     */
     LISTED,
     /** Its etcd does not list the same members, or its node runs without an etcd. */
     DOUBTFUL,
-    /** Its machine says that neither its etcd nor its node runs. */
+    /** Its machine is reachable, but neither its etcd nor its node runs. */
     REFUSED
   }
 
@@ -47,13 +50,14 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
   /**
    * Whether the member may start after these answers.
    *
-   * @param closed whether discovery names only the members
+   * @param closed whether discovery lists only the members
    */
   public static boolean allows(List<Answer> answers, boolean closed) {
     if (!closed) {
       return !answers.isEmpty() && allows(answers);
     }
-    // The ordinary start needs a network between a majority too. Without one, nobody could object.
+    // Require a reachable majority, as the ordinary start does. Without one, no member could
+    // object.
     long reached = 1 + answers.stream().filter(answer -> answer != Answer.SILENT).count();
     return !answers.contains(Answer.DOUBTFUL) && 2 * reached > answers.size() + 1;
   }

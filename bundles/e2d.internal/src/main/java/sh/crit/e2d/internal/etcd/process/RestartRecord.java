@@ -14,13 +14,16 @@ import sh.crit.e2d.internal.cluster.HexId;
 /**
  * The file from which the next e2d process starts etcd before anything else.
  *
- * @param permit whom to ask before
- * @param conditions what must not have changed, by name
- * @param commandLine the program and its arguments, none with a line break
+ * @param permit lists the members to ask first
+ * @param conditions the values that must not have changed, by name
+ * @param commandLine the binary and its arguments, none with a line break
  */
 public record RestartRecord(
     RestartPermit permit, Map<String, String> conditions, List<String> commandLine) {
-  /** The first line. Another version of e2d may write other lines, which this one ignores. */
+  /**
+   * The first line of the file. A record with another first line is from another e2d version, and
+   * is ignored.
+   */
   private static final String FORM = "restart 1";
 
   private static final String CLUSTER = "cluster ";
@@ -39,10 +42,10 @@ public record RestartRecord(
   }
 
   /**
-   * The files that must not have been exchanged: etcd, and one of e2d. Another version of e2d may
-   * have taken orders without ending the permit.
+   * Returns the files whose replacement invalidates the record: the etcd binary and one file of
+   * e2d. Another e2d version may have executed operations without revoking the permit.
    *
-   * @param home the directory of e2d
+   * @param home the installation directory of e2d
    */
   public static List<Path> programs(Path etcd, Path home) {
     return List.of(etcd, home.resolve("lib").resolve("appliance.args"));
@@ -70,7 +73,7 @@ public record RestartRecord(
     return text + SUM + sum.getValue() + "\n";
   }
 
-  /** Empty if the text is incomplete, changed, or of another form. */
+  /** Parses the file's content; empty if it is incomplete, modified, or in another format. */
   public static Optional<RestartRecord> parse(String text) {
     List<String> lines = text.lines().toList();
     if (lines.isEmpty()

@@ -21,13 +21,13 @@ public interface DatabaseWriter extends EtcdChanges.Replay {
   /** The revision of the database, or the last one that was applied. */
   long revision();
 
-  /** How long it has waited for the disk only because it is gentle. */
+  /** How long the writer has waited for the disk only because it is throttled. */
   Duration waited();
 
   /**
    * Writes the new database. It does not end with etcd's hash, and need not be durable.
    *
-   * @param to a file that must not exist; it is whole or missing afterwards
+   * @param to a file that must not exist; afterwards it is complete or missing
    * @param progress receives the share of this call that is done, from 0 to 1
    * @return whether it has the old revisions; if not, it is compacted at {@link #revision}
    * @throws E2dException PRECONDITION_FAILED if the file exists

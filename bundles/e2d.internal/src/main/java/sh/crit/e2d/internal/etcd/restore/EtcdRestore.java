@@ -42,19 +42,22 @@ public interface EtcdRestore {
    */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException;
 
-  /** The same at another pace, if the provider has one. */
+  /** Starts a temporary etcd with the given pace, if the provider supports it. */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException;
 
   /**
-   * Reads a database, to add changes to it without an etcd. The writer's temporary files lie beside
-   * the database and have no names. They take the size of the changes, and 200 bytes for each key.
+   * Reads a database, to add changes to it without an etcd. The writer keeps unnamed temporary
+   * files in the database's directory. They take the size of the changes, plus 200 bytes for each
+   * key.
    *
    * @param database with or without etcd's hash, which is not checked. It is only read, and must
-   *     stay as it is until the writer is closed
-   * @param gentle whether to write only as fast as the disk takes it, beside a serving etcd
+   *     not change until the writer is closed
+   * @param gentle whether to write only as fast as the disk keeps up, because an etcd serves
+   *     concurrently
    * @param progress receives the share of this call that is done, from 0 to 1
-   * @return empty if the provider does not know all of this database; a {@link #temporary} may
+   * @return empty if the provider does not understand all of this database; a {@link #temporary}
+   *     etcd still may
    */
   Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
       throws E2dException;
@@ -76,8 +79,8 @@ public interface EtcdRestore {
   String lastVersion();
 
   /**
-   * Lets prepared data start with at least the minor version that its cluster ran. A configured
-   * program counts more.
+   * Makes prepared data start with at least the minor version that its cluster ran. A configured
+   * binary takes precedence.
    *
    * @param prepared the {@link Order#into} of a {@link #restore}
    * @param version such as 3.6.18; empty if it is unknown
@@ -98,7 +101,7 @@ public interface EtcdRestore {
    */
   void prepareRecovery(LastSessions sessions, Optional<Bytes> login) throws E2dException;
 
-  /** How soon a temporary etcd ends leases and gives up requests. */
+  /** How soon a temporary etcd expires leases and times out requests. */
   enum Pace {
     USUAL,
     /**
@@ -175,11 +178,14 @@ public interface EtcdRestore {
   }
 
   /**
-   * An etcd that runs until it is closed, which removes all its files. It is ended when it has done
-   * no work for minutes.
+   * An etcd that runs until it is closed, which removes all its files. It is stopped when it has
+   * done no work for minutes.
    */
   interface TemporaryEtcd extends AutoCloseable {
-    /** The deadline for calls of it, which fail by its end when it makes no progress. */
+    /**
+     * The deadline for calls to this etcd. They need no shorter one, because they fail when it is
+     * stopped for lack of progress.
+     */
     Duration NO_DEADLINE = Duration.ofDays(7);
 
     /** Its client URL. */

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a restore knows of single leases. One that is not listed lives on if its time to live is
+ * What a restore knows about individual leases. An unlisted lease survives if its time to live is
  * longer than the age of the database.
  *
  * @param leases sorted by ID
- * @param complete whether every living lease without keys is listed, so that the others have ended
- * @param strict whether a lease with other keys than it had last loses them, however long it is. It
- *     keeps them under saved terms without a Raft index. It is not part of {@link #toBytes}
+ * @param complete whether every live lease without keys is listed, so that unlisted ones have ended
+ * @param strict whether a lease loses its keys if they differ from its last known ones, regardless
+ *     of its time to live. False for saved terms without a Raft index. Not part of {@link #toBytes}
  */
 public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) {
   private static final int LEASE_BYTES = 3 * Long.BYTES + 1;
@@ -27,29 +27,34 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
 
   /** What becomes of a lease. The order is part of {@link #toBytes}. */
   public enum Fate {
-    /** It has run out. */
+    /** The lease has expired. */
     EXPIRED,
-    /** It was revoked with time left, and stays if the database still has keys of it. */
+    /**
+     * The lease was revoked before it expired. It stays if the database still has keys attached to
+     * it.
+     */
     REVOKED,
-    /** It is alive, but may be younger than the database, and stays only if that has it. */
+    /**
+     * The lease is alive, but may be younger than the database. It stays only if the database has
+     * it.
+     */
     YOUNG,
     /** It is alive, and is granted if the database lacks it. */
     ALIVE
   }
 
-  /** In place of a fingerprint of keys that is not known, or does not matter. */
+  /** A placeholder for a key fingerprint that is unknown or irrelevant. */
   public static final long ANY_KEYS = Long.MIN_VALUE;
 
   /**
    * A lease, with the seconds that it was granted for.
    *
-   * @param keys the fingerprint of the keys that it had last, which is the sum of their {@link
-   *     #share}s. If the database has others, a lock may have changed hands in the lost writes, and
-   *     its previous holder must not get it back. The lease then ends, or stays without keys if it
-   *     had none
-   * @param unrenewedKeys that fingerprint instead, for a long lease that nobody was seen to renew.
-   *     Its keys may be locks or data, so they are never deleted for a difference. See {@link
-   *     #heir}
+   * @param keys the fingerprint of its last known keys, which is the sum of their {@link #share}s.
+   *     If the database has other keys, a lock may have changed hands in the lost writes, and its
+   *     previous holder must not get it back. The lease then ends, or stays without keys if it had
+   *     none
+   * @param unrenewedKeys holds the fingerprint instead for a long lease that no client was seen to
+   *     renew. Its keys may be locks or data, so a mismatch never deletes them. See {@link #heir}
    */
   public record Lease(long id, long ttlSeconds, Fate fate, long keys, long unrenewedKeys) {
 
@@ -63,23 +68,27 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
       return keys != ANY_KEYS || unrenewedKeys != ANY_KEYS;
     }
 
-    /** Whether it is unrenewed and had other keys last, so that it ends after they have moved. */
+    /**
+     * Whether the lease is unrenewed and its last known keys differ from the found ones. It then
+     * ends after the found keys have moved to another lease.
+     */
     public boolean isOutdated(long found) {
       return unrenewedKeys != ANY_KEYS && unrenewedKeys != found;
     }
 
     /**
      * Returns the ID of the lease that takes over the keys with this fingerprint from an {@link
-     * #isOutdated outdated} one. No client knows it, so data expires as it would have, and a
-     * released lock ends as after a crash of its holder. The old ID must end, because its client
-     * might otherwise renew it in the belief that this keeps a lock.
+     * #isOutdated outdated} one. No client knows the new ID, so data expires as it would have, and
+     * a released lock expires as if its holder had crashed. The old lease must end, because its
+     * client might otherwise renew it and believe that it still holds a lock.
      */
     public long heir(long found) {
       return ((((id * MIXER + ttlSeconds) * MIXER + found) * MIXER) >>> 1) | (1L << 62);
     }
 
     /**
-     * Whether it is granted again if the data lacks it, or has it with keys that it has given up.
+     * Whether the lease is granted again if the data lacks it, or has it with keys that it has
+     * since released.
      */
     public boolean livesWithoutKeys() {
       return fate == Fate.ALIVE && fits(0);
@@ -122,7 +131,10 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
         : known.get().ttlSeconds();
   }
 
-  /** Whether the fate of a lease depends on the fingerprint of its keys, however long it is. */
+  /**
+   * Whether the fate of a lease depends on the fingerprint of its keys, regardless of its time to
+   * live.
+   */
   public boolean dependsOnKeys(long id) {
     return strict && find(id).filter(Lease::hasFingerprint).isPresent();
   }
@@ -152,8 +164,8 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   }
 
   /**
-   * The form in which initial members send it to each other. Unrenewed keys precede their lease as
-   * an expired one with the ID 0, as 1.1.0 expects.
+   * Encodes the leases for exchange between initial members. A fingerprint of unrenewed keys
+   * precedes its lease as an expired lease with the ID 0, as 1.1.0 expects.
    */
   public byte[] toBytes() {
     List<Lease> entries = new ArrayList<>();

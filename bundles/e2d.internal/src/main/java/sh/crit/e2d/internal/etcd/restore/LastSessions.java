@@ -3,10 +3,11 @@ package sh.crit.e2d.internal.etcd.restore;
 import java.util.List;
 
 /**
- * The leases that may hold locks, as a lost cluster had them last. Data with a lower revision must
- * not keep one with other keys, because its client would renew a lock that it has released.
+ * The last known state of a lost cluster's leases that may hold locks. Data with a lower revision
+ * must not keep such a lease with different keys, because its client would renew a lock that it has
+ * released.
  *
- * @param revision at which they were seen
+ * @param revision the revision at which the leases were seen
  */
 public record LastSessions(long revision, List<KnownLeases.Lease> leases) {
   public static final LastSessions NONE = new LastSessions(0, List.of());
@@ -15,7 +16,10 @@ public record LastSessions(long revision, List<KnownLeases.Lease> leases) {
     leases = List.copyOf(leases);
   }
 
-  /** Returns them if data with this revision has lost writes that they know of, and else none. */
+  /**
+   * Returns the leases if they were seen at a later revision than the data has reached; otherwise
+   * none.
+   */
   public List<KnownLeases.Lease> after(long reached) {
     return reached < revision ? leases : List.of();
   }

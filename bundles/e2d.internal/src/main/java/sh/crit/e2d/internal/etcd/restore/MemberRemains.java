@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
  * cancellation</b> as {@link DatabaseRecords}.
  */
 public interface MemberRemains extends AutoCloseable {
-  /** Returns how far the database had come when it was opened. */
+  /** Returns what the database had applied when it was opened. */
   Applied applied();
 
   /** Returns the keys and their history. */

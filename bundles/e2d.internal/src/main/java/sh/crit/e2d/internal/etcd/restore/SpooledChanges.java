@@ -27,11 +27,11 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The changes of a revision that is too large for the heap. They are in a file without a name,
- * which ends when this list is collected, or with the process.
+ * The changes of a revision that is too large for the heap. They are stored in an unnamed file,
+ * which is freed when this list is garbage collected or the process exits.
  *
- * <p>The list is immutable, safe for several threads, and can only be read forwards. Reading throws
- * {@link UncheckedIOException} if the disk fails.
+ * <p>The list is immutable, thread-safe, and can only be read forwards. Reading throws {@link
+ * UncheckedIOException} if the disk fails.
  */
 public final class SpooledChanges extends AbstractSequentialList<Change> {
   /** Changes that take more memory than this go to a file. */
@@ -40,7 +40,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
   /** The memory that a change takes besides its key and value. */
   private static final int OVERHEAD = 64;
 
-  /** The free space is looked at after so many bytes. */
+  /** The free space is checked each time this many bytes were added. */
   private static final int LOOK_BYTES = 1 << 20;
 
   private static final int BUFFER = 64 << 10;
@@ -135,7 +135,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
 
     private void spool() throws IOException {
       if (file == null) {
-        // Frees the files of earlier lists, which a loop that fails again and again would pile up.
+        // Free the files of earlier lists, which would pile up in a loop that fails repeatedly.
         System.gc();
         file = TemporaryFile.openUnnamed(Files.createDirectories(directory));
         out =

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.TextTable;
 
 /** Formats the answers of {@code history} and {@code diff}. */
 public final class ChangesText {
-  /** More lines would not be read, and each of them takes memory. */
+  /** Limits the lines of values, because nobody would read more, and each takes memory. */
   private static final int MAX_VALUE_LINES = 20_000;
 
   private static final int MAX_VALUE_LENGTH = 1 << 16;
@@ -27,7 +27,9 @@ public final class ChangesText {
     page = new TextBuilder(screen);
   }
 
-  /** The summary comes last, where a long list leaves it on the screen. */
+  /**
+   * Formats the changes. The summary comes last, so that it stays on the screen after a long list.
+   */
   public static String of(ChangesView view, TextLayout screen) {
     ChangesText text = new ChangesText(screen);
     text.rows(view.changes());
@@ -60,7 +62,10 @@ public final class ChangesText {
     return "after " + gap.from().text() + " up to " + gap.to().text() + ": " + gap.reason();
   }
 
-  /** A row stays one line on a narrow screen, because hundreds of blocks could not be surveyed. */
+  /**
+   * Prints each change as one line even on a narrow screen, because hundreds of multi-line blocks
+   * would be unreadable.
+   */
   private void rows(List<KeyChange> changes) {
     if (changes.isEmpty()) {
       return;

@@ -15,7 +15,9 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Lists the mass deletions. One may have been intended, so every answer is good. */
+/**
+ * Lists the mass deletions. A deletion may have been intended, so every result counts as success.
+ */
 @Component
 @CommandSpec(
     name = "deletions",

@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** Tells how keys have changed, in the cluster or in files. A gap gives the exit code 1. */
+/** Shows how keys have changed, in the cluster or in files. A gap gives the exit code 1. */
 @Component
 @CommandSpec(
     name = "history",

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** Tells what fills the database. */
+/** Shows what fills the database. */
 @Component
 @CommandSpec(
     name = "usage",

@@ -93,7 +93,10 @@ public final class UsageText {
     return name + " (" + part.prefix() + ")";
   }
 
-  /** Names come last and may run over, because one long name must not turn all rows into blocks. */
+  /**
+   * Adds a table without wrapping. Names come last and may overflow, so that one long name does not
+   * turn all rows into multi-line blocks.
+   */
   private static void add(TextBuilder page, TextTable table) {
     List<String> lines = table.lines(TextLayout.PLAIN);
     page.gap().copyable(TextStyle.STRONG, lines.get(0));

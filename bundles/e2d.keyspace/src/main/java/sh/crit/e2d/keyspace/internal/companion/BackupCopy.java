@@ -28,8 +28,8 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
  * An unpacked backup and the changes after it, which together read like the file of a member that
- * has never compacted since. One thread appends and closes, and any may read. The files go when the
- * last reading has ended.
+ * has never compacted since. One thread appends and closes, and any may read. After closing, the
+ * files are deleted when the last read has finished.
  */
 final class BackupCopy implements DatabaseRecords, AutoCloseable {
 
@@ -105,7 +105,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
     return revision;
   }
 
-  /** The last time at which it is known to have had all changes. */
+  /** The last time at which the copy is known to have had all changes. */
   Instant asOf() {
     return asOf;
   }
@@ -129,7 +129,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
     asOf = next.observed();
   }
 
-  /** Whether a revision that the copy has already begins with the same change there. */
+  /** Whether the copy already has this revision with the same first change. */
   boolean agreesWith(EtcdChanges.Revision other) throws E2dException {
     EtcdChanges.Change first = other.changes().iterator().next();
     AtomicBoolean same = new AtomicBoolean(other.number() <= begin.compacted());

@@ -19,7 +19,7 @@ final class ChangeLog implements AutoCloseable {
 
   private static final int BLOCK_BYTES = 256 << 10;
 
-  /** The numbers before the key of a change. */
+  /** The size of the numeric fields before the key of a change. */
   private static final int HEAD = 5 * Long.BYTES + 2 * Integer.BYTES;
 
   private static final int DELETED = -1;
@@ -27,7 +27,7 @@ final class ChangeLog implements AutoCloseable {
   private final TemporaryFile file;
   private final List<Block> blocks = new ArrayList<>();
 
-  /** Whole changes. A large revision has several blocks. */
+  /** A block of complete changes. A large revision has several blocks. */
   record Block(long offset, int length, long firstRevision, long lastRevision) {}
 
   /** A change as a database has it. */

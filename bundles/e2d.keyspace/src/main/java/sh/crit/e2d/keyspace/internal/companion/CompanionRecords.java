@@ -20,18 +20,21 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 
 /**
- * The records that a companion answers from. These are in the file of a member while that keeps up
- * with the cluster, and otherwise in a copy of the last backup and the changes after it. One thread
- * takes the turns, and any may read.
+ * The records that a companion answers from. They come from a member's database file while that
+ * keeps up with the cluster, and otherwise from a copy of the last backup and the changes after it.
+ * One thread runs the turns, and any may read.
  *
- * <p>That copy lies in the companion's data directory. Leases and old revisions are then counted
- * from its backup.
+ * <p>The copy is stored in the companion's data directory. Leases and old revisions are then
+ * counted from its backup.
  */
 final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompanionRecords.class);
 
-  /** A member that restarts is not worth the download of a backup. */
+  /**
+   * How long a lagging file stays in use, because a member's restart is not worth the download of a
+   * backup.
+   */
   private static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
   /** An answer from the copy that is younger than this counts as current. */
@@ -46,7 +49,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   /** The cluster's revision in the last turn, which a member's file has by now. */
   private long expected;
 
-  /** When the file last had that; empty if it never had. */
+  /** When the file last had the expected revision; empty if it never had. */
   private Optional<Instant> kept = Optional.empty();
 
   /** Whether the file was ever found to be of this cluster. */
@@ -56,7 +59,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private volatile Optional<String> fileProblem = Optional.empty();
   private volatile Optional<String> copyProblem = Optional.empty();
 
-  /** Asks the cluster. */
+  /** Queries the cluster's current state. */
   interface Look {
     Optional<CopyKeeper.Present> now();
   }
@@ -100,7 +103,10 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     }
   }
 
-  /** The file is read before the cluster is asked, so a member's file is never ahead. */
+  /**
+   * Decides whether the member's file is usable. The file is read before the cluster is queried, so
+   * a member's file is never ahead.
+   */
   private Optional<CopyKeeper.Present> judge(DatabaseRecords member) {
     Optional<String> problem = Optional.empty();
     long revision = 0;
@@ -132,7 +138,10 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     return now;
   }
 
-  /** Another cluster's file may happen to have the right revision, but not the right members. */
+  /**
+   * Returns why the file seems to belong to another cluster. Such a file may happen to have the
+   * right revision, but not the right members.
+   */
   private Optional<String> foreign(DatabaseRecords member, CopyKeeper.Present now) {
     if (now.endpoint().isEmpty()) {
       return Optional.empty();
@@ -152,7 +161,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     }
   }
 
-  /** Tells that the configured data directory is of no use. */
+  /** Warns if the configured data directory cannot be used. */
   List<String> warnings() {
     return fileProblem
         .filter(any -> !readsFile)
@@ -202,7 +211,8 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   @Override
   public Extent extent() throws E2dException {
-    // A question may come between the cluster's first answer and the next turn.
+    // A request may arrive between the cluster's first answer and the next turn, so check the file
+    // here too.
     if (readsFile
         && !compared
         && cluster.now().flatMap(now -> foreign(file.orElseThrow(), now)).isPresent()) {

@@ -37,7 +37,10 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 
-/** On a companion, offers the records that other nodes have in the file of their own member. */
+/**
+ * Registers the records service on a companion. Other nodes read their records from their own
+ * member's file.
+ */
 @Component(
     service = {},
     immediate = true,
@@ -102,7 +105,7 @@ public final class CompanionRecordsComponent {
     }
   }
 
-  /** Empty while not even the cluster's ID is known. */
+  /** Returns the cluster's current state; empty while its ID is unknown. */
   private Optional<CopyKeeper.Present> present() {
     Optional<NodeStatusView> status =
         Optional.ofNullable(nodeService)

@@ -16,18 +16,18 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
  * Keeps a {@link BackupCopy} up to date. The store brings it close to the present, and a watch of
- * etcd does the rest, so that the store is hardly asked and {@code undelete} sees the latest
- * writes. One thread takes the turns, and any may ask for the copy.
+ * etcd does the rest, so that the store gets few requests and {@code undelete} sees the latest
+ * writes. One thread runs the turns, and any may get the copy.
  */
 final class CopyKeeper implements AutoCloseable {
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration TURN = Duration.ofSeconds(3);
 
-  /** How often the store is asked while the watch fails. */
+  /** How often the store is read while the watch fails. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
-  /** How often it is asked for a newer backup, once the copy is large or old. */
+  /** How often the store is checked for a newer backup, once the copy is large or old. */
   private static final Duration RENEWAL = Duration.ofMinutes(10);
 
   private static final Duration OLD = Duration.ofDays(1);
@@ -73,7 +73,8 @@ final class CopyKeeper implements AutoCloseable {
   /** Takes a turn of some seconds, and returns whether the next one is due at once. */
   boolean turn(StoredHistory history, Present now) throws E2dException {
     try {
-      // A watch of a cluster that has gone back would only be silent.
+      // End the watch if the cluster has gone back to an earlier revision, because it would deliver
+      // nothing.
       if (!now.endpoint().equals(watched)
           || copy.filter(it -> it.revision() > now.revision()).isPresent()) {
         endWatch();
@@ -142,7 +143,9 @@ final class CopyKeeper implements AutoCloseable {
     }
   }
 
-  /** The watch begins with the last revision of the copy, which shows that etcd has its history. */
+  /**
+   * Starts the watch at the copy's last revision, which verifies that etcd has the same history.
+   */
   private void watch(Present now) throws E2dException {
     BackupCopy kept = copy.orElseThrow();
     long revision = kept.revision();

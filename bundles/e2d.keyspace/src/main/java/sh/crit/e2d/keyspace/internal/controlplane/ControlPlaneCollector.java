@@ -20,13 +20,19 @@ final class ControlPlaneCollector {
           "(?i)tmp|([^.]*[-_])?(logs?|backups?|bak|old)([-_][^.]*)?|.*~"
               + "|.*\\.(log|bak|backup|old|orig|tmp|swp|db|snapshot|tar|tgz|gz|zip)([-_.]?\\d[-_.:\\dTZ]*)?");
 
-  /** kubespray has applied these, so they are in etcd. Their CRDs can exceed the size limit. */
+  /**
+   * Add-ons that are not saved, because kubespray has applied them, so they are in etcd. Their CRDs
+   * can exceed the size limit.
+   */
   private static final Set<String> KUBESPRAY_ADD_ONS =
       Set.of(KubeadmLayout.HOME + "/addons", KubeadmLayout.HOME + "/kdd-crds.yml");
 
   private final Path root;
 
-  /** Operators stop a static pod by moving its manifest away, but a restore still needs it. */
+  /**
+   * The last seen manifests. Operators stop a static pod by moving its manifest away, but a restore
+   * still needs it.
+   */
   private final Map<String, Bytes> lastManifests = new HashMap<>();
 
   ControlPlaneCollector(Path root) {
@@ -115,7 +121,10 @@ final class ControlPlaneCollector {
     layout.encryptionConfig().ifPresent(reader::require);
   }
 
-  /** The audit log may have any name. Its rotated files have a time before the extension. */
+  /**
+   * Matches the audit log, which may have any name, and its rotated files, which have a time before
+   * the extension.
+   */
   private static Predicate<String> auditLog(KubeadmLayout layout) {
     String log = layout.apiServerFile("audit-log-path").orElse("");
     return path -> path.replaceFirst("-\\d{4}-\\d\\d-\\d\\dT[-\\d]{8}\\.\\d{3}", "").equals(log);

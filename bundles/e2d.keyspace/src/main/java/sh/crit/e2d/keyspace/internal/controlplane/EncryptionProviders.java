@@ -14,7 +14,7 @@ import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
 final class EncryptionProviders {
   static final EncryptionProviders NONE = new EncryptionProviders("", new byte[0]);
 
-  /** YAML aliases can multiply the keys of a small file. */
+  /** Limits the number of keys, because YAML aliases can multiply those of a small file. */
   private static final int MAX_KEYS = 5000;
 
   private final String source;
@@ -81,8 +81,9 @@ final class EncryptionProviders {
   }
 
   /**
-   * A resource of an unknown group may use any key or none. That includes ranges and masterleases,
-   * which the API server does not encrypt even for {@code *.*}.
+   * Returns the keys that apply to a resource. A resource of an unknown group may use any key or
+   * none. That includes ranges and masterleases, which the API server does not encrypt even for
+   * {@code *.*}.
    */
   List<ProviderKey> keysFor(String resource) {
     Optional<String> qualified = BuiltInGroups.qualify(resource);

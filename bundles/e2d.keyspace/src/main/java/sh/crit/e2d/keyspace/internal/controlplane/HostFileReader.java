@@ -75,7 +75,9 @@ final class HostFileReader {
     readIfPresent(path, any -> false);
   }
 
-  /** Omits the paths below a directory that pass the test. */
+  /**
+   * Reads a file or directory if it exists, and omits the paths below it that match the predicate.
+   */
   void readIfPresent(String path, Predicate<String> omitted) {
     visit(path, false, omitted);
   }
@@ -161,7 +163,7 @@ final class HostFileReader {
     problems.putIfAbsent(path, FileFindings.printable(path + " was not saved: " + reason));
   }
 
-  /** An incomplete result must not be stored as a new version. */
+  /** Fails after an interrupt, because an incomplete result must not be stored as a new version. */
   private static void requireNotInterrupted() {
     if (Thread.currentThread().isInterrupted()) {
       throw new CancellationException("reading the control plane's files was cancelled");

@@ -4,7 +4,7 @@ import sh.crit.e2d.common.text.HumanText;
 
 /** Tests each private key against the certificate with the same name. */
 record KeyPairCheck(HostFileSet files, FileFindings findings) {
-  /** Other files may have such names too, so only those with a certificate in PEM count. */
+  /** Checks only pairs that have a PEM certificate, because other files may have such names too. */
   void run() {
     int matching = 0;
     for (String path : files.paths().toList()) {

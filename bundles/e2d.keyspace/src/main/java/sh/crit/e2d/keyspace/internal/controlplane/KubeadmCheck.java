@@ -54,7 +54,7 @@ final class KubeadmCheck {
     }
   }
 
-  /** To kubeadm, a CA without a key is an external CA. */
+  /** Checks a CA. Like kubeadm, treats a CA without a key as an external CA. */
   private void checkCa(String name) {
     if (!require(name + ".crt")) {
       return;

@@ -45,7 +45,10 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
     return state.facts(providers(saved));
   }
 
-  /** The data also tells the system, so that the files of a machine with only etcd do not pass. */
+  /**
+   * Checks the files against etcd's data. The data also identifies the distribution, so that the
+   * files of an etcd-only machine do not pass.
+   */
   private void checkAgainstData(ControlPlaneFiles saved, FileFindings findings) {
     HostFileSet files = new HostFileSet(saved.files());
     KubeadmLayout layout = KubeadmLayout.find(files);

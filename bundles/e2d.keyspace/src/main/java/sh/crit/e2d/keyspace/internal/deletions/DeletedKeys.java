@@ -3,15 +3,15 @@ package sh.crit.e2d.keyspace.internal.deletions;
 import java.time.Duration;
 
 /**
- * Sums up deletions, in the same space for one key as for a million.
+ * A summary of deletions, whose size does not depend on the number of keys.
  *
- * @param prefix what the paths of all these keys begin with
+ * @param prefix the common prefix of the keys' paths
  * @param first the first revision
  * @param from a time before that revision, in milliseconds since 1970
  * @param to a time after the last revision
  */
 record DeletedKeys(String prefix, long count, long first, long last, long from, long to) {
-  /** This many keys are a mass. */
+  /** The number of keys from which a deletion counts as a mass deletion. */
   static final int MANY = 100;
 
   /** A longer pause ends a deletion. */
@@ -27,7 +27,10 @@ record DeletedKeys(String prefix, long count, long first, long last, long from, 
         later.to);
   }
 
-  /** Also true if the clock was set back by that much, so that no deletion stays open for it. */
+  /**
+   * Whether the last deletion is older than this age. Also true if the clock was set back by that
+   * much, so that a clock change cannot keep a deletion open.
+   */
   boolean isOlderThan(Duration age, long now) {
     return Math.abs(now - to) > age.toMillis();
   }

@@ -20,7 +20,7 @@ final class DeletionDetector {
   /** How many mass deletions are remembered. */
   static final int KEPT = 100;
 
-  /** Controllers delete these by the hundred in a rollout, a drain, or after jobs. */
+  /** Resources that controllers delete by the hundred in a rollout, a drain, or after jobs. */
   private static final Set<String> SHORT_LIVED =
       Set.of(
           "certificatesigningrequests",
@@ -51,10 +51,13 @@ final class DeletionDetector {
   private final GradualDeletions gradual = new GradualDeletions();
   private final List<MassDeletion> ended = new ArrayList<>();
 
-  /** The first deletions of the current revision, whose kind is known only at its end. */
+  /**
+   * The first deletions of the current revision. They can be classified only when the revision is
+   * complete.
+   */
   private final List<DeletedKeys> pending = new ArrayList<>();
 
-  /** All deletions of that revision. */
+  /** The summary of all deletions of the current revision. */
   private DeletedKeys sum;
 
   private long from;
@@ -95,7 +98,7 @@ final class DeletionDetector {
     }
   }
 
-  /** Draws the conclusions from whole revisions, and from the time that has passed. */
+  /** Evaluates the complete revisions, and ends the deletions that have been idle long enough. */
   void settle() {
     if (!pending.isEmpty()) {
       finishRevision();
@@ -110,7 +113,7 @@ final class DeletionDetector {
     return List.copyOf(ended);
   }
 
-  /** Those that may still grow, also into a wider scope. */
+  /** Returns the mass deletions that may still grow, possibly into a wider scope. */
   List<MassDeletion> underWay() {
     return Stream.of(ranges.underWay(), teardowns.underWay(), gradual.underWay())
         .flatMap(some -> some)

@@ -30,13 +30,13 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Gives the detector each record of the member once, including those that were written while e2d
- * did not run, and offers what it finds.
+ * Passes each record of the member to the detector once, including those written while e2d was not
+ * running, and publishes the findings.
  *
  * <p>It misses deletions that etcd compacts before they are read, and those from before the node
- * joined. If it has missed only the beginning of a deletion, its command does not cover those keys,
- * but that of another node may. A standby sends no alerts about deletions. After a restore, earlier
- * deletions stay in the list without their commands.
+ * joined. If it has missed only the beginning of a deletion, its undelete command does not cover
+ * those keys, but another node's may. A standby sends no alerts about deletions. After a restore,
+ * earlier deletions stay in the list without their commands.
  */
 @Component(
     service = {MassDeletions.class, RecordListener.class},
@@ -44,7 +44,9 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 public final class DeletionMonitor implements MassDeletions, RecordListener {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionMonitor.class);
 
-  /** All of these have leases, and there may be millions. */
+  /**
+   * The prefix of Kubernetes events, which are ignored: all have leases, and there may be millions.
+   */
   private static final String EVENTS = KubernetesKey.ROOT + "events/";
 
   /** A restore raises the revision of its backup by at least twice this. */
@@ -52,10 +54,10 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
 
   private static final long SECOND_JUMP = 100_000;
 
-  /** For how long a lower revision is taken for that of a member that gets its data again. */
+  /** For how long a lower revision is attributed to a member that is receiving its data again. */
   private static final Duration CATCHING_UP = Duration.ofMinutes(5);
 
-  /** A deletion may have happened this long before a look that did not find it in the file. */
+  /** A deletion may have happened this long before a poll that did not find it in the file. */
   private static final long LAG_MILLIS = 200;
 
   private static final Duration SAVED_WHILE_BUSY = Duration.ofMinutes(1);
@@ -74,10 +76,13 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
 
   private LeasedKeys leased = new LeasedKeys();
 
-  /** False until the first key is deleted, because it takes a reading of the whole file. */
+  /**
+   * False until the first key is deleted, because finding the leased keys requires reading the
+   * whole file.
+   */
   private boolean leasesKnown;
 
-  /** The last record of a round that has not ended, and may have to be read again. */
+  /** The last processed record of an unfinished round, which may have to be read again. */
   private Optional<Position> taken = Optional.empty();
 
   private Optional<Instant> behindSince = Optional.empty();
@@ -169,8 +174,8 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   }
 
   /**
-   * A second restore of the same backup jumps less far than the first. Unlike a compaction, it
-   * leaves no record at all in the revisions that it skips.
+   * Whether the cluster was restored. A second restore of the same backup raises the revision by
+   * less than the first. Unlike a compaction, it leaves no record at all in the skipped revisions.
    */
   private boolean isRestored(long compacted) throws E2dException {
     long skipped = compacted - state.revision;
@@ -202,7 +207,10 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
     taken = Optional.of(record.position());
   }
 
-  /** After a failure, the next call continues where this one has stopped. */
+  /**
+   * Reads which keys have leases, up to a position. After a failure, the next call continues where
+   * this one stopped.
+   */
   private void readLeases(Position end) throws E2dException {
     database.oldestFirst(
         leased.revision(),

@@ -14,7 +14,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /**
- * Keeps the detector with its findings across restarts. A file that is lost costs only the list.
+ * Saves the detector with its findings across restarts. If the file is lost, only the list of
+ * deletions is lost.
  */
 final class DeletionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionsFile.class);
@@ -28,13 +29,15 @@ final class DeletionsFile {
   static final class Content {
     int format = FORMAT;
 
-    /** The last revision that the detector has; negative before the first look. */
+    /** The last revision that the detector has processed; negative before the first poll. */
     long revision = -1;
 
     /** When that revision was last seen to be the newest, in milliseconds since 1970. */
     long time;
 
-    /** The first revision of which a deletion may have been taken for an expiry; 0 for none. */
+    /**
+     * The first revision in which a deletion may have been mistaken for a lease expiry; 0 for none.
+     */
     long inexactFrom;
 
     DeletionDetector detector = new DeletionDetector();
@@ -48,7 +51,10 @@ final class DeletionsFile {
           .sorted(Comparator.comparingLong(each -> -each.keys().first()));
     }
 
-    /** Continues in other data, after this revision of it. */
+    /**
+     * Starts a new detector after the cluster's data was replaced, continuing after this revision
+     * of the new data.
+     */
     void replaceData(long after) {
       replaced = Stream.concat(present(), replaced.stream()).limit(DeletionDetector.KEPT).toList();
       detector = new DeletionDetector();
@@ -59,7 +65,7 @@ final class DeletionsFile {
       return inexactFrom == 0 || deletion.keys().last() < inexactFrom;
     }
 
-    /** Differs whenever {@link #views} does, and is cheaper. */
+    /** Returns a value that changes whenever {@link #views} does, and is cheaper to compute. */
     List<List<MassDeletion>> findings() {
       return List.of(detector.underWay(), detector.ended(), replaced);
     }
@@ -90,7 +96,7 @@ final class DeletionsFile {
         }
       }
     } catch (IOException | RuntimeException e) {
-      // The parser's message may name keys.
+      // Log only the exception's class, because the parser's message may contain key names.
       LOG.warn(
           "{} is unreadable, so earlier mass deletions are not listed: {}",
           file,
@@ -101,7 +107,7 @@ final class DeletionsFile {
 
   void write(Content content) {
     try {
-      // A data directory that was taken away must not come back as an empty one.
+      // Do not recreate a data directory that was removed.
       if (Files.isDirectory(file.getParent())) {
         DurableFile.replace(file, GSON.toJson(content));
       }

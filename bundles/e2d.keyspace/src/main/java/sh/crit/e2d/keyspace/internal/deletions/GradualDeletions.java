@@ -14,19 +14,23 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 /**
  * Finds mass deletions among keys that are deleted one by one.
  *
- * <p>A key lies in several scopes, such as its prefixes, its namespace and its resource. Each scope
- * that loses keys has a {@link Decline}, which is a mass deletion once it has lost many more keys
- * than it has gained. So one deleted namespace makes several declines of the same keys. Only the
- * one with the most keys is reported, and another only if it has many keys besides those.
+ * <p>A key belongs to several scopes, such as its prefixes, its namespace and its resource. Each
+ * scope that loses keys has a {@link Decline}, which is a mass deletion once the scope has lost
+ * many more keys than it has gained. So one deleted namespace causes several declines of the same
+ * keys. Only the one with the most keys is reported, and another only if it has many additional
+ * keys.
  */
 final class GradualDeletions {
   private static final int MAX_SCOPES = 1024;
   private static final int MAX_OVERLAPS = 32;
 
-  /** This many keys come and go by chance. */
+  /** The number of keys that counts as random fluctuation. */
   private static final int NOISE = 10;
 
-  /** With equal weights, the swings of a steady churn would add up to a mass sooner or later. */
+  /**
+   * A creation outweighs a deletion. With equal weights, the swings of steady churn would
+   * eventually look like a mass deletion.
+   */
   private static final int WEIGHT_OF_CREATION = 2;
 
   /** The scope that has not lost a key for the longest time comes first. */
@@ -37,7 +41,7 @@ final class GradualDeletions {
     DeletionScope scope;
     DeletedKeys keys;
 
-    /** The deletions less the weighted creations. */
+    /** The deletions minus the weighted creations. */
     long balance;
 
     /** By how much the scope had recently grown. A queue that drains again has lost nothing. */
@@ -46,7 +50,7 @@ final class GradualDeletions {
     /** How many of the deleted keys were in a directory that had recently grown. */
     long recentlyCreated;
 
-    /** The highest balance so far, less the keys that recent growth accounts for. */
+    /** The highest balance so far, minus the keys that recent growth accounts for. */
     long peakLoss;
 
     /** The keys up to that peak. Later ones are ordinary churn. */
@@ -69,8 +73,8 @@ final class GradualDeletions {
     }
 
     /**
-     * A few deletions are forgotten at once, or the next mass deletion would seem to begin with
-     * them.
+     * Whether the decline has ended. A small one ends at once, because otherwise the next mass
+     * deletion would seem to begin with it.
      */
     boolean isOver(long now) {
       if (isMass()) {

@@ -31,7 +31,7 @@ final class KeyPaths {
     return one.substring(0, length);
   }
 
-  /** The directories of a path, outermost first. A path without any lies in the empty one. */
+  /** The directories of a path, outermost first. A path without any is in the empty directory. */
   static List<String> directories(String path) {
     List<String> all = new ArrayList<>();
     for (int i = 1; i < path.length() && all.size() < DEEPEST; i++) {
@@ -48,7 +48,7 @@ final class KeyPaths {
     return all.get(all.size() - 1);
   }
 
-  /** The directory around the innermost one, or that one itself if it is the outermost. */
+  /** The parent of the innermost directory, or that directory itself if it is the outermost. */
   static String surroundings(String path) {
     List<String> all = directories(path);
     return all.get(Math.max(0, all.size() - 2));

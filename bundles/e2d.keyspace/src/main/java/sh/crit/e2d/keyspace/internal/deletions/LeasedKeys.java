@@ -6,9 +6,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Remembers which keys have a lease, because the record of a deletion does not tell. It keeps
- * hashes, in at most 5 MiB. Beyond 390,000 keys it begins to take some other keys for leased ones,
- * but it never misses a lease. Used by one thread.
+ * Remembers which keys have a lease, because the record of a deletion does not show that. It keeps
+ * hashes, in at most 5 MiB. Beyond 390,000 keys it mistakes some other keys for leased ones, but it
+ * never misses a lease. Used by one thread.
  */
 final class LeasedKeys {
   private static final int MAX_SLOTS = 1 << 19;
@@ -23,7 +23,10 @@ final class LeasedKeys {
   /** A bit for each hash that found the table full. */
   private BitSet overflow = new BitSet(0);
 
-  /** Takes the next record, and returns whether its key has a lease, or had one until it went. */
+  /**
+   * Processes the next record, and returns whether its key has a lease, or had one when it was
+   * deleted.
+   */
   boolean take(KeyRecord record) {
     revision = record.revision();
     if (record.lease() != 0) {
@@ -36,12 +39,12 @@ final class LeasedKeys {
     return (remove(hash) || overflow.get(bit(hash))) && record.deletion();
   }
 
-  /** Whether the table has been full, so that some keys may be taken for leased ones. */
+  /** Whether the table has been full, so that some keys may be mistaken for leased ones. */
   boolean isInexact() {
     return !overflow.isEmpty();
   }
 
-  /** That of the last record. */
+  /** The revision of the last record. */
   long revision() {
     return revision;
   }
@@ -66,7 +69,10 @@ final class LeasedKeys {
     size++;
   }
 
-  /** The hashes after a freed slot are placed again, because a search would stop at the gap. */
+  /**
+   * Removes a hash, and reinserts the hashes after the freed slot, because a search would stop at
+   * the gap.
+   */
   private boolean remove(long hash) {
     int freed = slot(hash);
     if (slots[freed] == 0) {

@@ -8,10 +8,10 @@ import sh.crit.e2d.internal.keyspace.MassDeletionView;
 /** What the detector reports. */
 record MassDeletion(DeletionScope scope, DeletedKeys keys) {
   /**
-   * Words it. The command names a revision, which is exact and the same on all nodes.
+   * Builds the view. Its command specifies a revision, which is exact and the same on all nodes.
    *
-   * @param undoable whether its revisions belong to the history that the cluster has now
-   * @param exact false if some of its keys may have been taken for {@link LeasedKeys}
+   * @param undoable whether its revisions belong to the cluster's current history
+   * @param exact false if some of its keys may have been mistaken for {@link LeasedKeys}
    */
   MassDeletionView view(boolean ended, boolean undoable, boolean exact) {
     String from = Instant.ofEpochSecond(keys.from() / 1000).toString();
@@ -42,7 +42,8 @@ record MassDeletion(DeletionScope scope, DeletedKeys keys) {
   }
 
   /**
-   * A standby has its own revisions and sees deletions late, so its primary must find the state.
+   * Removes the revision from the command. A standby has its own revisions and sees deletions late,
+   * so its primary must find the state.
    */
   static MassDeletionView forPrimary(MassDeletionView own) {
     return new MassDeletionView(

@@ -11,20 +11,23 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Follows the revisions that delete many keys at once. Each is a mass deletion, however new its
- * keys are, unless it continues the one before it or is the routine of a queue.
+ * Tracks the revisions that delete many keys at once. Each is a mass deletion, however new its keys
+ * are, unless it continues the previous one or is a routine batch of a queue.
  */
 final class RangeDeletions {
   private static final int MAX = 64;
 
-  /** From this batch on, the batches of a queue are known as such. */
+  /** The number of batches from which they count as the routine of a queue. */
   private static final int ROUTINE = 3;
 
   private static final Duration REMEMBERED = Duration.ofHours(1);
 
   private final List<Series> open = new ArrayList<>();
 
-  /** By directory, without the parts that have digits, because batches are often numbered. */
+  /**
+   * The batches seen in each directory. Path segments with digits are dropped from the key, because
+   * batches are often numbered.
+   */
   private final Map<String, Habit> habits = new LinkedHashMap<>();
 
   private record Habit(int batches, DeletedKeys firstKey) {}
@@ -85,7 +88,10 @@ final class RangeDeletions {
     }
   }
 
-  /** A queue has new keys in each batch, unlike keys that were brought back and deleted again. */
+  /**
+   * Counts the consecutive batches in a directory. A queue has new keys in each batch, unlike keys
+   * that were restored and deleted again.
+   */
   private int countBatch(String directory, DeletedKeys firstKey) {
     String shape = directory.replaceAll("[^/:\\d]*+\\d[^/:]*+", "");
     Habit last = habits.remove(shape);

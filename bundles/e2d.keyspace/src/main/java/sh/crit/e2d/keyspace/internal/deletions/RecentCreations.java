@@ -34,7 +34,10 @@ final class RecentCreations {
     }
   }
 
-  /** Many directories of a few keys each must not push out the backlog of a queue. */
+  /**
+   * Evicts a directory, preferably a small one, so that many directories of a few keys each cannot
+   * push out the backlog of a queue.
+   */
   private void forgetOne() {
     counts.remove(
         counts.keySet().stream()

@@ -13,20 +13,22 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Follows how Kubernetes deletes a namespace or a custom resource. It marks the object that defines
- * the scope, deletes the contents with long pauses, and deletes that object last. The deletion
- * begins with the mark, because a state that has the mark would be deleted again.
+ * Tracks how Kubernetes deletes a namespace or a custom resource. Kubernetes marks the defining
+ * object for deletion, deletes the contents with long pauses, and deletes that object last. The
+ * deletion counts from the mark, because a restored state with the mark would be deleted again.
  */
 final class Teardowns {
-  /** An unused namespace has three keys. */
+  /** The minimum size of a reported teardown. An unused namespace has three keys. */
   private static final int MIN_KEYS = 10;
 
   private static final int MAX = 1024;
 
-  /** A finalizer may hold a deletion up until somebody removes it. */
+  /**
+   * How long a teardown may be idle, because a finalizer can block a deletion until it is removed.
+   */
   private static final Duration STUCK = Duration.ofDays(1);
 
-  /** For how long a change that cannot be read may turn out to be the mark. */
+  /** For how long an unreadable change is suspected to be the deletion mark. */
   private static final Duration SUSPECTED = Duration.ofMinutes(2);
 
   private final Map<DeletionScope, Teardown> open = new LinkedHashMap<>();
@@ -55,7 +57,7 @@ final class Teardowns {
     DeletedKeys keys;
     boolean certain;
 
-    /** How many of the keys no controller deletes in its usual work. */
+    /** How many of the deleted keys are of kinds that controllers do not routinely delete. */
     long lasting;
 
     Optional<MassDeletion> result() {
@@ -64,7 +66,9 @@ final class Teardowns {
     }
   }
 
-  /** Takes a write of the object that defines a scope, as a deletion of no keys. */
+  /**
+   * Handles a write of the object that defines a scope, which is passed as a deletion of zero keys.
+   */
   void written(DeletionScope scope, Mark mark, DeletedKeys none, Consumer<MassDeletion> ended) {
     if (mark == Mark.ABSENT) {
       end(scope, ended);
@@ -80,7 +84,10 @@ final class Teardowns {
     }
   }
 
-  /** Kubernetes creates nothing in what it deletes, so a creation refutes a suspicion. */
+  /**
+   * Ends a suspected teardown when an object is created in its scope, because Kubernetes creates
+   * nothing in a scope that it is deleting.
+   */
   void created(KubernetesKey object, Consumer<MassDeletion> ended) {
     for (DeletionScope scope : DeletionScope.of(object)) {
       if (open.containsKey(scope) && !open.get(scope).certain) {

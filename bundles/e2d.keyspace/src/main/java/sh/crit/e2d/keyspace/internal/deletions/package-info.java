@@ -1,2 +1,2 @@
-/** Tells mass deletions from the usual churn, and keeps their list. */
+/** Distinguishes mass deletions from ordinary churn, and keeps a list of them. */
 package sh.crit.e2d.keyspace.internal.deletions;

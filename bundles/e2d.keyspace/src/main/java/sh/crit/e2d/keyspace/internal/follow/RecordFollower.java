@@ -23,7 +23,7 @@ public final class RecordFollower {
   private long revision = Long.MAX_VALUE;
   private Instant looked;
 
-  /** The listeners that have had every record of the last round. */
+  /** The listeners that have received every record of the last round. */
   private List<RecordListener> inStep = List.of();
 
   public RecordFollower(DatabaseRecords records, InstantSource clock) {
@@ -46,7 +46,7 @@ public final class RecordFollower {
         boolean continuous = known == revision && before.contains(listener);
         deliveries.add(new Delivery(listener, new Round(looked, now, known + 1, last, continuous)));
       }
-      // A record that cannot be read must not stop the follower for ever.
+      // Advance before delivering, so that an unreadable record cannot block the follower forever.
       revision = last;
       looked = now;
       deliveries.forEach(each -> each.listener.begin(each.round));
@@ -54,7 +54,8 @@ public final class RecordFollower {
       deliveries.removeIf(each -> !each.ends());
       inStep = whole ? deliveries.stream().map(Delivery::listener).toList() : List.of();
     } catch (E2dException e) {
-      // A spare has no database, and a damaged one is reported by the comparison of members.
+      // No warning is needed: a spare has no database, and the comparison of members reports a
+      // damaged one.
       LOG.debug("the new records cannot be read: {}", e.getMessage());
     }
   }
@@ -71,7 +72,7 @@ public final class RecordFollower {
     return records.extent().compacted() < first;
   }
 
-  /** A round of one listener, whose failure does not concern the others. */
+  /** One listener's round. Its failure does not affect the other listeners. */
   private record Delivery(RecordListener listener, Round round) {
     boolean takes(KeyRecord record, Value value) {
       try {

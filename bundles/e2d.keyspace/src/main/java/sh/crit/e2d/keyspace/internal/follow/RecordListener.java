@@ -6,19 +6,19 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Is told of the new records of this node's member every few seconds. Register it as a service. All
+ * Receives the new records of this node's member every few seconds. Register it as a service. All
  * calls come from one thread. A round is {@link #begin}, the records in their order, and {@link
- * #end}. Rounds without records are told too.
+ * #end}. Rounds without records are delivered too.
  */
 public interface RecordListener {
   /**
-   * Whole revisions that were written between two looks at the file. A member that catches up
-   * writes them later than its cluster did.
+   * The complete revisions that were written between two polls of the file. A member that catches
+   * up writes them later than its cluster did.
    *
    * @param first the first revision; above {@code last} if nothing was written
-   * @param continuous false if the round does not follow the one before without a gap: at the
-   *     start, after a restore or a failure, or if a compaction has overtaken the reader. Then
-   *     revisions may even have gone back
+   * @param continuous false if there may be a gap after the previous round: at the start, after a
+   *     restore or a failure, or if a compaction has overtaken the reader. The revision may then
+   *     even have decreased
    */
   record Round(Instant from, Instant to, long first, long last, boolean continuous) {}
 

@@ -14,12 +14,18 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 public final class KeySelection {
   private static final byte[] OWN = "/_e2d/".getBytes(StandardCharsets.US_ASCII);
 
-  /** kubectl accepts built-in resources with their group, which is not part of their keys. */
+  /**
+   * Matches the API group of a built-in resource, which kubectl accepts but which is not part of
+   * the keys.
+   */
   private static final Pattern BUILT_IN_GROUP =
       Pattern.compile(
           "\\.(apps|batch|policy|autoscaling|(rbac\\.|flowcontrol\\.)?[a-z]+\\.k8s\\.io)$");
 
-  /** What Java makes of an argument's other characters if the locale is not installed. */
+  /**
+   * The replacement character, which Java substitutes for non-ASCII characters of an argument if
+   * the locale is not installed.
+   */
   private static final String UNREAD = "\\xef\\xbf\\xbd";
 
   private final Bytes prefix;
@@ -101,14 +107,14 @@ public final class KeySelection {
         "the resource " + what + " in the namespace " + where);
   }
 
-  /** Tells the root of Kubernetes for a command line that names none. */
+  /** Finds the Kubernetes root prefix for a command line that specifies none. */
   public interface UsualRoot {
     String find() throws E2dException;
   }
 
   /**
-   * The selection of a command line. What was not given is empty. Beside a namespace or a resource,
-   * the prefix is their root.
+   * Parses the selection of a command line. Arguments that were not given are empty. Together with
+   * a namespace or a resource, the prefix is their root.
    *
    * @throws E2dException BAD_USAGE unless the keys are selected in exactly one way
    */
@@ -215,7 +221,7 @@ public final class KeySelection {
     return KeyText.of(KeyText.parse(typed));
   }
 
-  /** A word that begins with a dash would be read as a flag. */
+  /** Quotes a text as a shell word, and escapes a leading dash, which would be read as a flag. */
   private static String word(String text) {
     return KeyText.quoted(text.startsWith("-") ? "\\x2d" + text.substring(1) : text);
   }

@@ -39,7 +39,7 @@ public final class KeyText {
     return Bytes.of(key.toByteArray());
   }
 
-  /** A text that {@link #of} has made as a word of a command line, with quotes if it needs them. */
+  /** Turns a result of {@link #of} into a word of a command line, with quotes if needed. */
   public static String quoted(String text) {
     return PLAIN_WORD.matcher(text).matches() ? text : "'" + text + "'";
   }

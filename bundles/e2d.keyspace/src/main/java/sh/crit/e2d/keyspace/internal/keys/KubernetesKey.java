@@ -24,7 +24,10 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
   /** The resource of the namespaces themselves. */
   public static final String NAMESPACES = "namespaces";
 
-  /** The resource of the definitions of custom resources, each of which has its resource's name. */
+  /**
+   * The resource of CustomResourceDefinitions, each of which is named after the resource that it
+   * defines.
+   */
   public static final String DEFINITIONS = "customresourcedefinitions";
 
   private static final String DEFINITIONS_PATH = "apiextensions.k8s.io/" + DEFINITIONS;
@@ -99,7 +102,7 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
     return new KubernetesKey(root, itsResource, itsNamespace, itsName);
   }
 
-  /** The key of the namespace that this object lies in, if it lies in one. */
+  /** The key of this object's namespace, if it has one. */
   public Optional<Bytes> namespaceKey() {
     return namespace.isEmpty()
         ? Optional.empty()
@@ -120,7 +123,7 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
     return (grouped ? key.indexOf('/', slash + 1) : slash) + 1;
   }
 
-  /** The number of parts that name the resource. Only the name of a group has a dot. */
+  /** The number of path segments that identify the resource. Only the name of a group has a dot. */
   private static int depth(List<String> parts) {
     return isGroup(parts.get(0)) ? 2 : 1;
   }

@@ -21,7 +21,7 @@ public record KubernetesRoots(List<String> found) {
 
   private static final int MAX_NAMED = 5;
 
-  /** Puts the longest first, because one may lie within another. */
+  /** Sorts the longest root first, because roots may be nested. */
   public KubernetesRoots {
     found =
         found.stream()
@@ -30,7 +30,7 @@ public record KubernetesRoots(List<String> found) {
             .toList();
   }
 
-  /** These and some others. */
+  /** Returns the union with other roots. */
   public KubernetesRoots and(KubernetesRoots others) {
     return new KubernetesRoots(Stream.concat(found.stream(), others.found.stream()).toList());
   }
@@ -48,7 +48,7 @@ public record KubernetesRoots(List<String> found) {
   }
 
   /**
-   * The root that an operator means who names none.
+   * The root to use if the operator specifies none.
    *
    * @throws E2dException BAD_USAGE if there are several, and none is the default
    */

@@ -15,13 +15,13 @@ import sh.crit.e2d.keyspace.internal.values.Fields;
 /**
  * Finds each {@code --etcd-prefix} that is in use, from keys and their values.
  *
- * <p>A readable object has its name and namespace, so the rest of its key is certain. Of an
- * encrypted one, only a well-known resource in the key tells where the prefix ends. That may
+ * <p>A readable object contains its name and namespace, so the rest of its key is certain. For an
+ * encrypted object, only a well-known resource in the key shows where the prefix ends. That may
  * mislead within another root, where a namespace or a custom resource can have such a name.
  *
- * <p>If several API servers share the cluster, --namespace and --resource mean /registry/, and
- * another root has to be named with --prefix. Mass deletions name namespaces and resources only
- * below /registry/, and prefixes elsewhere.
+ * <p>If several API servers share the cluster, --namespace and --resource refer to /registry/, and
+ * another root has to be specified with --prefix. Mass deletions are reported by namespace and
+ * resource only below /registry/, and by prefix elsewhere.
  */
 public final class RootFinder {
   private static final int MAX_ROOTS = 1000;
@@ -49,7 +49,7 @@ public final class RootFinder {
   /** How many values of each directory were read. One with a known root needs no more. */
   private final Map<String, Integer> looks = new HashMap<>();
 
-  /** Looks at a key, and at its value if that may tell something new. */
+  /** Examines a key, and reads its value if that may reveal a new root. */
   public void take(Bytes key, DatabaseRecords.Value value) throws E2dException {
     String text = KeyText.of(key);
     String directory = text.substring(0, text.lastIndexOf('/') + 1);

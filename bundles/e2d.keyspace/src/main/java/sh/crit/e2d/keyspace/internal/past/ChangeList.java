@@ -100,7 +100,7 @@ final class ChangeList {
   ChangesView view(PastReading past, KeySelection keys, long from, long to, List<Past.Gap> gaps)
       throws E2dException {
     RevisionTimes times = past.times();
-    // In the order of revisions, each chunk is read once.
+    // Look up the times in the order of revisions, so that each chunk is read once.
     Map<Long, Moment> moments = new HashMap<>();
     for (long revision :
         LongStream.concat(LongStream.of(from, to), rows.stream().mapToLong(Row::revision))

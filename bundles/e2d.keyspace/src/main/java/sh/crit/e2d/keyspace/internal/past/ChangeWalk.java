@@ -13,8 +13,9 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 import sh.crit.e2d.keyspace.internal.past.Past.Gap;
 
 /**
- * Passes on the changes between two revisions, once. Each stretch comes from the cheapest source
- * that has it: the member's file, the recorded changes, or etcd's history within the next backup.
+ * Passes on the changes between two revisions; single use. Each range comes from the cheapest
+ * source that has it: the member's file, the recorded changes, or etcd's history within the next
+ * backup.
  *
  * <p>To fill gaps it unpacks the newest backup that it needs, and older ones up to a total of 2
  * GiB. The rest is reported as a gap, which an earlier --to reaches.
@@ -54,7 +55,7 @@ final class ChangeWalk {
     return List.copyOf(gaps);
   }
 
-  /** Goes on to the next backup or recorded change. */
+  /** Handles unrecorded revisions, up to the next backup or recorded change. */
   private void unrecorded(long end) throws E2dException {
     List<FullBackup> backups = sources.backups();
     int next = (int) backups.stream().filter(backup -> backup.revision() <= at).count();
@@ -95,7 +96,10 @@ final class ChangeWalk {
     return later == 0 || later + backups.get(0).bytes() <= MAX_UNPACKED;
   }
 
-  /** A compaction leaves the last change of each key that still exists. */
+  /**
+   * Passes on what the member's file still has of a gap. A compaction leaves the last change of
+   * each key that still exists.
+   */
   private void remains(long upTo, String reason) throws E2dException {
     if (sources.follows()) {
       skip(upTo, reason);

@@ -35,7 +35,7 @@ public record ChangesView(
    */
   public record Moment(long revision, String earliest, String latest) {
 
-    /** Returns the time in words, which tell how exact it is. */
+    /** Returns the time as a text that shows how exact it is. */
     public String time() {
       if (earliest.isEmpty()) {
         return latest.isEmpty() ? "time unknown" : "before " + latest;

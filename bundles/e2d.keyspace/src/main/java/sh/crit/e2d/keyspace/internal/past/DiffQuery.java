@@ -12,8 +12,9 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 
 /**
- * Lists the keys whose value or lease differs between two states, once. If all changes between them
- * are at hand, only the keys that they touch are compared. Otherwise both states are read.
+ * Lists the keys whose value or lease differs between two states; single use. If all changes
+ * between the states are available, only the keys that they touch are compared. Otherwise both
+ * states are read.
  */
 final class DiffQuery {
   private static final int FILTER_BITS = 1 << 23;
@@ -63,7 +64,9 @@ final class DiffQuery {
     }
   }
 
-  /** Compares a state of another reading with one of this. They need not have one history. */
+  /**
+   * Compares a state of another reading with a state of this one. They need not share a history.
+   */
   ChangesView since(PastReading earlier) throws E2dException {
     long from = question.from().isEmpty() ? earlier.latest() : earlier.revision(question.from());
     long to = question.to().isEmpty() ? past.latest() : past.revision(question.to());
@@ -100,7 +103,10 @@ final class DiffQuery {
     return sources.reach(base) >= Math.min(to, compacted);
   }
 
-  /** An operator who names a revision gets exactly that one. */
+  /**
+   * Returns the exact state if the operator has typed a revision, and otherwise the last known
+   * state at or before it.
+   */
   private KeyState state(String typed, long revision) throws E2dException {
     return TypedTime.isRevision(typed)
         ? past.state(keys::matches, revision)

@@ -13,7 +13,7 @@ import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 
 /** Lists every change of some keys. */
 record HistoryQuery(PastReading past, KeyHistory.Question question) {
-  /** How far it goes back unasked, because the changes of a week take minutes to read. */
+  /** How far the query goes back by default, because the changes of a week take minutes to read. */
   private static final Duration USUAL = Duration.ofDays(1);
 
   ChangesView answer() throws E2dException {
@@ -52,7 +52,10 @@ record HistoryQuery(PastReading past, KeyHistory.Question question) {
     }
   }
 
-  /** The member's own history is always included, because it is cheap. */
+  /**
+   * Returns the default start revision. The member's own history is always included, because it is
+   * cheap to read.
+   */
   private long usualStart(long to) throws E2dException {
     RevisionTimes times = past.times();
     Instant end = times.time(to).latest().orElse(times.now());

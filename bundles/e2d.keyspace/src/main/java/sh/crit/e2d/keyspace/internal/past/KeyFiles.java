@@ -8,10 +8,10 @@ import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.keyspace.UsageView;
 
 /**
- * Answers questions to a snapshot file, packed or not, or to the data of a stopped member. It needs
- * no node, and only reads the file. A file has revisions, and no times.
+ * Answers queries about a snapshot file, packed or not, or about the data of a stopped member. It
+ * needs no node, and only reads the file. A file has revisions, but no times.
  *
- * <p>Any thread may call, and an interrupt cancels the call. A file that is damaged or is no
+ * <p>Any thread may call, and an interrupt cancels the call. A file that is damaged or is not a
  * snapshot causes SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED.
  */
 public interface KeyFiles {

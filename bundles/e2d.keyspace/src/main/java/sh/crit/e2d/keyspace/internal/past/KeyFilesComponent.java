@@ -25,7 +25,10 @@ import sh.crit.e2d.internal.keyspace.UsageView;
 import sh.crit.e2d.internal.snapshot.SnapshotFiles;
 import sh.crit.e2d.keyspace.internal.usage.FileUsage;
 
-/** Puts the questions for a node's history to a file. It needs no configuration, and no node. */
+/**
+ * Runs the history queries against a file instead of a node. It needs neither a configuration nor a
+ * node.
+ */
 @Component
 public final class KeyFilesComponent implements KeyFiles, PastFiles {
 
@@ -94,7 +97,10 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
     return reading(file, progress);
   }
 
-  /** All revisions of a file were written before the file was. */
+  /**
+   * Opens a file for reading. Its modification time is the upper bound for the times of all its
+   * revisions.
+   */
   private PastReading reading(Path typed, Consumer<String> progress) throws E2dException {
     Path file = database(typed);
     Optional<TemporaryFile> copy = unpacked(file, progress);

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Tells what was created, changed and deleted, from etcd's own history and from the store. Any
+ * Reports what was created, changed and deleted, from etcd's own history and from the store. Any
  * thread may call, and an interrupt cancels the call.
  */
 public interface KeyHistory {

@@ -5,9 +5,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Keys and their values at one revision. They stay on disk until this is closed, in files without
- * names, of which a killed process leaves nothing. It can be read any number of times, by one
- * thread at a time.
+ * Keys and their values at one revision. They stay on disk until this is closed, in unnamed files,
+ * so that a killed process leaves nothing behind. It can be read any number of times, by one thread
+ * at a time.
  */
 public interface KeyState extends AutoCloseable {
 
@@ -29,7 +29,7 @@ public interface KeyState extends AutoCloseable {
     return next;
   }
 
-  /** Passes on each key with its place among them. */
+  /** Passes on each key with its index. */
   default void forEach(Visitor visitor) throws E2dException {
     Cursor cursor = keys();
     int place = 0;

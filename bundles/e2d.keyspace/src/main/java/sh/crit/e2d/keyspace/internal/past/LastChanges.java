@@ -41,7 +41,10 @@ final class LastChanges implements AutoCloseable {
   private final Map<byte[], Placed> buffer = new TreeMap<>(Arrays::compareUnsigned);
   private final Queue<Run> runs = new ArrayDeque<>();
 
-  /** Every so many of the sorted keys, with those that follow them. It is filled on demand. */
+  /**
+   * A sparse index of the sorted keys, from every {@code INDEX_STEP}th key to the run that begins
+   * with it. It is filled on demand.
+   */
   private final TreeMap<byte[], Run> index = new TreeMap<>(Arrays::compareUnsigned);
 
   private long buffered;
@@ -137,7 +140,7 @@ final class LastChanges implements AutoCloseable {
     out.writeLong(change);
   }
 
-  /** Ends the adding, so that the keys can be read. */
+  /** Sorts the changes, so that the keys can be read. No more can be added afterwards. */
   void sort() throws E2dException {
     try {
       spill();

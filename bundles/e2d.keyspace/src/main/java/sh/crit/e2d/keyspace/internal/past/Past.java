@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
 /**
- * Tells what the keys were, from the member's file or from the store, whichever reaches. It is a
- * service within this bundle, and is safe for several threads.
+ * Provides the earlier states of keys, from the member's file or from the store, whichever has
+ * them. It is a service within this bundle, and is thread-safe.
  */
 public interface Past {
 
@@ -33,8 +33,8 @@ public interface Past {
     long oldest() throws E2dException;
 
     /**
-     * Returns the revision that an operator means. For a time, that is the last one that is known
-     * to have existed by then, and {@link #notes} tells if a later one may have.
+     * Returns the revision that an operator means. For a time, that is the last revision known to
+     * have existed by then, and {@link #notes} reports if a later one may have existed.
      *
      * @param typed an age like {@code 10m}, a time of day, a date and time, or a revision
      * @throws E2dException BAD_USAGE if it is none of these; NOT_FOUND, with the range that exists
@@ -42,9 +42,8 @@ public interface Past {
     long revision(String typed) throws E2dException;
 
     /**
-     * Returns the last stored revision before the latest restore that lies below this revision; 0
-     * for none. Billions of unused revisions may follow it, so a search by growing steps should
-     * stop there.
+     * Returns the last stored revision before the latest restore below this revision; 0 for none.
+     * Billions of unused revisions may follow it, so a search with growing steps should stop there.
      */
     default long beforeRestore(long revision) throws E2dException {
       return 0;
@@ -77,13 +76,15 @@ public interface Past {
      */
     KeyState stateAtOrBefore(Predicate<Bytes> keys, long revision) throws E2dException;
 
-    /** Returns some keys of a state as a sorted one of its own, which outlives this reading. */
+    /** Copies some keys of a state into a separate sorted state, which outlives this reading. */
     KeyState copy(KeyState state, KeyState.Filter wanted) throws E2dException;
 
-    /** Visits all that the member's file has, also of keys that are gone, from the newest on. */
+    /** Visits all records in the member's file, newest first, including those of deleted keys. */
     void newestFirst(DatabaseRecords.Visitor visitor) throws E2dException;
 
-    /** Returns what the operator must know about the answers so far. No line names a key. */
+    /**
+     * Returns what the operator must know about the answers so far. No line contains a key name.
+     */
     List<String> notes();
 
     @Override

@@ -32,7 +32,9 @@ import sh.crit.e2d.keyspace.internal.follow.RecordListener;
     configurationPolicy = ConfigurationPolicy.REQUIRE,
     immediate = true)
 public final class PastComponent implements Past, KeyHistory, RecordListener {
-  /** Each question takes some megabytes of the heap, and may unpack a backup. */
+  /**
+   * Limits concurrent queries, because each takes some megabytes of heap and may unpack a backup.
+   */
   private static final int MAX_QUESTIONS = 2;
 
   @Reference(

@@ -12,7 +12,9 @@ public interface PastFiles {
   /** Unpacks and checks a file, and begins to read it. */
   Past.Reading open(Path file, Consumer<String> progress) throws E2dException;
 
-  /** Refuses a time, which no file can tell. An empty text means the file's last revision. */
+  /**
+   * Rejects a time, because a file has no timestamps. An empty text means the file's last revision.
+   */
   static void requireRevision(String typed) throws E2dException {
     if (!typed.isEmpty() && !TypedTime.isRevision(typed)) {
       throw new E2dException(

@@ -83,7 +83,10 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
     member.newestFirst(1, member.extent().revision(), visitor);
   }
 
-  /** The root of Kubernetes for a question that names none. The default one ends the search. */
+  /**
+   * Finds the Kubernetes root prefix for a query that specifies none. The search stops when it
+   * finds the default root.
+   */
   String usualRoot() throws E2dException {
     RootFinder finder = new RootFinder();
     newestFirst((record, value) -> {

@@ -139,7 +139,10 @@ final class PastSources implements AutoCloseable {
     }
   }
 
-  /** A cluster that has gone back to older data gets its new timeline only with a backup. */
+  /**
+   * Whether the stored changes differ from the member's. That happens if a cluster has gone back to
+   * older data, because it gets its new timeline only with a backup.
+   */
   private boolean contradictsMember(StoredHistory.Reading stored) throws E2dException {
     long shared =
         Math.min(latest, stored.recorded().stream().mapToLong(Stretch::upTo).max().orElse(0));
@@ -173,7 +176,7 @@ final class PastSources implements AutoCloseable {
     return store().map(StoredHistory.Reading::recorded).orElse(List.of());
   }
 
-  /** Returns how far the recorded changes lead from a revision. */
+  /** Returns the last revision that the recorded changes reach from this one without a gap. */
   long reach(long revision) throws E2dException {
     return recorded().stream()
         .filter(stretch -> stretch.after() <= revision)
@@ -202,7 +205,8 @@ final class PastSources implements AutoCloseable {
   }
 
   /**
-   * Returns a backup's records, which last until the next call; empty, with a note, if it is bad.
+   * Returns a backup's records, which are valid until the next call; empty, with a note, if the
+   * backup is unusable.
    */
   Optional<DatabaseRecords> unpack(FullBackup backup) throws E2dException {
     if (unpacked.filter(last -> last.backup().equals(backup)).isEmpty()) {
@@ -248,7 +252,10 @@ final class PastSources implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the failure of a question that the history cannot answer. The notes may tell why. */
+  /**
+   * Returns the error for a query that the history cannot answer. It includes the notes, which may
+   * explain why.
+   */
   E2dException missing(String what) {
     return new E2dException(
         ErrorCode.NOT_FOUND,

@@ -59,7 +59,10 @@ final class RevisionSamples {
     }
   }
 
-  /** Notes the member's revision. All is forgotten if revisions have got another meaning. */
+  /**
+   * Records the member's revision. Drops all samples if the cluster has changed or the revision has
+   * decreased.
+   */
   synchronized void add(String clusterId, long revision, Instant time) {
     long now = time.toEpochMilli();
     if (!clusterId.equals(cluster)

@@ -17,8 +17,8 @@ import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
 
 /**
- * Converts between revisions and times. Recorded changes have their times. Other revisions lie
- * between two samples of this node, or between two backups.
+ * Converts between revisions and times. Recorded changes have their times. Other revisions are
+ * bounded by two samples of this node, or by two backups.
  *
  * <p>A typed time stands for the last revision that is known to have existed by then, and a note
  * says if a later one may have existed too. Samples are 5 seconds apart, and older ones up to a
@@ -26,7 +26,7 @@ import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
  * late, so their times are late too.
  */
 final class RevisionTimes {
-  /** The member's file is so much behind what etcd serves. */
+  /** How far the member's file lags behind what etcd serves. */
   private static final long FILE_LAG_MILLIS = 100;
 
   private final PastSources sources;
@@ -64,7 +64,8 @@ final class RevisionTimes {
     Optional<StoredHistory.Reading> store = sources.store();
     Optional<Instant> recorded = store.isPresent() ? store.get().time(revision) : Optional.empty();
     Instant limit = latest.orElse(now.toInstant());
-    // A recorder that catches up after a failure receives changes long after they were made.
+    // Use the recorded time only if the samples allow it, because a recorder that catches up after
+    // a failure receives changes long after they were made.
     if (recorded.filter(time -> time.isBefore(limit.plusSeconds(1))).isPresent()) {
       return new WriteTime(recorded, recorded);
     }

@@ -44,7 +44,7 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     return exactly(before);
   }
 
-  /** Returns the last state before the gap in which a revision lies; 0 for none. */
+  /** Returns the last state before the gap that contains a revision; 0 for none. */
   private long before(long revision) throws E2dException {
     long before = 0;
     for (FullBackup backup : sources.backups()) {
@@ -79,7 +79,8 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
       }
     }
     for (FullBackup backup : candidates(revision)) {
-      // An attempt may have found a damaged chunk, which an earlier backup needs too.
+      // Check the reach again, because a previous attempt may have found a damaged chunk that this
+      // backup needs too.
       Optional<DatabaseRecords> file =
           sources.reach(backup.revision()) >= revision ? sources.unpack(backup) : Optional.empty();
       String name = "backup " + backup.id() + " of " + backup.whose();
@@ -92,7 +93,10 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     return Optional.empty();
   }
 
-  /** A companion's records may be those of a backup, which their notes then tell. */
+  /**
+   * Describes the member as a source. A companion's records may come from a backup, in which case
+   * they have notes.
+   */
   private String memberName() {
     return sources.node().member().notes().isEmpty() ? "etcd's own history" : "this node's records";
   }
@@ -120,8 +124,8 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     LastChanges changes = new LastChanges(sources.node().temporary());
     Optional<KeyState> state = Optional.empty();
     try {
-      // A compaction removes the oldest records first. In that same order, a reader might see a
-      // key and then miss its deletion.
+      // Read newest first. A compaction removes the oldest records first, so a reader in that order
+      // might see a key and then miss its deletion.
       file.newestFirst(
           1,
           last,

@@ -16,12 +16,12 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.TemporaryFile;
 
 /**
- * The place of the temporary files from which the history is read. It holds nothing else.
+ * The directory of the temporary files from which the history is read. It holds nothing else.
  *
  * <p>Only its owner can read it. It is emptied when the command ends, or at the next start if the
  * node was killed.
  *
- * <p>A reading fails rather than take the last 256 MiB of the disk.
+ * <p>A reading fails instead of using the last 256 MiB of the disk.
  */
 record TemporaryDirectory(Path path, FreeSpace space) {
   private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectory.class);

@@ -23,7 +23,7 @@ record ApiObject(
     Origin origin) {
   private static final String ACCOUNT = "kubernetes.io/service-account.";
 
-  /** How an object relates to the state that the order goes back to. */
+  /** How an object relates to the state that the undelete restores. */
   enum Origin {
     /** It is taken from that state. */
     RETURNING,
@@ -49,7 +49,7 @@ record ApiObject(
     return id.resource().equals(resource);
   }
 
-  /** Whether a definition has added its resource. */
+  /** Whether the object is a custom resource. */
   boolean isCustom() {
     return id.resource().contains(".");
   }
@@ -64,7 +64,9 @@ record ApiObject(
     return meta.isEmpty() && Fields.hasSignature(value);
   }
 
-  /** Whether another program wrote it, to a key that only looks like one of Kubernetes. */
+  /**
+   * Whether another application wrote the value, under a key that only looks like a Kubernetes key.
+   */
   boolean isForeign() {
     return meta.isEmpty() && !Fields.hasSignature(value);
   }
@@ -74,7 +76,10 @@ record ApiObject(
     return meta.map(ObjectMeta::uid).orElse("");
   }
 
-  /** Whether a reference means this object. One that cannot be read is judged by its age. */
+  /**
+   * Whether a reference with this UID means this object. An unreadable object matches unless it was
+   * created after the restored state.
+   */
   boolean hasUid(String uid) {
     return uid().isEmpty() ? origin != Origin.LATER : uid().equals(uid);
   }
@@ -83,7 +88,10 @@ record ApiObject(
     return meta.filter(ObjectMeta::terminating).isPresent();
   }
 
-  /** Its owners. A token goes with its service account as if that owned it. */
+  /**
+   * Returns the object's owners. A token counts as owned by its service account, because it is
+   * deleted with it.
+   */
   List<ObjectMeta.Owner> owners() {
     List<ObjectMeta.Owner> owners = meta.map(ObjectMeta::owners).orElse(List.of());
     Map<String, String> notes = is("secrets") ? fields.map("metadata:1.annotations:12") : Map.of();
@@ -95,7 +103,7 @@ record ApiObject(
         new ObjectMeta.Owner("v1", "ServiceAccount", account, notes.get(ACCOUNT + "uid")));
   }
 
-  /** What its controller is to bring about, for comparisons. */
+  /** The object's spec, for comparisons. */
   ByteBuffer spec() {
     return fields.bytes("spec:2");
   }

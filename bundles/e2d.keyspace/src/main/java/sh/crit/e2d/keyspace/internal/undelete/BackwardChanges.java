@@ -32,9 +32,12 @@ final class BackwardChanges {
     CHANGED,
     /** Kubernetes has written the object with a deletionTimestamp. */
     MARKED,
-    /** An encrypted object has changed, of a resource that is marked before it is deleted. */
+    /**
+     * An encrypted object has changed, and objects of its resource are marked before they are
+     * deleted.
+     */
     PERHAPS_MARKED,
-    /** A key has gone that is known to have had a lease. */
+    /** A key that is known to have had a lease was deleted. */
     RELEASED,
     DELETED
   }

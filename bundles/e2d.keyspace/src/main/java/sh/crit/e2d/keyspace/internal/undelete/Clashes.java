@@ -13,11 +13,11 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** Finds the addresses, ports and disks that an object returns with, and that another has now. */
+/** Finds the addresses, ports and disks of restored objects that another object uses now. */
 final class Clashes {
   private static final int MAX_LINES = 1000;
 
-  /** The fields that tell a disk from the others of its kind. */
+  /** The fields that identify a disk among those of its kind. */
   private static final List<List<String>> DISKS =
       List.of(
           List.of("csi:22.driver:1", "csi:22.volumeHandle:2"),
@@ -30,7 +30,7 @@ final class Clashes {
   /**
    * Something that only one object may have.
    *
-   * @param place tells equal paths on different nodes apart
+   * @param place distinguishes equal paths on different nodes
    */
   private record Holding(String root, String kind, String value, int place) {}
 
@@ -38,19 +38,19 @@ final class Clashes {
   private final List<String> lines = new ArrayList<>();
   private long count;
 
-  /** Notes an object that exists and stays as it is. */
+  /** Records an object that exists and is not overwritten. */
   void add(ApiObject object) {
     if (object.origin() != Origin.UNCHANGED) {
       holdings(object).forEach(holding -> holders.put(holding, object.key()));
     }
   }
 
-  /** Whether another object has something of this one. */
+  /** Whether another object uses an address, port or disk of this one. */
   boolean isTaken(ApiObject written) {
     return holdings(written).stream().anyMatch(holders::containsKey);
   }
 
-  /** Notes what others have of an object that is written. */
+  /** Records the conflicts of an object that is written. */
   void check(ApiObject written) {
     for (Holding holding : holdings(written)) {
       if (holders.containsKey(holding) && count++ < MAX_LINES) {

@@ -12,7 +12,9 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 
-/** The namespaces and definitions that returning objects need, and that do not return. */
+/**
+ * The namespaces and definitions that restored objects need, but that are not restored themselves.
+ */
 final class Containers {
   private final KubernetesRoots roots;
   private final KeySample keys = new KeySample();

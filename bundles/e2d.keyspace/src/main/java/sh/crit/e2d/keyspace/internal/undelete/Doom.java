@@ -1,6 +1,9 @@
 package sh.crit.e2d.keyspace.internal.undelete;
 
-/** Why Kubernetes would delete an object, or its data, once it is written. Causes come first. */
+/**
+ * Why Kubernetes would delete an object, or its data, once it is written. Causes are listed before
+ * their consequences.
+ */
 enum Doom {
   MARKED("Kubernetes was already deleting in that state", "specify an earlier state with --at"),
   OWNERLESS(

@@ -17,9 +17,9 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * Tells which keys the API server needs for the returning objects. One object that it cannot
- * decrypt fails every list of that resource. Its configuration is not in etcd, but the newest value
- * of a resource shows the key that it writes with.
+ * Reports which encryption keys the API server needs for the restored objects. One object that it
+ * cannot decrypt fails every list of that resource. Its configuration is not in etcd, but the
+ * newest value of a resource shows the key that it writes with.
  */
 final class EncryptionKeys {
   private static final int MAX_KINDS = 1000;

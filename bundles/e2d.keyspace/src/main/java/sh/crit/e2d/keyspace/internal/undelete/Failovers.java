@@ -21,12 +21,12 @@ final class Failovers {
   /** A pod or a replica set without an owner. */
   private record Orphan(Bytes key, Map<String, String> labels, long pods, boolean later) {}
 
-  /** By the key that their resource would have without a name. */
+  /** The orphans by resource and namespace, as a key without a name. */
   private final Map<KubernetesKey, List<Orphan>> orphans = new HashMap<>();
 
   private int count;
 
-  /** Notes an object that exists. */
+  /** Records an object that exists. */
   void add(ApiObject object) {
     if ((object.is(Workloads.PODS) || object.is(Workloads.REPLICA_SETS))
         && object.owners().isEmpty()

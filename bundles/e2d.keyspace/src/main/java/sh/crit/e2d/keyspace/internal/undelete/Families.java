@@ -22,13 +22,13 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 
 /**
- * Groups objects with all that they own, owners first. Kubernetes collects a dependent whose owner
- * is missing, and an owner's controller replaces missing dependents, both within milliseconds. So
- * an owner and its children should return in one transaction. A volume counts as a child of its
- * claim.
+ * Groups objects with everything that they own, owners first. Kubernetes garbage-collects a
+ * dependent whose owner is missing, and an owner's controller replaces missing dependents, both
+ * within milliseconds. So an owner and its children should be restored in one transaction. A volume
+ * counts as a child of its PVC.
  *
- * <p>Further generations follow in waves. If the garbage collector sees a pod before its replica
- * set, it judges that by its memory of deleted deployments, and collects it.
+ * <p>Further generations follow in waves. If the garbage collector sees a pod before its
+ * ReplicaSet, it judges the ReplicaSet by its cache of deleted Deployments, and collects it.
  */
 final class Families {
   /** The time for controllers to see what has been written. */
@@ -85,7 +85,7 @@ final class Families {
       owners.add(owner.uid());
       owners.add((object.namespace() + "/" + owner.name()).intern());
     }
-    // Endpoints belong to the service of their name without saying so.
+    // Endpoints belong to the Service of the same name without an owner reference.
     if (object.resource().equals("services")) {
       register("service " + name, index);
     } else if (object.resource().equals("endpoints")) {
@@ -125,7 +125,7 @@ final class Families {
     }
     Map<Integer, Map<Integer, List<Write>>> waves = new TreeMap<>();
     for (int i : sorted) {
-      // An owner that came back earlier may still be remembered as deleted, so it counts too.
+      // An owner that was restored earlier may still be cached as deleted, so it counts too.
       int least = references.get(i).isEmpty() ? 0 : 1;
       depth[i] = owners(i).stream().mapToInt(owner -> depth[owner] + 1).max().orElse(least);
       waves
@@ -147,8 +147,9 @@ final class Families {
   }
 
   /**
-   * An encrypted secret may have been adopted by a younger owner, so it follows the others. A
-   * volume waits until it is clear that the garbage collector leaves its claim alone.
+   * Returns the wave of an object. An encrypted Secret may have been adopted by a younger owner, so
+   * it follows the other objects. A volume waits until it is clear that the garbage collector
+   * leaves its PVC alone.
    */
   private int wave(int index) {
     if (Storage.isVolume(writes.get(index).object())
@@ -168,7 +169,7 @@ final class Families {
     return SETTLING.multipliedBy(wave == NAMESPACES ? 2 : Math.min(wave, 1));
   }
 
-  /** The member that stands for a family. */
+  /** Returns the object that represents a family. */
   private int head(int index) {
     int at = index;
     while (relative[at] != at) {
@@ -178,7 +179,10 @@ final class Families {
     return at;
   }
 
-  /** Searches in depth without recursion, because a chain of owners may be long, or a circle. */
+  /**
+   * Adds an object after its owners. The depth-first search is iterative, because a chain of owners
+   * may be long or cyclic.
+   */
   private void addAfterOwners(int index, BitSet seen, List<Integer> sorted) {
     Deque<Integer> path = new ArrayDeque<>(seen.get(index) ? List.of() : List.of(index));
     while (!path.isEmpty()) {

@@ -11,7 +11,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
-/** Foresees whether the controllers of Kubernetes delete an object, among some others. */
+/**
+ * Predicts whether the Kubernetes controllers will delete an object, given a set of other objects.
+ */
 final class Fate {
   private static final int MAX_KNOWN = 2000;
   private static final int MAX_GENERATIONS = 32;
@@ -24,13 +26,16 @@ final class Fate {
   private final Lookup present;
   private final Relations relations;
 
-  /** Whether each namespace, definition and owner that was asked for stays. */
+  /** Caches whether each namespace, definition and owner that was checked survives. */
   private final Map<Object, Boolean> known = new HashMap<>();
 
   /** The objects whose owners are being judged. They may own each other. */
   private final Set<Bytes> open = new HashSet<>();
 
-  /** Judges among objects that are the present ones with some writes applied. */
+  /**
+   * Creates a predictor for {@code objects}, which are the present objects with some writes
+   * applied.
+   */
   Fate(Lookup objects, Lookup present, Relations relations) {
     this.present = present;
     this.objects = objects;
@@ -41,7 +46,7 @@ final class Fate {
     return objects;
   }
 
-  /** Whether the deletion of an object may take more along than the objects that it owns. */
+  /** Whether deleting an object may remove more than the objects that it owns. */
   static boolean hasConsequences(ApiObject object) {
     return Storage.isEither(object.id())
         || object.is(Workloads.SETS)
@@ -49,7 +54,7 @@ final class Fate {
         || !HARMLESS.containsAll(object.fields().texts("metadata:1.finalizers:14"));
   }
 
-  /** Empty if the object stays. */
+  /** Returns why Kubernetes would delete the object; empty if it survives. */
   Optional<Doom> of(ApiObject object) throws E2dException {
     if (object.isForeign() || open.size() == MAX_GENERATIONS || !open.add(object.key())) {
       return Optional.empty();
@@ -79,7 +84,10 @@ final class Fate {
     return Storage.erases(object) ? ofVolume(object) : Optional.empty();
   }
 
-  /** Kubernetes leaves the objects of a namespace or definition alone that does not exist. */
+  /**
+   * Whether a namespace or definition is not being deleted. If it does not exist, Kubernetes leaves
+   * its objects alone.
+   */
   private boolean containerStays(Optional<Bytes> key) throws E2dException {
     return key.isEmpty() || remembered(key.get(), () -> !goes(objects.at(key.get())));
   }
@@ -157,8 +165,9 @@ final class Fate {
   }
 
   /**
-   * A garbage collector that sees a claim before its owner judges that owner by its memory of
-   * deleted objects. No pause is sure to be longer than its lag.
+   * Whether the garbage collector may still consider an owner of the PVC deleted. If it sees the
+   * PVC before its owner, it judges that owner by its cache of deleted objects. No pause is sure to
+   * be longer than its lag.
    */
   private boolean isUnsettled(ApiObject claim) throws E2dException {
     for (ObjectMeta.Owner owner : claim.owners()) {
@@ -172,7 +181,7 @@ final class Fate {
     return false;
   }
 
-  /** Whether encryption may hide a missing owner, or the deletion of the claim's namespace. */
+  /** Whether encryption may hide a missing owner, or the deletion of the PVC's namespace. */
   private boolean isInDoubt(ApiObject claim) throws E2dException {
     Optional<Bytes> namespace = claim.id().namespaceKey();
     return (claim.isEncrypted()

@@ -7,9 +7,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 
 /**
- * A state with some keys of another after its own.
+ * A state with some keys of another state appended to its own.
  *
- * @param names the keys that are taken from the other
+ * @param names the keys that are taken from the other state
  */
 record JoinedState(KeyState selected, KeyState others, Set<Bytes> names) implements KeyState {
   @Override

@@ -10,9 +10,9 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
 /**
- * An operation with the state that it goes back to, and what it was found to write.
+ * An undelete with the state that it restores, and the survey of what it would write.
  *
- * @param origin the lines that tell how the state was chosen
+ * @param origin the lines that explain how the state was chosen
  */
 record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeNanos) {
 

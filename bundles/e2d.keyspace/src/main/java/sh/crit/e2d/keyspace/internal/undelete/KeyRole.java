@@ -7,15 +7,17 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 
 /** How an undeletion treats a key. */
 enum KeyRole {
-  /** A namespace, whose deletion takes its objects along. */
+  /** A namespace, whose deletion also deletes its objects. */
   NAMESPACE,
-  /** The definition of a custom resource, whose deletion takes its objects along. */
+  /** The definition of a custom resource, whose deletion also deletes its objects. */
   DEFINITION,
   /** An object of a kind that Kubernetes itself deletes all the time. */
   TRANSIENT,
   /** Any other object of Kubernetes. */
   OBJECT,
-  /** What e2d or the API server notes about the present. An old value would mislead them. */
+  /**
+   * What e2d or the API server records about the current state. An old value would mislead them.
+   */
   BOOKKEEPING,
   PLAIN;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** A set of keys that takes no more of them once it fills two megabytes. */
+/** A set of keys that ignores further keys once it holds two megabytes. */
 final class KeySample {
   private static final long MAX_BYTES = 2 << 20;
 

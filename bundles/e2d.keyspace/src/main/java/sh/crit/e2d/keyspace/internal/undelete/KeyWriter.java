@@ -22,10 +22,10 @@ import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 /**
  * Carries out one plan, in transactions that keep families together where etcd's limits allow.
  *
- * <p>The garbage collector remembers up to 500 deleted owners, also after they have come back. If
- * it sees a pod before its ReplicaSet, it judges that ReplicaSet by this memory and deletes it.
- * That is the reason for the pauses between generations, and for writing collected objects again
- * before a deleted namespace returns.
+ * <p>The garbage collector caches up to 500 deleted owners, even after they were restored. If it
+ * sees a pod before its ReplicaSet, it judges that ReplicaSet by this cache and deletes it. That is
+ * the reason for the pauses between generations, and for rewriting collected objects before a
+ * deleted namespace is restored.
  */
 final class KeyWriter {
   private static final int MAX_CONFLICTS = 20;
@@ -36,7 +36,7 @@ final class KeyWriter {
   private static final Duration QUIET = Duration.ofSeconds(3);
   private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
 
-  /** A larger state is not looked up a second time. */
+  /** For a state with more keys, the check for keys that were deleted again is skipped. */
   private static final int MAX_CHECKED = 100_000;
 
   private final Survey survey;
@@ -49,7 +49,7 @@ final class KeyWriter {
   private final KeyTally expired = new KeyTally();
   private final KeyTally refused = new KeyTally();
 
-  /** The places of the keys that were no longer safe to write. */
+  /** The indexes of the keys that had become unsafe to write. */
   private final BitSet withheld = new BitSet();
 
   private long batchBytes;
@@ -69,7 +69,7 @@ final class KeyWriter {
     this.progress = progress;
   }
 
-  /** Writes the keys, and tells what has happened. */
+  /** Writes the keys, and returns a report. */
   List<String> run() throws E2dException {
     WriteOrder order = new WriteOrder(survey, WriteOrder.PORTION_BYTES);
     for (List<Write> portion = order.next(); !portion.isEmpty(); portion = order.next()) {
@@ -126,8 +126,8 @@ final class KeyWriter {
   }
 
   /**
-   * A garbage collector that lags by more than a pause collects what has just come back. Nothing
-   * can take its place while the namespace is absent, so it is written again with longer pauses.
+   * Rewrites, with longer pauses, objects that the garbage collector has deleted because it lagged
+   * by more than a pause. Nothing can take their place while the namespace is absent.
    */
   private void repair(List<Write> written, Families.Wave next) throws E2dException {
     for (int i = 1; i <= MAX_REPAIRS && !absent(next.endangered()).isEmpty(); i++) {
@@ -149,9 +149,9 @@ final class KeyWriter {
   }
 
   /**
-   * Removes the marks of terminating namespaces and definitions. A pass of their controller that
-   * has begun goes on deleting, and then removes its finalizer. So this waits until no more keys
-   * go, and the same keys are written again with the others.
+   * Removes the deletion marks of terminating namespaces and definitions. A pass of their
+   * controller that has already begun keeps deleting, and then removes its finalizer. So this waits
+   * until no more keys disappear, and the same keys are written again with the others.
    */
   private void endDeletions(List<Write> portion) throws E2dException {
     boolean ended = false;
@@ -181,7 +181,7 @@ final class KeyWriter {
     }
   }
 
-  /** How far it has got. */
+  /** Describes the progress so far. */
   String share() {
     return String.format(Locale.ROOT, "restored %,d of %s", back, HumanText.keys(survey.writes()));
   }
@@ -204,7 +204,10 @@ final class KeyWriter {
     return missing;
   }
 
-  /** Rests between families. Within one it rests only if no haste would outrun a controller. */
+  /**
+   * Adds a family to the batch, and pauses between families. Within a family it pauses only if that
+   * is too large to outrun a controller anyway.
+   */
   private void add(List<Write> family) throws E2dException {
     long bytes = family.stream().mapToLong(write -> LiveKeys.bytes(write.key())).sum();
     if (!batch.isEmpty()
@@ -259,7 +262,9 @@ final class KeyWriter {
     }
   }
 
-  /** An attempt without an answer may be repeated, because it reads the keys again. */
+  /**
+   * Retries an attempt that got no answer, which is safe because each attempt reads the keys again.
+   */
   private EtcdKeys.Outcome patientAttempt(List<Write> open) throws E2dException {
     for (int failures = 1; ; failures++) {
       try {

@@ -12,19 +12,22 @@ import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Kind;
 import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Step;
 
 /**
- * The newest deletion among some keys, followed back to where it began.
+ * The newest deletion among some keys, traced back to where it began.
  *
- * <p>Keys that went with short pauses between them are one deletion. It reaches no further back
- * than the creation of one of its keys, because an earlier state would lack that key. The deletion
- * of a namespace or a definition begins exactly when Kubernetes marks it.
+ * <p>Keys that were deleted with short pauses between them count as one deletion. It reaches no
+ * further back than the creation of one of its keys, because an earlier state would lack that key.
+ * The deletion of a namespace or a definition begins exactly when Kubernetes marks it.
  */
 final class LastDeletion {
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
-  /** Between its mark and its end, an object waits for grace periods and finalizers. */
+  /**
+   * The longer pause that is allowed between an object's deletion mark and its removal, for grace
+   * periods and finalizers.
+   */
   private static final Duration GRACE = Duration.ofMinutes(2);
 
-  /** Stands for a pause where the times of revisions are unknown. */
+  /** The number of revisions that counts as a pause if their times are unknown. */
   private static final long PAUSE_REVISIONS = 1000;
 
   private static final long MAX_STRIDE = 512;
@@ -44,7 +47,9 @@ final class LastDeletion {
   /** For each pause, the oldest revision that is known to lie within it. */
   private final Map<Duration, Long> near = new HashMap<>();
 
-  /** For each pause, the beginning before which it has been found. */
+  /**
+   * For each pause length, the first revision of the deletion before which such a pause was found.
+   */
   private final Map<Duration, Long> ended = new HashMap<>();
 
   private boolean guessed;
@@ -57,7 +62,7 @@ final class LastDeletion {
   /**
    * Finds the newest deletion among these changes.
    *
-   * @param withTransient whether objects that come and go all the time make a deletion
+   * @param withTransient whether short-lived objects, such as pods, count as a deletion
    */
   static Optional<LastDeletion> find(
       Past.Reading past, BackwardChanges changes, boolean withTransient) throws E2dException {
@@ -94,7 +99,10 @@ final class LastDeletion {
     return first == 0 || isWithin(revision, unsettled.isEmpty() ? PAUSE : GRACE);
   }
 
-  /** A time may have to be read from the store, so each answer settles many revisions. */
+  /**
+   * Whether a revision is within a pause of the deletion's beginning. Results are cached for many
+   * revisions at once, because a time may have to be read from the store.
+   */
   private boolean isWithin(long revision, Duration pause) throws E2dException {
     if (revision >= Math.min(first, near.getOrDefault(pause, first))) {
       return true;
@@ -129,7 +137,8 @@ final class LastDeletion {
         yield true;
       }
       case RELEASED -> {
-        // It may have been deleted with the others, and then comes back if its lease still runs.
+        // A leased key may have been deleted with the others, and is then restored if its lease is
+        // still alive.
         first =
             step.revision() == first - 1 && isWithin(step.revision(), PAUSE)
                 ? step.revision()

@@ -29,12 +29,12 @@ final class LiveKeys {
     this.endpoints = endpoints;
   }
 
-  /** What a key adds to a request, in which its condition names it a second time. */
+  /** The bytes that a key adds to a request, whose condition contains the key a second time. */
   static long bytes(KeyState.Key key) {
     return 2L * key.name().size() + key.size() + 64;
   }
 
-  /** Whether one request takes so much, and stays short. */
+  /** Whether this many keys and bytes fit in one short request. */
   boolean fits(int keys, long bytes) {
     return keys <= mostKeys() && bytes <= Math.min(MAX_BYTES, etcd.mostBytes() - 1024);
   }
@@ -75,7 +75,10 @@ final class LiveKeys {
     return outcome;
   }
 
-  /** Leaves etcd to its clients for as long as it has worked since this time. */
+  /**
+   * Pauses for as long as the work since this time has taken, up to a limit, to leave etcd to its
+   * clients.
+   */
   static void rest(long sinceNanos) throws E2dException {
     pause(Duration.ofNanos(Math.min(System.nanoTime() - sinceNanos, MAX_REST.toNanos())));
   }

@@ -6,7 +6,7 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * What decides whether Kubernetes keeps an object that comes back.
+ * The metadata that decides whether Kubernetes keeps a restored object.
  *
  * @param terminating whether it has a {@code deletionTimestamp}
  */

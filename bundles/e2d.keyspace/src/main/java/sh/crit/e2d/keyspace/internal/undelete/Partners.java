@@ -17,13 +17,13 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Adds the absent volumes of selected claims to a state, and the absent claims of selected volumes.
- * Kubernetes erases a volume that returns alone, and a claim is of no use without its volume.
+ * Adds the absent volumes of selected PVCs to a state, and the absent PVCs of selected volumes.
+ * Kubernetes erases a volume that is restored alone, and a PVC is useless without its volume.
  *
- * <p>If volumes or claims were deleted directly in etcd, and the claim's owner has an owner itself,
- * the volume needs a second run, and the plan says so. That run needs --at, once the garbage
- * collector has left the claim alone for a minute. An encrypted volume returns only with a readable
- * claim that names it, or with all keys of its API server.
+ * <p>If volumes or PVCs were deleted directly in etcd, and the PVC's owner has an owner itself, the
+ * volume needs a second run, and the plan says so. That run needs --at, once the garbage collector
+ * has left the PVC alone for a minute. An encrypted volume is restored only with a readable PVC
+ * that refers to it, or with all keys of its API server.
  */
 final class Partners {
   /** How long before the selected keys their partners may have been deleted. */
@@ -33,7 +33,7 @@ final class Partners {
   private final Past.Reading past;
   private final LiveKeys live;
 
-  /** The partners that have not been found yet, each with the UID of the claim in its pair. */
+  /** The partners that have not been found yet, each with the UID of the PVC in its pair. */
   private final Map<Bytes, String> wanted = new HashMap<>();
 
   private final KeyTally added = new KeyTally();
@@ -82,13 +82,17 @@ final class Partners {
       return;
     }
     Optional<ObjectMeta> now = live.get(key.name()).flatMap(entry -> ObjectMeta.of(entry.value()));
-    // A successor of the selected object has no use for the partner.
+    // Skip the partner if the selected object was recreated, because the new object has no use for
+    // it.
     if (now.filter(meta -> !meta.uid().equals(object.uid())).isEmpty()) {
       wanted.put(partner.get(), binding.map(Storage.Binding::uid).orElse(object.uid()));
     }
   }
 
-  /** One command may have deleted the volumes, and the next the claims. 0 if that is not known. */
+  /**
+   * Returns the revision before the missing partners were deleted; 0 if unknown. One command may
+   * have deleted the volumes, and the next the PVCs.
+   */
   private long beforeDeletion(long revision) throws E2dException {
     Set<Bytes> open = new HashSet<>(wanted.keySet());
     BackwardChanges changes = new BackwardChanges(past, order.roots(), open::contains, revision);
@@ -117,7 +121,7 @@ final class Partners {
     ObjectState.returning(others, order.roots())
         .forEach((key, partner) -> {
           String uid = Storage.binding(partner).map(Storage.Binding::uid).orElse(partner.uid());
-          // Nothing tells whether the owners of an encrypted claim are there.
+          // An encrypted PVC is not added, because nothing shows whether its owners exist.
           if (wanted.remove(key.name()).equals(uid)
               || (partner.isEncrypted() && Storage.isVolume(partner.id()))) {
             names.add(key.name());
@@ -132,7 +136,10 @@ final class Partners {
     return names;
   }
 
-  /** The last version of a volume tells whether Kubernetes deleted it, together with its data. */
+  /**
+   * Finds the volumes that Kubernetes has deleted together with their data, which their last
+   * version shows.
+   */
   private void followVolumes(Set<Bytes> names, long after, Set<Bytes> reclaimed)
       throws E2dException {
     if (names.isEmpty()) {

@@ -13,7 +13,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 
-/** What links objects besides their own fields. It is gathered from all that a review reads. */
+/**
+ * The links between objects that their own fields do not show. They are gathered from all objects
+ * that a review reads.
+ */
 final class Relations {
   private static final Set<String> COUNTING =
       Set.of("DaemonSet", "Deployment", "Job", "ReplicaSet", "ReplicationController");
@@ -28,7 +31,7 @@ final class Relations {
     this.order = order;
   }
 
-  /** Notes an object that exists or returns. */
+  /** Records an object that exists or is restored. */
   void add(ApiObject object) {
     if (object.meta().isPresent() && object.isCustom()) {
       String kind = object.fields().text("kind");
@@ -38,19 +41,22 @@ final class Relations {
     }
   }
 
-  /** Notes an object that the state had too. */
+  /** Records an object that also exists in the restored state. */
   void addOfState(ApiObject object) {
     Storage.volumeOf(object)
         .filter(any -> Storage.phase(object).matches("Bound|Lost"))
         .ifPresent(volume -> claimsByVolume.put(volume, object.key()));
   }
 
-  /** Notes an object that the state did not have, and that may have taken another's place. */
+  /** Records an object that is not in the restored state, and may have replaced another. */
   void addSuccessor(ApiObject object) {
     countingOwners(object).forEach(replenished::add);
   }
 
-  /** Notes that a claim of the state may be gone for good, though it is unknown whose it was. */
+  /**
+   * Records that some PVC of the state may be permanently gone, though it is unknown which volume
+   * it had.
+   */
   void doubtClaims() {
     claimsInDoubt = true;
   }
@@ -67,12 +73,12 @@ final class Relations {
         .map(ObjectMeta.Owner::uid);
   }
 
-  /** The claim that says it is bound to a volume. */
+  /** The PVC that says it is bound to a volume. */
   Optional<Bytes> claimOf(ApiObject volume) {
     return Optional.ofNullable(claimsByVolume.get(volume.key()));
   }
 
-  /** Whether all claims of the state are there after the order, with all that may own them. */
+  /** Whether all PVCs of the state exist after the undelete, with everything that may own them. */
   boolean keepsAllClaims(ApiObject volume) {
     return !claimsInDoubt && order.selects(KeyText.parse(volume.id().root()));
   }
@@ -84,7 +90,7 @@ final class Relations {
             each -> order.selects(object.id().other(each, object.id().namespace(), "-").key()));
   }
 
-  /** The object that a reference names, whatever its UID is. */
+  /** Finds the object that an owner reference points to by name, regardless of its UID. */
   Optional<ApiObject> find(ObjectMeta.Owner owner, ApiObject dependent, Lookup objects)
       throws E2dException {
     for (String resource : resources(owner)) {
@@ -99,7 +105,10 @@ final class Relations {
     return Optional.empty();
   }
 
-  /** A reference names a kind, whose resource is its plural unless an object has told otherwise. */
+  /**
+   * Returns the possible resources of an owner's kind. The resource is the kind's plural, unless an
+   * object has shown otherwise.
+   */
   private List<String> resources(ObjectMeta.Owner owner) {
     String group = owner.group();
     String known = resourcesByKind.get(owner.kind() + "." + group);

@@ -79,7 +79,10 @@ final class ReplacedState implements KeyState {
     };
   }
 
-  /** A crash may have cut off the last record, whose value was then never replaced. */
+  /**
+   * Reads the key at a position; empty at the end. A crash may have truncated the last record,
+   * whose value was then never replaced.
+   */
   private Optional<Key> keyAt(long position) throws IOException {
     if (position + ReplacedValues.HEAD > in.length()) {
       return Optional.empty();

@@ -13,8 +13,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 
 /**
- * Keeps the values that a run overwrites, each on the disk before it is replaced. etcd's history
- * would not do, because it may be compacted a minute later, and a node may have no backups.
+ * Saves the values that a run overwrites, each to disk before it is replaced. etcd's history is not
+ * enough, because it may be compacted a minute later, and a node may have no backups.
  *
  * <p>A record has the lengths of key and value, the lease, the key, the value, and a CRC-32C of all
  * these. The file is created with its first record, and e2d never deletes it.
@@ -62,14 +62,14 @@ final class ReplacedValues implements AutoCloseable {
     }
   }
 
-  /** The sum that belongs into the last bytes of a record. */
+  /** Computes the checksum for the last bytes of a record. */
   static int sum(byte[] record) {
     CRC32C sum = new CRC32C();
     sum.update(record, 0, record.length - Integer.BYTES);
     return (int) sum.getValue();
   }
 
-  /** Brings the records of the next transaction to the disk, and returns where they begin. */
+  /** Syncs the records of the next transaction to disk, and returns where they begin. */
   long secure() throws E2dException {
     long before = sent;
     try {

@@ -16,21 +16,21 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Judges what --overwrite does to the objects that exist, and refuses what would delete any.
+ * Checks what --overwrite does to existing objects, and refuses anything that would delete one.
  *
- * <p>An operation is refused if it would replace a claim, a volume or a volume snapshot that was
- * created again or bound since; change the UID of a pod or of an owner; or write a version that was
- * being deleted or whose owner is gone. It is also refused if it would lower replicas, a history
- * limit or a Job's time to live, also through an autoscaler; take back the spec of a CRD with newer
- * objects, or of a controller whose pods or operator own claims; or take back a Service's type
+ * <p>An operation is refused if it would replace a PVC, a volume or a volume snapshot that has
+ * since been recreated or bound; change the UID of a pod or of an owner; or write a version that
+ * was being deleted or whose owner is gone. It is also refused if it would lower replicas, a
+ * history limit or a Job's time to live, also through an autoscaler; revert the spec of a CRD with
+ * newer objects, or of a controller whose pods or operator own PVCs; or revert a Service's type
  * LoadBalancer, a pod's node, or the removal of a NoExecute taint.
  *
- * <p>Encrypted objects cannot be read, so the worst is assumed. No UID changes beside a newer
- * encrypted object, which might depend on it. It is not known whether an encrypted namespace is
- * terminating, or whether the owner of a former Secret is gone.
+ * <p>Encrypted objects cannot be read, so the worst is assumed. No UID is changed if there is a
+ * newer encrypted object that might depend on it. It is not known whether an encrypted namespace is
+ * terminating, or whether the owner of a previous Secret is gone.
  */
 final class Replacements {
-  /** The plan names each of them. */
+  /** Limits the changed UIDs, because the plan lists each of them. */
   private static final int MAX_NEW_UIDS = 1000;
 
   private static final int MAX_OTHER_SPECS = 50_000;
@@ -42,7 +42,7 @@ final class Replacements {
   private static final String OTHERWISE = "; omit --overwrite, select other keys, or ";
 
   /**
-   * An object whose place another with the same name takes.
+   * An object that is replaced by a different one with the same name.
    *
    * @param uid empty if it is encrypted
    */
@@ -55,9 +55,10 @@ final class Replacements {
   private final KeyTally controlled = new KeyTally();
 
   /**
-   * Takes an object that is replaced.
+   * Records an object that is replaced.
    *
-   * @param sameKey whether etcd has kept the key without a break, which tells encrypted ones apart
+   * @param sameKey whether the key has existed in etcd without interruption, which shows whether
+   *     two encrypted versions are the same object
    */
   void add(ApiObject previous, ApiObject present, long created, boolean sameKey)
       throws E2dException {
@@ -210,8 +211,9 @@ final class Replacements {
   }
 
   /**
-   * Refuses if the replacements cost an object that exists, once all of them have been added. That
-   * it is replaced itself does not help, because Kubernetes may be faster than the order.
+   * Refuses if the replacements would make Kubernetes delete an existing object. Called after all
+   * replacements were added. It does not help if the object is replaced too, because Kubernetes may
+   * be faster than the undelete.
    */
   void spare(ApiObject object, long modified, boolean replaced) throws E2dException {
     for (ObjectMeta.Owner owner : object.owners()) {
@@ -232,7 +234,10 @@ final class Replacements {
     }
   }
 
-  /** An object can name an owner only if it was written after that owner's creation. */
+  /**
+   * Refuses if an encrypted object may depend on a replaced owner. It can refer to an owner only if
+   * it was written after that owner's creation.
+   */
   private void spareEncrypted(ApiObject object, long modified) throws E2dException {
     for (Lost one : lost) {
       String namespace = one.id().namespace();
@@ -245,14 +250,17 @@ final class Replacements {
     }
   }
 
-  /** Refuses if a claim goes with a pod that is replaced, or belongs to an operator's object. */
+  /**
+   * Refuses if a PVC would be deleted with a pod that is replaced, or belongs to an operator's
+   * object.
+   */
   void spareClaim(ApiObject claim, Relations relations, Lookup objects) throws E2dException {
     List<ApiObject> generation = List.of(claim);
     for (int depth = 0; depth < MAX_GENERATIONS && !respecified.isEmpty(); depth++) {
       List<ApiObject> above = new ArrayList<>();
       for (ApiObject object : generation) {
         for (ObjectMeta.Owner owner : object.owners()) {
-          // A stateful set keeps its own claims when it replaces pods.
+          // A StatefulSet keeps its own PVCs when it replaces pods.
           boolean kept = depth == 0 && owner.kind().equals("StatefulSet");
           Optional<Bytes> changed = among(respecified, owner, object);
           if (changed.isPresent() && !kept) {

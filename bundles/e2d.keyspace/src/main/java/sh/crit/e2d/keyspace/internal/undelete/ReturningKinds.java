@@ -11,13 +11,13 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * The kinds whose definitions return. The garbage collector leaves an object alone while it does
- * not know the kind of its owner, and collects it once it can tell that the owner is missing.
+ * The kinds whose definitions are restored. The garbage collector leaves an object alone while it
+ * does not know the kind of its owner, and collects it once it can see that the owner is missing.
  */
 final class ReturningKinds {
   private final Map<List<String>, Bytes> definitions = new HashMap<>();
 
-  /** Notes an object that is written. */
+  /** Records an object that is written. */
   void add(ApiObject object, Lookup present) throws E2dException {
     if (object.is(KubernetesKey.DEFINITIONS) && present.at(object.key()).isEmpty()) {
       Fields spec = object.fields().first("spec");

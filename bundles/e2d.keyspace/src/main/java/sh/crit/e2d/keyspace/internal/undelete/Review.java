@@ -14,18 +14,18 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Foresees what Kubernetes does when the keys of a survey are written. It is made for the plan, and
- * again for the confirmation.
+ * Predicts what Kubernetes does when the keys of a survey are written. A review is made for the
+ * plan, and again for the confirmation.
  *
- * <p>If something that exists would be deleted, the order is refused. An absent object that
- * Kubernetes would delete again is left out if that could take anything else along. Other harm is
- * named. The objects stay on disk, so that their number does not matter.
+ * <p>If an existing object would be deleted, the undelete is refused. An absent object that
+ * Kubernetes would delete again is left out if that could remove anything else. Other harm is
+ * reported. The objects stay on disk, so that their number does not matter.
  *
- * <p>A CRD does not return without an object of it that owns others, because what that object owns
+ * <p>A CRD is not restored without those of its objects that own others, because what they own
  * would be collected. An absent object is left out if it has a finalizer and its owner is gone, or
- * if it is a pod that would oust its successor. A volume keeps the policy Retain. If nothing else
- * is left to write, the order is refused. The plan also names workloads whose pods are replaced,
- * and webhooks, network policies, quotas and role bindings that apply again.
+ * if it is a pod that would displace its successor. A volume keeps the policy Retain. If nothing
+ * else is left to write, the undelete is refused. The plan also lists workloads whose pods are
+ * replaced, and webhooks, network policies, quotas and role bindings that apply again.
  */
 final class Review {
   private final Survey survey;
@@ -49,7 +49,8 @@ final class Review {
   /**
    * Reviews a survey against the last state of a reading.
    *
-   * @throws E2dException PRECONDITION_FAILED if the order would cause a loss, or can write nothing
+   * @throws E2dException PRECONDITION_FAILED if the undelete would cause a loss, or can write
+   *     nothing
    */
   static Review of(Undeletion order, Survey survey, Past.Reading past) throws E2dException {
     Surroundings surroundings = new Surroundings(survey, past);
@@ -109,7 +110,7 @@ final class Review {
     } else if (!object.owners().isEmpty() || bearsOnVolumes(object)) {
       gatherLater(object);
     }
-    // Its change may have been the mark.
+    // The change of an encrypted namespace may have been its deletion mark.
     if (object.is(KubernetesKey.NAMESPACES)
         && object.isEncrypted()
         && object.origin() == Origin.CHANGED) {
@@ -156,7 +157,7 @@ final class Review {
       spare(key, object, present, written);
       kinds.spare(object, later);
     });
-    // Volumes are judged last, when it is known which claims are left out.
+    // Volumes are judged last, when it is known which PVCs are left out.
     for (boolean volumes : List.of(false, true)) {
       survey.forEachCandidate((place, key) -> {
         boolean volume = survey.roots().object(key.name()).filter(Storage::isVolume).isPresent();
@@ -194,7 +195,10 @@ final class Review {
     warnings.add(object, doom);
   }
 
-  /** Why an object is not written. One whose deletion is harmless gets its chance. */
+  /**
+   * Returns why an object is not written. An object whose deletion would be harmless is written
+   * anyway.
+   */
   private Optional<Doom> obstacle(ApiObject object, Optional<ApiObject> now, Optional<Doom> doom) {
     if (doom.isPresent()) {
       return doom.filter(why ->
@@ -211,7 +215,7 @@ final class Review {
         : Optional.of(Doom.DISK_IN_USE).filter(any -> clashes.isTaken(object));
   }
 
-  /** The places of the keys that must not be written. */
+  /** The indexes of the keys that must not be written. */
   BitSet leftOut() {
     return leftOut;
   }

@@ -36,7 +36,7 @@ final class StateChoice {
     this.operation = operation;
   }
 
-  /** The state that an interrupted run of the same order has used. */
+  /** The state that an interrupted run of the same command has used. */
   KeyState resumed(long revision) throws E2dException {
     reason = ", as in the run that was interrupted";
     return read(revision);
@@ -77,7 +77,7 @@ final class StateChoice {
     return before(last.get(), MAX_EXPIRIES);
   }
 
-  /** The lines of the plan that tell which state was chosen. */
+  /** The lines of the plan that explain which state was chosen. */
   List<String> describe(KeyState state) throws E2dException {
     Past.WriteTime time = past.time(Math.min(state.revision() + 1, past.latest()));
     String when =
@@ -104,7 +104,10 @@ final class StateChoice {
         operation.isOfOneResource());
   }
 
-  /** A deletion that was compacted before it was stored is still undone by the backup before it. */
+  /**
+   * Returns the state before a gap in the history. The backup before the gap still undoes a
+   * deletion that was compacted before it was stored.
+   */
   private KeyState beforeGap(Optional<Past.Gap> gap) throws E2dException {
     if (gap.isPresent() && gap.get().upTo() > past.oldest()) {
       KeyState state = read(gap.get().upTo() - 1);
@@ -121,7 +124,10 @@ final class StateChoice {
     notes.add("a smaller deletion followed; --at " + later.before() + " undoes only that");
   }
 
-  /** A mass deletion that nobody has undone is not hidden by a few keys that went after it. */
+  /**
+   * Whether a mass deletion takes precedence over the last deletion. If it has not been undone, a
+   * few keys that were deleted after it must not hide it.
+   */
   private boolean outweighs(MassDeletionView event, Optional<LastDeletion> last, LiveKeys live)
       throws E2dException {
     KeySelection scope = scope(event);
@@ -155,7 +161,10 @@ final class StateChoice {
     };
   }
 
-  /** A deletion does not tell whether its key had a lease, but the state before it does. */
+  /**
+   * Returns the state before a deletion, and skips deletions that were only lease expiries. Only
+   * the state before a deletion shows whether its key had a lease.
+   */
   private KeyState before(LastDeletion deletion, int expiries) throws E2dException {
     KeyState state = read(deletion.before());
     Optional<LastDeletion> earlier =
@@ -187,7 +196,10 @@ final class StateChoice {
     return true;
   }
 
-  /** Goes back to before some objects were marked, because Kubernetes would delete them again. */
+  /**
+   * Goes back to before these objects were marked for deletion, because Kubernetes would delete
+   * them again.
+   */
   private KeyState unmarked(KeyState state, Predicate<Bytes> objects) throws E2dException {
     long revision = closingOnFailure(state, () -> beforeMarks(state, objects));
     if (revision == state.revision()) {
@@ -198,7 +210,10 @@ final class StateChoice {
     return read(revision);
   }
 
-  /** An object that has waited long for a finalizer must not cost the others their changes. */
+  /**
+   * Returns the revision before the deletion marks. Keeps the state's revision if going back would
+   * lose changes of other objects, as when one object has waited long for a finalizer.
+   */
   private long beforeMarks(KeyState state, Predicate<Bytes> objects) throws E2dException {
     KeySample marked = new KeySample();
     long revision = state.revision();

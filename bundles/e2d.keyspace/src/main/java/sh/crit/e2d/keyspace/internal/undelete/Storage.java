@@ -7,9 +7,9 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * The kinds of objects that stand for data outside of etcd. Each is a volume that is bound to a
- * claim. Unless its policy is Retain, the data is erased when that claim is missing, has another
- * UID or names another volume.
+ * The kinds of objects that represent data outside of etcd. Each is a volume that is bound to a
+ * claim, such as a PVC. Unless its policy is Retain, the data is erased when that claim is missing,
+ * has another UID or refers to another volume.
  */
 enum Storage {
   VOLUME(
@@ -72,7 +72,7 @@ enum Storage {
         .filter(binding -> !binding.uid().isEmpty());
   }
 
-  /** The key of the volume that a claim names. */
+  /** The key of the volume that a claim refers to. */
   static Optional<Bytes> volumeOf(ApiObject claim) {
     return ofClaim(claim.id())
         .map(kind -> claim.id().other(kind.volumes, "", claim.fields().text(kind.volumePath)))
@@ -80,7 +80,7 @@ enum Storage {
         .map(KubernetesKey::key);
   }
 
-  /** Whether an object is a volume whose data may go with its claim. */
+  /** Whether an object is a volume whose data may be erased when its claim is deleted. */
   static boolean erases(ApiObject volume) {
     return ofVolume(volume.id())
         .filter(kind -> !volume.fields().text(kind.policyPath).equals("Retain"))

@@ -41,7 +41,7 @@ final class Surroundings {
     }
   }
 
-  /** Adds the namespaces with objects that one of a definition's kind may own. */
+  /** Adds the namespaces with objects that an instance of a restored definition may own. */
   private void addDependents(Past.Reading past) throws E2dException {
     past.newestFirst((record, value) -> {
       Optional<String> namespace = roots.object(record.key()).map(KubernetesKey::namespace);
@@ -56,7 +56,7 @@ final class Surroundings {
     });
   }
 
-  /** Whether the order writes no object of Kubernetes. */
+  /** Whether the undelete writes no Kubernetes object. */
   boolean isEmpty() {
     return touchedRoots.isEmpty();
   }

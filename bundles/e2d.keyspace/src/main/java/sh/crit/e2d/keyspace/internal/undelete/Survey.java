@@ -17,7 +17,8 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 
 /**
- * Compares a state with the present. It keeps three bits for each key, by its place in the state.
+ * Compares a state with the cluster's current keys. It keeps three bits for each key, by its index
+ * in the state.
  */
 final class Survey {
   /** Without --overwrite, values are only compared to inform the operator. */
@@ -51,7 +52,10 @@ final class Survey {
     return survey;
   }
 
-  /** Receives a key of the state, and the revision of its last change by now, or 0. */
+  /**
+   * Receives a key of the state, and the revision of its last change in the cluster; 0 if it is
+   * absent.
+   */
   interface Presence {
     void take(int place, KeyState.Key key, long modified) throws E2dException;
   }
@@ -109,7 +113,10 @@ final class Survey {
         .isEmpty();
   }
 
-  /** An address belongs to the service that has it now. */
+  /**
+   * Whether a key is an IP address allocation. It is never overwritten, because an address belongs
+   * to the Service that has it now.
+   */
   private boolean isAllocation(KeyState.Key key) {
     return roots.object(key.name()).filter(id -> id.resource().equals("ipaddresses")).isPresent();
   }
@@ -169,7 +176,7 @@ final class Survey {
     return candidates() - leftOut.cardinality();
   }
 
-  /** The most that the database grows, whose pages may stay half empty. */
+  /** The most that the database may grow, given that its pages may stay half empty. */
   long growth() {
     return 2 * (bytes + 64L * candidates());
   }

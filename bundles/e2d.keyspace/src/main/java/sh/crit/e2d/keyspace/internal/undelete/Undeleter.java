@@ -30,10 +30,10 @@ import sh.crit.e2d.keyspace.internal.past.PastFiles;
 /**
  * Makes the plans of undeletions, keeps them until they are confirmed, and carries them out.
  *
- * <p>It knows the owner references and finalizers of operators, but not what they make of a
- * previous spec. An entry of a queue returns as it was. An operation with --overwrite on a
- * terminating namespace does not stop a pass of the namespace controller that has begun, and
- * controllers may replace some of the objects before a second run.
+ * <p>It understands the owner references and finalizers of Kubernetes operators, but not how they
+ * react to a previous spec. An entry of a queue is restored as it was. An operation with
+ * --overwrite on a terminating namespace does not stop a pass of the namespace controller that has
+ * begun, and controllers may replace some of the objects before a second run.
  */
 final class Undeleter implements Undeletions, AutoCloseable {
   private static final int MAX_PLANS = 3;
@@ -54,7 +54,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-undelete"));
 
-  /** What a plan is kept under. */
+  /** The key under which a plan is cached. */
   private record Request(long clusterId, Operation.Undelete typed) {}
 
   Undeleter(
@@ -150,7 +150,10 @@ final class Undeleter implements Undeletions, AutoCloseable {
     }
   }
 
-  /** A history without the newest deletion would lead to an older one. */
+  /**
+   * Opens the history once it includes this revision, because a history without the newest deletion
+   * would select an older one.
+   */
   private Past.Reading upTo(long revision, Consumer<String> progress) throws E2dException {
     List<String> notes = List.of();
     for (int commit = 0; commit < MAX_COMMITS; commit++) {

@@ -53,7 +53,7 @@ record Undeletion(
         roots::usual);
   }
 
-  /** The same order with the roots that the keys of a state show, where none was known. */
+  /** Returns a copy with the additional roots that a state's keys show outside the known roots. */
   Undeletion withRootsOf(KeyState state) throws E2dException {
     RootFinder finder = new RootFinder();
     state.forEach((place, key) -> {
@@ -82,7 +82,7 @@ record Undeletion(
     return selection.matches(key) && role(key) != KeyRole.BOOKKEEPING;
   }
 
-  /** Whether a selected key is the namespace or the definition that the operation names. */
+  /** Whether a selected key is the namespace or the definition that the operation specifies. */
   boolean isItsContainer(Bytes key) {
     KeyRole role = role(key);
     return (role == KeyRole.NAMESPACE && !typed.namespace().isEmpty())
@@ -97,7 +97,7 @@ record Undeletion(
             .anyMatch(key -> roots.object(KeyText.parse(key)).isPresent());
   }
 
-  /** Whether it is about all keys of another selection. */
+  /** Whether this undelete includes all keys of another selection. */
   boolean covers(KeySelection other) {
     return other.equals(selection) || selection.matches(other.commonPrefix());
   }

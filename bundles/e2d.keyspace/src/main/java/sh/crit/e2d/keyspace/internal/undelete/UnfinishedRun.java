@@ -12,8 +12,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.Sha256;
 
 /**
- * A file with the revision of a run that has not ended. The same order takes it again for a day,
- * although more keys may have been deleted by then, and an age like 10m means a later time.
+ * A file with the revision of an unfinished run. The same command reuses that revision for a day,
+ * although more keys may have been deleted by then, and an age like 10m would mean a later time.
  */
 final class UnfinishedRun {
   private static final Duration VALID = Duration.ofDays(1);

@@ -9,7 +9,10 @@ import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.text.HumanText;
 
-/** The lines of a plan about objects that are left out, or that may not stay or do no good. */
+/**
+ * The lines of a plan about objects that are left out, may be deleted again, or may have unwanted
+ * effects.
+ */
 final class Warnings {
   private static final Set<String> RULES =
       Set.of(
@@ -38,7 +41,7 @@ final class Warnings {
     leftOut.computeIfAbsent(doom, any -> new KeyTally()).add(object.key());
   }
 
-  /** Notes an object that is written. */
+  /** Records an object that is written. */
   void add(ApiObject object, Optional<Doom> doom) {
     doom.ifPresent(why -> doomed.computeIfAbsent(why, any -> new KeyTally()).add(object.key()));
     if (RULES.contains(object.id().resource())) {

@@ -86,7 +86,7 @@ final class Workloads {
         : OptionalLong.empty();
   }
 
-  /** The key of the stateful set that takes a pod for one of its own, by the pod's name. */
+  /** The key of the StatefulSet that would consider a pod its own, judging by the pod's name. */
   static Optional<Bytes> setOf(ApiObject pod) {
     Matcher name = ORDINAL.matcher(pod.id().name());
     return pod.is(PODS) && name.matches()
@@ -95,8 +95,9 @@ final class Workloads {
   }
 
   /**
-   * Whether a stateful set deletes a pod that {@link #setOf} has led to it. With {@code whenScaled:
-   * Delete}, the pod's claims go too. An encrypted set is trusted only with pods of its own time.
+   * Whether the StatefulSet that {@link #setOf} has found would delete the pod. With {@code
+   * whenScaled: Delete}, the pod's PVCs are deleted too. An encrypted StatefulSet is assumed to
+   * delete it, unless the set is as in the restored state and the pod is not newer.
    */
   static boolean condemns(ApiObject set, ApiObject pod) {
     if (set.isEncrypted()) {

@@ -20,10 +20,10 @@ final class WriteGuard {
   private final Relations relations;
   private final long reviewed;
 
-  /** The keys that others have created in the place of returning ones. */
+  /** The keys that other clients have created in place of those being restored. */
   private final KeySample taken = new KeySample();
 
-  /** For each place of a replaced object, a hash of what the review has relied on. */
+  /** For each replaced object, by its index, a hash of what the review has relied on. */
   private int[] seen = new int[0];
 
   WriteGuard(Survey survey, Relations relations, long reviewed) {
@@ -32,7 +32,7 @@ final class WriteGuard {
     this.reviewed = reviewed;
   }
 
-  /** Notes the present version of an object that is to be replaced. */
+  /** Records the current version of an object that is to be replaced. */
   void remember(int place, ApiObject present) {
     if (seen.length == 0) {
       seen = new int[survey.keys()];
@@ -40,7 +40,7 @@ final class WriteGuard {
     seen[place] = fingerprint(present);
   }
 
-  /** Notes that an object did not come back. */
+  /** Records that an object was not restored. */
   void miss(Write write) {
     taken.add(write.key().name());
     if (Storage.isClaim(write.object())) {
@@ -63,7 +63,8 @@ final class WriteGuard {
   boolean allows(Write write, Bytes value, Optional<EtcdKeys.Entry> now, Fate fate)
       throws E2dException {
     Optional<ApiObject> object = object(write.key().name(), value).filter(it -> !it.isForeign());
-    // The controller of a terminating namespace writes it until its deletion has been ended.
+    // A namespace is always allowed, because its controller keeps writing it until its deletion was
+    // cancelled.
     if (object.isEmpty() || object.get().is(KubernetesKey.NAMESPACES)) {
       return true;
     }

@@ -14,15 +14,18 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
  * Hands out the keys of a plan in portions that fit the heap, in the order of their creation within
  * each namespace. {@link Families} corrects the order within a portion.
  *
- * <p>Definitions come first, and so does a namespace whose deletion must be stopped. A namespace
- * that is absent comes last: until then Kubernetes admits no new object in it, so no controller can
- * take the name of one that is about to return. A volume never comes before its claim.
+ * <p>Definitions come first, and so does a namespace whose deletion must be stopped. An absent
+ * namespace comes last: until then Kubernetes admits no new object in it, so no controller can take
+ * the name of an object that is about to be restored. A volume never comes before its PVC.
  */
 final class WriteOrder {
   /** Holds about 20,000 objects. */
   static final long PORTION_BYTES = 16 << 20;
 
-  /** Keys of one revision have no order of creation, and these usually own each other in turn. */
+  /**
+   * The order for keys that were created in the same revision. Earlier resources in this list
+   * usually own later ones.
+   */
   private static final List<String> DEPENDENTS =
       List.of(
           "deployments",
@@ -57,8 +60,8 @@ final class WriteOrder {
   /**
    * A key that is to be written.
    *
-   * @param replaces whether the plan allows to replace its present value
-   * @param namespace the one that it is written with, which for a volume is that of its claim
+   * @param replaces whether the plan allows replacing its current value
+   * @param namespace the namespace that it is written with, which for a volume is that of its PVC
    */
   record Write(
       int place,
@@ -94,7 +97,8 @@ final class WriteOrder {
     List<Write> next = new ArrayList<>(portion);
     ended = firstLeftOut.isEmpty();
     from = firstLeftOut;
-    // Owners and dependents share a namespace, so that is only split if it fills a portion.
+    // Owners and dependents share a namespace, so a namespace is split only if it fills a whole
+    // portion.
     int whole = next.size();
     while (!ended
         && whole > 0

@@ -16,7 +16,7 @@ final class GroupTable {
   /** About what a group takes of the heap, without the characters of its name. */
   private static final int GROUP_BYTES = 150;
 
-  /** So many of the heaviest groups stay, however long ago their last record was. */
+  /** This many of the heaviest groups are kept, however old their last record is. */
   private static final int ALWAYS_KEPT = 100;
 
   private final Map<String, KeyGroup> groups = new HashMap<>();

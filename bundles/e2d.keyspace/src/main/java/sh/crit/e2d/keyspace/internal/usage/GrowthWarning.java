@@ -25,20 +25,29 @@ import sh.crit.e2d.internal.keyspace.UsageView.Share;
 import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 
-/** Words what fills a database that nears its quota, or that a flood of writes will soon fill. */
+/**
+ * Builds the warning about what fills a database that nears its quota, or that a flood of writes
+ * will soon fill.
+ */
 final class GrowthWarning {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthWarning.class);
 
-  /** A flood lasts for some periods in a row, so that a single import is none. */
+  /** A flood must last for several consecutive periods, so that a single import does not count. */
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   private static final int PERIODS = 3;
   private static final long NEW_KEYS_FILL_SECONDS = Duration.ofHours(1).toSeconds();
 
-  /** Old revisions get less time, because a compaction may free them. */
+  /**
+   * The horizon for writes that only add old revisions. It is shorter, because a compaction may
+   * free them.
+   */
   private static final long WRITES_FILL_SECONDS = Duration.ofMinutes(10).toSeconds();
 
-  /** Less is no flood, however little space is left. */
+  /**
+   * Writes too slow to fill the whole quota in this time are not a flood, however little space is
+   * left.
+   */
   private static final long QUOTA_FILLS_SECONDS = Duration.ofHours(6).toSeconds();
 
   private static final Duration BETWEEN_COUNTS = Duration.ofMinutes(10);
@@ -73,7 +82,7 @@ final class GrowthWarning {
     return line.isPresent() || space.filter(each -> isScarce(each) || isFlooded(each)).isPresent();
   }
 
-  /** Words the warning again, which may take a count. One thread at a time may call this. */
+  /** Updates the warning, which may require a count. One thread at a time may call this. */
   void update(Optional<SpaceView> space) {
     try {
       if (space.filter(this::isFlooded).isPresent()) {
@@ -108,7 +117,7 @@ final class GrowthWarning {
         && period.bytesPerSecond() * QUOTA_FILLS_SECONDS > (double) space.quota();
   }
 
-  /** A flood is named from its own records, because a count would add to the load. */
+  /** Describes a flood from its own records, because a full count would add to the load. */
   private void flood(SpaceView space) throws E2dException {
     if (wordedInUse == 0 && isYoungerThan(PERIOD.multipliedBy(PERIODS))) {
       return;
@@ -161,7 +170,10 @@ final class GrowthWarning {
         space.inUse());
   }
 
-  /** Slow growth shows only between counts, because most writes replace what was there. */
+  /**
+   * Describes the part that has grown most between two counts. Slow growth shows only there,
+   * because most writes replace existing values.
+   */
   private static Optional<String> grown(UsageView first, UsageView last) {
     Map<String, Long> before = new HashMap<>();
     first.parts().forEach(part -> before.put(part.prefix(), part.liveBytes()));

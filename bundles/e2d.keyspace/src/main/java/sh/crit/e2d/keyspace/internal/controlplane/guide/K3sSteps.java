@@ -67,7 +67,10 @@ final class K3sSteps {
     text.block(commands);
   }
 
-  /** The operator copies the configuration, because it can specify binaries and files to write. */
+  /**
+   * Tells the operator to copy the configuration by hand, because it can specify binaries and files
+   * to write.
+   */
   private List<String> requireConfiguration() {
     List<String> others = paths.stream().filter(path -> !path.endsWith(TOKEN)).toList();
     text.list(

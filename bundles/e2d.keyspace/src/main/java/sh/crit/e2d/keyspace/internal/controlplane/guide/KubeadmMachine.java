@@ -89,7 +89,10 @@ final class KubeadmMachine {
         .toList();
   }
 
-  /** Only a hint for the operator, because a joined machine's files may not have the name. */
+  /**
+   * Returns the machine's name, only as a hint for the operator, because a joined machine's files
+   * may not have it.
+   */
   String name() {
     return pod("etcd").flatMap(pod -> pod.flag("name")).orElse(files.node());
   }
@@ -140,7 +143,7 @@ final class KubeadmMachine {
     return List.copyOf(needed);
   }
 
-  /** The kubelet does not start a pod while a host path of one of these types is missing. */
+  /** Returns the host paths that must exist before the kubelet starts the pods. */
   private Stream<String> requiredMounts() {
     return pods.values().stream()
         .flatMap(pod -> pod.mounts().stream())
@@ -157,7 +160,10 @@ final class KubeadmMachine {
                 .flatMap(flag -> pod.onHost(flag.value()).stream()));
   }
 
-  /** Kubeconfigs, environment files, scripts and other static pods can all run commands. */
+  /**
+   * Whether the steps may copy a saved file. Excludes kubeconfigs, environment files, scripts and
+   * other static pods, which can all run commands.
+   */
   private static boolean isSafeTarget(String path) {
     boolean known = path.startsWith(HOME) || path.startsWith(ExternalEtcdSteps.CERTIFICATES);
     boolean otherPod = path.startsWith(HOME + "manifests/") && !isManifest(path);

@@ -172,7 +172,8 @@ final class KubeadmSteps {
               "test \"$ADDRESS\" = " + StepsText.word(machine.address()),
               "This is a new address, so use B"));
     }
-    // A relies on the restored Node for the label and the taint of a control plane.
+    // Variant A needs an old node name, because it relies on the restored Node for the control
+    // plane's label and taint.
     if (oldAddress && !facts.controlPlaneNodes().isEmpty()) {
       List<String> names = facts.controlPlaneNodes().stream().map(StepsText::word).toList();
       commands.add(

@@ -44,7 +44,10 @@ final class KubeadmYaml {
     }
   }
 
-  /** No setting may remain that sends etcd to other directories than the restored ones. */
+  /**
+   * Adopts etcd's settings, except those that would point etcd at directories other than the
+   * restored ones.
+   */
   private void adoptEtcd(Map<String, Object> etcd) {
     EtcdDirectories directories = machine.etcdDirectories().regenerated();
     adopt("etcd", etcd, directories.wal().map(path -> new Flag("wal-dir", path)).stream().toList());
@@ -144,7 +147,7 @@ final class KubeadmYaml {
     Map<String, Map<String, Object>> byName = new LinkedHashMap<>();
     for (Mount mount : pod.mounts()) {
       if (!KubeadmDefaults.includes(mount)) {
-        // kubeadm mounts each volume only once.
+        // kubeadm mounts each volume only once, so a second mount needs its own name.
         String name = mount.name() + (byName.containsKey(mount.name()) ? "-" + byName.size() : "");
         Map<String, Object> volume = new LinkedHashMap<>();
         volume.put("name", name);

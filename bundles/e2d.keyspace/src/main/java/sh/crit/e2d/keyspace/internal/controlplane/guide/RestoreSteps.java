@@ -9,7 +9,7 @@ import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 public final class RestoreSteps {
   private RestoreSteps() {}
 
-  /** Accepts forged files and facts, and reads and writes nothing. */
+  /** Builds the guide without any I/O. Safe for forged files and facts. */
   public static RestoreGuide of(
       ControlPlaneFiles files, ClusterFacts facts, Path snapshot, Path directory, Path etcdutl) {
     StepsText text = new StepsText(snapshot, directory, etcdutl);

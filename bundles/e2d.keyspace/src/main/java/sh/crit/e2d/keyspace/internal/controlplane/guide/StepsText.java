@@ -89,7 +89,7 @@ final class StepsText {
     return ": " + String.join(" ", Stream.of(names).map(name -> "\"${" + name + ":?}\"").toList());
   }
 
-  /** Returns the data directory as a word. Only the operator can choose an unusual one. */
+  /** Returns the data directory as a shell word. The operator must confirm an unusual one. */
   String dataDirectory(String stored, String usual, List<String> commands) {
     return stored.equals(usual) ? usual : confirmed("data directory", "DATA_DIR", stored, commands);
   }
@@ -114,7 +114,8 @@ final class StepsText {
   /** Returns commands that restore a member. All arguments are shell words. */
   List<String> restoreEtcd(String dataDir, String name, String peerUrl, String members) {
     Path tool = etcdutl.getParent() == null ? etcdutl : etcdutl.toAbsolutePath();
-    // etcdutl refuses a directory that is not empty, such as a mount point with lost+found.
+    // Restore into a subdirectory, because etcdutl refuses a directory that is not empty, such as a
+    // mount point with lost+found.
     return List.of(
         require("test ! -e " + dataDir + "/member", "This machine already has etcd data"),
         "%s snapshot restore %s --data-dir=%s/restored --name=%s"

@@ -49,7 +49,7 @@ public final class YamlValue {
       }
       return ABSENT;
     } catch (YAMLException | IllegalArgumentException e) {
-      // The parser's message quotes the file, which may be secret.
+      // Drop the parser's message, because it quotes the file, which may be secret.
       return ABSENT;
     }
   }
