@@ -10,8 +10,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    // Java's usual way to start a process takes a helper program, which no longer fits once Java is
-    // updated. FORK costs each start half a second in page faults, but Java 25 warns of VFORK.
+    // Java's default way to start a process uses a helper binary, which stops matching the running
+    // JVM when Java is updated. FORK costs half a second of page faults per start, but Java 25
+    // warns about VFORK.
     System.getProperties()
         .putIfAbsent(
             "jdk.lang.Process.launchMechanism",

@@ -17,10 +17,11 @@ import sh.crit.e2d.launcher.internal.framework.BundleOffers;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
- * The values that bundles provide for a configuration.
+ * The configuration values that the installed bundles provide.
  *
- * @param types the entries of the headers, which begin with a value of {@code discovery.type}
- * @param schemes of {@code snapshot.file}
+ * @param types the entries of the bundle headers, each beginning with a value of {@code
+ *     discovery.type}
+ * @param schemes the URL schemes for {@code snapshot.file}
  * @param plugins the content of plugins/
  */
 record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
@@ -44,7 +45,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
     }
   }
 
-  /** A loader that accepts only these. */
+  /** Returns a loader that accepts only the available types and schemes. */
   ConfigurationLoader only(ConfigurationLoader loader) {
     return loader.with(types, this::serves, "; or the plugin for it is missing: " + plugins);
   }
@@ -62,7 +63,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
     return loader.with(all, scheme -> true, "");
   }
 
-  /** Configured values that no bundle provides, for a node that starts nevertheless. */
+  /** Returns the configured values that no bundle provides, for a node that starts anyway. */
   List<ConfigurationProblem> missing(String type, Set<String> named, LoadResult read) {
     List<ConfigurationProblem> missing = new ArrayList<>();
     if (!type.equals("static") && !names().contains(type)) {
@@ -75,7 +76,9 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
     return missing;
   }
 
-  /** What discovery lacks, such as credentials, for a node that starts nevertheless. */
+  /**
+   * Returns the problems of discovery, such as missing credentials, for a node that starts anyway.
+   */
   static List<ConfigurationProblem> tolerated(LoadResult read) {
     return read.problems().stream()
         .map(each ->

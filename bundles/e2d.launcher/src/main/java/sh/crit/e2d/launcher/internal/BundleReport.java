@@ -3,17 +3,17 @@ package sh.crit.e2d.launcher.internal;
 import java.util.List;
 
 /**
- * The answer of {@code restore --bundle}.
+ * The result of {@code restore --bundle}.
  *
  * @param config the configuration file that was written
- * @param store its {@code snapshot.file}
+ * @param store the {@code snapshot.file} of that configuration
  * @param backup the id of the bundle's backup
- * @param revision what the bundle reaches at least
+ * @param revision the revision that the bundle reaches at least
  * @param time when the bundle was made
- * @param clusterId whose data it has
- * @param node which node made it
- * @param notes what differs from the previous node
- * @param next what the operator does now, in order
+ * @param clusterId the cluster whose data the bundle contains
+ * @param node the node that made the bundle
+ * @param notes the differences from the previous node
+ * @param next the operator's next steps, in order
  */
 record BundleReport(
     String config,

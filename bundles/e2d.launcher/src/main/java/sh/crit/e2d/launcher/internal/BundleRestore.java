@@ -33,9 +33,10 @@ import sh.crit.e2d.launcher.internal.node.ProcessLock;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * {@code restore --bundle}: sets an empty machine up, so that its node restores the cluster at its
- * start. Nothing is written before the whole bundle is authenticated, and the configuration comes
- * last, because a node that has it without its backup could bootstrap an empty cluster.
+ * {@code restore --bundle}: sets up an empty machine, so that its node restores the cluster when it
+ * starts. Nothing is written before the whole bundle is authenticated. The configuration is written
+ * last, because a node that has the configuration but not the backup could bootstrap an empty
+ * cluster.
  */
 final class BundleRestore {
   private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
@@ -49,10 +50,10 @@ final class BundleRestore {
   private final FreeSpace free;
 
   /**
-   * What is to be done.
+   * The plan of a restore.
    *
-   * @param replaces whether the configuration file is there, as it was installed
-   * @param store the directory that the backup is unpacked to; empty for the previous store
+   * @param replaces whether the configuration file exists, unchanged since installation
+   * @param store the directory that the backup is unpacked to; empty to use the previous store
    */
   private record Plan(
       Path config,
@@ -69,10 +70,10 @@ final class BundleRestore {
   }
 
   /**
-   * Writes keys, backup and configuration.
+   * Writes the keys, the backup and the configuration.
    *
    * @param config the file to create
-   * @throws E2dException with one line; nothing was changed then
+   * @throws E2dException with a one-line message; nothing was changed in that case
    */
   BundleReport run(Call call, Path config) throws E2dException {
     if (call.flag("--config").filter(OfflineContext.STANDARD_INPUT::equals).isPresent()) {
@@ -114,7 +115,7 @@ final class BundleRestore {
     if (call.has("--passphrase-file")) {
       return bundles.passphrase(around.resolve(call.flag("--passphrase-file").orElseThrow()));
     }
-    // A shell that fills it from a file leaves a byte order mark and a carriage return.
+    // A shell that sets the variable from a file keeps any byte order mark and carriage return.
     return SavedText.withoutMark(around.environment().getOrDefault(VARIABLE, ""))
         .lines()
         .findFirst()
@@ -126,7 +127,8 @@ final class BundleRestore {
   }
 
   /**
-   * The data directory of a configuration file that is as it was installed; empty without a file.
+   * Returns the data directory of a configuration file that is unchanged since installation; empty
+   * if there is no file.
    */
   private Optional<Path> installedDataDir(Path config) throws IOException, E2dException {
     if (!FileTree.exists(config)) {
@@ -263,8 +265,8 @@ final class BundleRestore {
   }
 
   /**
-   * A store that turns out to be empty then makes the node wait, and not bootstrap an empty
-   * cluster.
+   * Records that the stores have backups. If a store turns out to be empty, the node then waits
+   * instead of bootstrapping an empty cluster.
    */
   private static void rememberBackups(NewFiles files, Plan plan) throws IOException {
     Path seen = new NodeFiles(plan.place().dataDir()).seenBackups();

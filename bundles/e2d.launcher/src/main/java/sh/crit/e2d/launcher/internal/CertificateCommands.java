@@ -35,8 +35,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Issues and renews certificates in this process, which has the rights of its user and needs no
- * node. A running node is then told of the certificate, but never of its key.
+ * Issues and renews certificates in this process, which has the permissions of its user and needs
+ * no node. The certificate, but never its key, is then sent to a running node.
  */
 @CommandSpec(
     name = "certs issue",
@@ -64,7 +64,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 record CertificateCommands(OfflineContext context) implements OfflineCommand {
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Longer chains do not occur, and a file may end with all CAs of a system. */
+  /** Real chains are never longer, but a file may end with all CAs of a system. */
   private static final int MAX_CHAIN = 6;
 
   @Override
@@ -130,7 +130,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** A CA beside the files counts only if none is configured. */
+  /** A CA in the directory of the files is used only if no CA is configured. */
   private Terms terms(Call call, ConfigurationChoice choice, Path beside) throws E2dException {
     Optional<Duration> life = call.flag("--days").map(Long::valueOf).map(Duration::ofDays);
     boolean adopt = call.has("--adopt");
@@ -139,7 +139,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     if (call.has("--ca")) {
       return local;
     }
-    // The configuration comes first: kubeadm keeps the CA of Kubernetes beside its
+    // The configured CA takes precedence, because kubeadm stores the Kubernetes CA next to its
     // certificate for etcd.
     Configuration node = context.node(choice).read().configuration();
     if (node.get(Keys.CA_CERT).isPresent() && node.get(Keys.CA_KEY).isPresent()) {
@@ -154,7 +154,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
             + " has no tls.caKey; specify the directory of ca.crt and ca.key with --ca");
   }
 
-  /** Tells the node of a certificate, and returns the result for machines. */
+  /** Sends a certificate to the node, and returns the machine-readable result. */
   private JsonObject announce(Signed signed, Terms terms, ConfigurationChoice choice)
       throws E2dException {
     if (signed.shortened()) {
@@ -177,7 +177,10 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     return result;
   }
 
-  /** The certificate exists by now, so a failure is only a warning. */
+  /**
+   * Sends the certificate to the node. A failure is only a warning, because the certificate already
+   * exists.
+   */
   private boolean tellNode(Signed signed, ConfigurationChoice choice) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     ByteArrayOutputStream notes = new ByteArrayOutputStream();

@@ -24,8 +24,8 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
 /**
- * A request to check a configuration for its next start. Root sends it as JSON to a process of the
- * service's user.
+ * A request to check whether the next start would accept a configuration. Root sends it as JSON to
+ * a process that runs as the service's user.
  *
  * @param edited the content of the file after the change; unused without keys
  * @param keys the names of the changed keys; empty to validate the file as it is
@@ -68,7 +68,10 @@ record CheckRequest(
                         ErrorCode.BAD_CONFIGURATION, new ValueOrigin(file, 0, ""), warning))));
   }
 
-  /** Uses standard input, because the request may hold secrets. Empty if the command fails. */
+  /**
+   * Sends this request on standard input, because it may contain secrets. Returns empty if the
+   * command fails.
+   */
   private Optional<Preflight.Report> send(List<String> command) {
     ProcessBuilder builder =
         new ProcessBuilder(command)

@@ -95,7 +95,10 @@ final class ChosenNode implements StoredSettings.Loader {
     return needsOtherUser ? request.runAs(service.get(), layout) : request.run(layout);
   }
 
-  /** A companion runs as root. Without systemd, so does a node whose data directory root owns. */
+  /**
+   * Whether the node runs as root. A companion always does. Without systemd, so does a node whose
+   * data directory is owned by root.
+   */
   private boolean runsAsRoot(ConfigurationSource content) throws E2dException {
     if (load(content) instanceof LoadResult.Loaded loaded && loaded.configuration().isCompanion()) {
       return true;

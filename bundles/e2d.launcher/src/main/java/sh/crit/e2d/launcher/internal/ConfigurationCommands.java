@@ -15,7 +15,9 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** The commands that check and convert the configuration of a node, which need not run. */
+/**
+ * The commands that check and convert the configuration of a node. The node need not be running.
+ */
 @CommandSpec(
     name = "config validate",
     summary = "checks the configuration and its files",
@@ -38,7 +40,7 @@ record ConfigurationCommands(OfflineContext context) implements OfflineCommand {
     };
   }
 
-  /** Answers the request of a command that root runs. */
+  /** Answers a check request from an e2d command that runs as root. */
   private int preflight() throws E2dException {
     CheckRequest request = Gsons.UNESCAPED.fromJson(context.standardInput(), CheckRequest.class);
     if (request == null) {

@@ -10,7 +10,7 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** The commands that tell of e2d itself. */
+/** The commands that print information about e2d itself. */
 @CommandSpec(
     name = "help",
     summary = "shows the help of a command",
@@ -28,7 +28,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 @CommandSpec(name = "complete", arguments = "LINE...")
 record HelpCommands(OfflineContext context) implements OfflineCommand {
 
-  /** The scripts ask the program at each Tab, so that they know the commands of plugins. */
+  /** The scripts call e2d at each Tab, so that they also complete the commands of plugins. */
   private static final String BASH =
       """
       # bash completion for e2d
@@ -111,7 +111,7 @@ record HelpCommands(OfflineContext context) implements OfflineCommand {
         });
   }
 
-  /** The help of a command, or of all for an empty name. */
+  /** The help of a command, or the overview of all commands if the name is empty. */
   static String text(CommandCatalog catalog, String name) throws E2dException {
     return name.isEmpty()
         ? "usage: e2d COMMAND [-c FILE] [--output text|json] ...\n\n"
@@ -130,9 +130,9 @@ record HelpCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * A line for each word that Tab offers, with its help after a tab; a slash stands for files.
+   * Returns a line for each completion, with its help after a tab. A slash stands for file names.
    *
-   * @param line from the program's name to the word at the cursor
+   * @param line the words from the program's name to the word at the cursor
    */
   private String offers(List<String> line) throws E2dException {
     int last = Math.max(1, line.size() - 1);

@@ -67,7 +67,7 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   private static LoadResult.Loaded valid(LoadResult result) throws E2dException {
-    // Throws the problems of a rejected one.
+    // Throws the problems if the configuration was rejected.
     result.configuration();
     return (LoadResult.Loaded) result;
   }
@@ -107,7 +107,7 @@ final class LibraryChecker implements ConfigurationChecker {
    * A configuration that was read.
    *
    * @param result the validation result
-   * @param missing what it refers to but no bundle provides, although the node may start
+   * @param missing the configured values that no bundle provides, and that do not prevent a start
    */
   record Read(LoadResult result, List<ConfigurationProblem> missing) {}
 
@@ -138,7 +138,10 @@ final class LibraryChecker implements ConfigurationChecker {
         .orElseThrow(() -> unknown(result));
   }
 
-  /** A control socket proves nothing, because a copy of a data directory has one too. */
+  /**
+   * Checks for a running process. A control socket proves nothing, because a copy of a data
+   * directory has one too.
+   */
   private static boolean isInUse(NodeFiles files) {
     try {
       return NodeProcesses.recordedE2d(files).isPresent();
@@ -163,7 +166,10 @@ final class LibraryChecker implements ConfigurationChecker {
         Stream.concat(problems, Stream.of(UNKNOWN)).collect(Collectors.joining("\n")));
   }
 
-  /** Reads the bundles only for names other than the built-in ones. */
+  /**
+   * Loads a configuration. The bundles are read only if it uses a discovery type or storage scheme
+   * that is not built in.
+   */
   Read load(ConfigurationSource source) throws E2dException {
     Set<String> rareSchemes = new TreeSet<>();
     ConfigurationLoader loader =

@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** The commands that start and end the process of a node. */
+/** The commands that start and stop the process of a node. */
 @CommandSpec(
     name = "run",
     summary = "runs the node in the foreground; -c - reads the configuration from standard input",
@@ -44,7 +44,10 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     section = Section.NODE)
 @CommandSpec(name = "train")
 record LifecycleCommands(OfflineContext context) implements OfflineCommand {
-  /** A temporary failure (EX_TEMPFAIL), after which service managers start e2d again at once. */
+  /**
+   * The exit code for a temporary failure (EX_TEMPFAIL), after which service managers restart e2d
+   * at once.
+   */
   private static final int DETACHED = 75;
 
   @Override
@@ -130,7 +133,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     return first;
   }
 
-  /** The configuration is read again each time, so that a correction of it ends the wait too. */
+  /** The configuration is read again at each check, so that correcting it also ends the wait. */
   private boolean awaitOwnName(NodeFiles files, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     return new StartWait(files)
@@ -160,8 +163,8 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Without the service's variables, its file would start an empty cluster in the default
-   * directory.
+   * Refuses a start if only the service's variables set the data directory. Without them, the
+   * service's configuration file would start an empty cluster in the default directory.
    */
   private void requireSameDataDir(Checked node, ConfigurationChoice choice) throws E2dException {
     Optional<Path> ofService = context.node(choice).dataDirOfService();

@@ -132,7 +132,10 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
         .toList();
   }
 
-  /** The checks listen on etcd's ports, which somebody else's etcd needs for its next start. */
+  /**
+   * Refuses a companion: the checks listen on etcd's ports, which the externally managed etcd needs
+   * for its next start.
+   */
   private static Configuration ofOwnCluster(ConfigurationChecker.Checked checked)
       throws E2dException {
     if (checked.configuration().isCompanion()) {
@@ -145,7 +148,10 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
     return checked.configuration();
   }
 
-  /** A member may be restarted by its service at any moment, and must then find its ports free. */
+  /**
+   * By default a machine with a member's data does not wait, because its service may restart the
+   * member at any moment, and the ports must then be free.
+   */
   private static Duration waitOf(Call call, NodeFiles files) {
     return call.flag("--wait")
         .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))

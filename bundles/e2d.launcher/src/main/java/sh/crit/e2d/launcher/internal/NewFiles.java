@@ -20,8 +20,8 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Creates files and directories for the user of the service, and takes them back unless they are
- * kept. Follows no link that this user could have made. One thread.
+ * Creates files and directories for the service's user, and deletes them on close unless they are
+ * kept. Follows no link that this user could have created. Not thread-safe.
  */
 final class NewFiles implements AutoCloseable {
   private static final String ROOT = "root";
@@ -34,8 +34,8 @@ final class NewFiles implements AutoCloseable {
   /**
    * Creates nothing yet.
    *
-   * @param ofService the directories of the service; the first of them that exists has the owner
-   *     that root gives new files to
+   * @param ofService the directories of the service; root gives new files to the owner of the first
+   *     one that exists
    */
   NewFiles(List<Path> ofService) throws IOException {
     this.ofService = ofService.stream().map(path -> path.toAbsolutePath().normalize()).toList();
@@ -47,14 +47,14 @@ final class NewFiles implements AutoCloseable {
             : Optional.empty();
   }
 
-  /** The user who gets the files. */
+  /** The user who will own the files. */
   String owner() {
     return service.map(of -> of.owner().getName()).orElse(System.getProperty("user.name"));
   }
 
   /**
-   * Refuses a path that leads through a link below the directories of the service. Root also
-   * refuses the links of other users anywhere.
+   * Refuses a path that leads through a link below the directories of the service. When running as
+   * root, also refuses other users' links anywhere.
    */
   void requireNoLink(Path path) throws IOException {
     for (Path part = path.toAbsolutePath(); part.getParent() != null; part = part.getParent()) {
@@ -83,7 +83,7 @@ final class NewFiles implements AutoCloseable {
     }
   }
 
-  /** Creates a directory with its parents, as far as they are missing. */
+  /** Creates a directory and its parents if they are missing. */
   private void directory(Path directory) throws IOException {
     requireNoLink(directory);
     if (!Files.isDirectory(directory)) {
@@ -103,14 +103,17 @@ final class NewFiles implements AutoCloseable {
     created.push(Files.createDirectory(directory, Permissions.OWNER_DIRECTORY));
   }
 
-  /** Creates a file that appears whole. It replaces another one only if told so, and for good. */
+  /**
+   * Creates a file atomically. An existing file is replaced only on request, and that cannot be
+   * undone.
+   */
   void file(Path file, byte[] content, boolean replace) throws IOException {
     Path part = part(file, content);
     handOver(part);
     rename(part, file, replace);
   }
 
-  /** The same for a file that root relies on: the user of the service can only read it. */
+  /** Creates a file that root relies on, also atomically. The service's user can only read it. */
   void readOnlyFile(Path file, byte[] content, boolean replace) throws IOException {
     Path part = part(file, content);
     share(part, "rw-r-----");
@@ -136,8 +139,9 @@ final class NewFiles implements AutoCloseable {
   }
 
   /**
-   * Gives its name to a directory from {@link #staging} that somebody else has filled. Each
-   * directory is handed over after its content, which its new owner could exchange.
+   * Moves a directory from {@link #staging}, which the caller has filled, to its final name. The
+   * owner of each directory is changed after that of its content, because the new owner could swap
+   * the content.
    */
   void complete(Path part, Path name) throws IOException {
     requireNoLink(part);
@@ -171,7 +175,7 @@ final class NewFiles implements AutoCloseable {
         path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** All that was created so far stays. */
+  /** Keeps everything that was created so far. */
   void keep() {
     created.clear();
   }

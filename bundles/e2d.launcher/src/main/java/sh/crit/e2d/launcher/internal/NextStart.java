@@ -30,7 +30,7 @@ record NextStart(
     NodeFiles files = new NodeFiles(loaded.configuration().dataDir());
     Preflight.Report report =
         machine().validate(loaded, checker().running(choice).orElse(files.dataDir()));
-    // A directory that is not mounted or created yet cannot be judged.
+    // A directory that is not mounted or created yet cannot be checked.
     boolean comesLater =
         checker().location(loaded, choice).awaited().isPresent()
             || SystemService.willCreate(files.dataDir());

@@ -5,8 +5,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Carries out a command in the called program, with the rights of its user. The class declares it
- * with {@link CommandSpec}, and has a constructor that takes the {@link OfflineContext}.
+ * Runs a command in the CLI process, with the permissions of its user. The class declares the
+ * command with {@link CommandSpec}, and has a constructor that takes the {@link OfflineContext}.
  */
 interface OfflineCommand {
 

@@ -20,7 +20,7 @@ import sh.crit.e2d.launcher.internal.process.SystemService;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * What the commands of the program share: its streams, the other commands, and the choice of a
+ * The state that the CLI commands share: the streams, the other commands, and the choice of a
  * configuration.
  */
 final class OfflineContext {
@@ -28,7 +28,7 @@ final class OfflineContext {
   static final int SUCCESS = 0;
   static final int DEGRADED = 1;
 
-  /** In place of the name of a file. */
+  /** The file name that stands for standard input. */
   static final String STANDARD_INPUT = "-";
 
   private static final String PREFIX = "e2d: ";
@@ -62,7 +62,10 @@ final class OfflineContext {
     return catalog;
   }
 
-  /** What carries a command out in this program; empty if only the node does. */
+  /**
+   * Returns the implementation of a command in this process; empty if only the node runs the
+   * command.
+   */
   Optional<OfflineCommand> command(String name) throws E2dException {
     Optional<Declaration> declared = catalog().ofProgram(name);
     if (declared.isEmpty()) {
@@ -117,8 +120,8 @@ final class OfflineContext {
   }
 
   /**
-   * The file that root and the service's user always mean when they call the installed e2d without
-   * -c.
+   * The configuration file that is always used when root or the service's user calls the installed
+   * e2d without -c.
    */
   private Optional<Path> serviceFile() {
     if (!around.layout().home().equals(SystemService.HOME)) {

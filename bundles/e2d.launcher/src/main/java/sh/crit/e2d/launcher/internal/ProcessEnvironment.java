@@ -9,9 +9,9 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 /**
  * The environment of the process.
  *
- * @param layout of the called e2d process
- * @param directory the user's directory; the scripts change to e2d's own directory, where the
- *     shared class archive is valid
+ * @param layout the installation of the e2d that was called
+ * @param directory the user's working directory; the scripts change to e2d's own directory, where
+ *     the shared class archive is valid
  * @param environment the environment variables
  * @param in standard input
  * @param out standard output
@@ -29,7 +29,10 @@ public record ProcessEnvironment(
     boolean keyboard,
     boolean screen) {
 
-  /** The scripts check the terminal, because Java cannot distinguish the two streams. */
+  /**
+   * The scripts detect which streams are terminals, because Java cannot check standard input and
+   * output separately.
+   */
   private static final String TERMINALS = System.getProperty("e2d.terminals", "");
 
   /** The environment of this process. */

@@ -86,8 +86,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Whether only this user can run the node. A link is not followed, because another user may have
-   * made it.
+   * Whether only this user can run the node. Links are not followed, because another user may have
+   * created them.
    */
   private static boolean isOwn(NodeFiles files) {
     try {
@@ -136,7 +136,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** Empty for an invalid configuration, with which no node waits. */
+  /**
+   * Returns the data that the node waits for. Empty for an invalid configuration, because no node
+   * waits with one.
+   */
   private Optional<Awaited> awaitedData(Call call) {
     try {
       return context.node(context.choice(call)).read().location().awaited();
@@ -145,7 +148,7 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** Ends an endless answer when the next program of a pipe, such as head, has ended. */
+  /** Stops an endless answer when the next program in a pipe, such as head, has exited. */
   private static OutputStream untilUnread(PrintStream out) {
     return new FilterOutputStream(out) {
       @Override
@@ -158,7 +161,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     };
   }
 
-  /** This process writes the file, because the node has other rights and another directory. */
+  /**
+   * This process writes the report file, because the node has other permissions and another working
+   * directory.
+   */
   private int report(Call call) throws E2dException {
     ControlClient client = client(call, context.checker().files(context.choice(call)));
     ReportFile file =
@@ -182,7 +188,7 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
         files, timeout(call, context.catalog()), context.around().screen(), Call.Editor.NONE);
   }
 
-  /** Its argument is a path unless it is a version. */
+  /** Resolves the argument as a path, unless it is a version. */
   private int upgrade(Call call) throws E2dException {
     List<String> etcd =
         call.arguments().stream()
@@ -194,7 +200,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     return ask(new Call(call.name(), etcd, call.flags()));
   }
 
-  /** The command in the form for the running node, which has another working directory. */
+  /**
+   * Returns the words of the command for the running node, with absolute paths because the node has
+   * another working directory.
+   */
   List<String> words(Call call) throws E2dException {
     Declaration command = context.catalog().ofNode(call.name()).orElseThrow();
     List<String> name = List.of(call.name().split(" ", -1));
@@ -211,7 +220,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
             }
           });
     }
-    // The node repeats the file in the line that confirms a plan, which could reach another node.
+    // The node repeats the configuration file in the command line that confirms a plan. Without it,
+    // that command could reach another node.
     call.flag("--config")
         .filter(file -> takes(command, "--confirm") && !file.equals(OfflineContext.STANDARD_INPUT))
         .ifPresent(file -> flags.addAll(List.of("--config", file)));

@@ -27,8 +27,8 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Lets the running node show and check settings, or does that here if none uses the configuration.
- * This process writes the file in both cases, because the node may lack the right.
+ * Lets the running node show and check settings, or does so in this process if no node uses the
+ * configuration. This process writes the file in both cases, because the node may lack permission.
  */
 @CommandSpec(name = "config show")
 @CommandSpec(name = "config get")
@@ -58,8 +58,8 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Returns the exit code of the node's answer, or nothing if this process has to answer. The file
-   * can always be shown, but is not changed behind a node that cannot be reached.
+   * Returns the exit code of the node's answer, or empty if this process has to answer. The file
+   * can always be shown, but it is not changed while a running node is unreachable.
    */
   private OptionalInt ask(Call call, ConfigurationChoice choice, boolean changes)
       throws E2dException {
@@ -95,7 +95,10 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** Empty if a mistake hides the data directory; reading the file then tells of that. */
+  /**
+   * Empty if a configuration error hides the data directory. The error is reported when the file is
+   * read.
+   */
   private Optional<NodeFiles> files(ConfigurationChoice choice) {
     try {
       return Optional.of(context.checker().files(choice));

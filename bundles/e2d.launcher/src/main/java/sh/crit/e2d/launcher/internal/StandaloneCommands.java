@@ -63,7 +63,10 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
     return exitCode;
   }
 
-  /** The directory of a companion's etcd that a restore into the data directory would miss. */
+  /**
+   * Returns the separate WAL directory of a companion's etcd, which a restore into the data
+   * directory would miss.
+   */
   private Optional<Path> separateWal(ConfigurationChoice choice) {
     LoadResult result =
         new ConfigurationLoader(Set.of(), scheme -> true)
@@ -121,7 +124,10 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** A configuration stands for one cluster. An empty file says that it is not known for which. */
+  /**
+   * Passes on the record of the cluster that the configuration belongs to. An empty file means that
+   * the cluster is unknown.
+   */
   private void tellOwnCluster(ConfigurationChoice choice, NodeFiles to) throws E2dException {
     try {
       Files.write(to.companionHistory(), ownHistory(choice));

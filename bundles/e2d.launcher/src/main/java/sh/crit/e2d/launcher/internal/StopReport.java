@@ -7,10 +7,10 @@ import sh.crit.e2d.launcher.internal.node.Stopper.Stopped;
 final class StopReport {
   private StopReport() {}
 
-  /** The answer in JSON, with 0 for a process that did not run. */
+  /** The answer in JSON, with 0 for a process that was not running. */
   record Pids(String dataDir, long appliancePid, long etcdPid) {}
 
-  /** One line. */
+  /** Returns the one-line report of a stop. */
   static String of(Stopped stopped, NodeFiles files) {
     String etcd = etcd(stopped);
     if (stopped.appliance().isEmpty()) {
@@ -22,7 +22,9 @@ final class StopReport {
     return "stopped " + (etcd.isEmpty() ? e2d : etcd + " and " + e2d);
   }
 
-  /** The same for an e2d process that ended alone, while its etcd keeps serving. */
+  /**
+   * Returns the one-line report for an e2d process that has exited while its etcd keeps serving.
+   */
   static String ofDetached(Stopped ended, NodeFiles files) {
     String etcd = etcd(ended);
     String left =

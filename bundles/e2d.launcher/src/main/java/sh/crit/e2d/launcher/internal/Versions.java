@@ -17,10 +17,10 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 /**
  * The versions in use.
  *
- * @param e2d of e2d
- * @param java of the running JVM
- * @param etcd the one of {@code etcds} that new clusters get
- * @param etcds of the etcds that come with e2d, the oldest first
+ * @param e2d the version of e2d
+ * @param java the version of the running JVM
+ * @param etcd the entry of {@code etcds} that new clusters get
+ * @param etcds the versions of the bundled etcd binaries, oldest first
  */
 record Versions(String e2d, String java, String etcd, List<String> etcds) {
   private static final Pattern ETCD = Pattern.compile("etcd Version: (\\S+)");

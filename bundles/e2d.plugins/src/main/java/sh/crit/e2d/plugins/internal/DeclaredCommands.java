@@ -13,14 +13,14 @@ import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 
 /**
- * Tells what has become of the commands that plugins declare.
+ * Reports which of the commands that plugins declare were accepted.
  *
- * @param refused those that the shell leaves out
+ * @param refused the commands that the shell leaves out
  */
 record DeclaredCommands(List<Declaration> refused) {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredCommands.class);
 
-  /** Judges the commands of the bundles that are installed now. */
+  /** Checks the commands of the currently installed bundles. */
   static DeclaredCommands of(BundleContext context) {
     List<Declaration> all = new ArrayList<>();
     Stream.of(context.getBundles()).forEach(bundle -> all.addAll(declaredBy(bundle)));

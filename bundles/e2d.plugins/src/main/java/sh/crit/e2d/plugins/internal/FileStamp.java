@@ -39,13 +39,13 @@ record FileStamp(long size, Instant modified, String key, String problem) {
     return open.isEmpty() ? "" : "is not accepted: " + open;
   }
 
-  /** The time of the last change, which cannot be set by hand; empty where there is none. */
+  /** The file's ctime, which cannot be set by hand; empty if the file system has none. */
   private static Object changed(Path file) throws IOException {
     boolean told = file.getFileSystem().supportedFileAttributeViews().contains("unix");
     return told ? Files.getAttribute(file, "unix:ctime") : "";
   }
 
-  /** Whether its last change is longer ago than this. */
+  /** Whether the file was last modified more than this time ago. */
   boolean olderThan(Duration time, Instant now) {
     return modified.plus(time).isBefore(now);
   }

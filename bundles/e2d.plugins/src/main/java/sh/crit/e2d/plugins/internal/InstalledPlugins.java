@@ -51,7 +51,7 @@ final class InstalledPlugins {
     return byFile.values();
   }
 
-  /** Whether one of the bundles was changed by anybody else. */
+  /** Whether other code has changed one of the bundles. */
   boolean isModified() {
     return installed.values().stream().anyMatch(each -> each.deployment().isModified());
   }
@@ -66,8 +66,9 @@ final class InstalledPlugins {
   /**
    * Installs, replaces and removes bundles until they match the files, as far as possible.
    *
-   * @param allowed whether an installed bundle may stay. It gets the copy of the jar, because the
-   *     file may have been replaced by one that is refused, and then the old bundle keeps running
+   * @param allowed tests whether an installed bundle may stay. It receives the copy of the jar,
+   *     because the file may have been replaced by a refused one, in which case the old bundle
+   *     keeps running
    */
   void apply(Map<String, PluginFile> entries, Predicate<Path> allowed) {
     removeModified(entries);
@@ -82,7 +83,10 @@ final class InstalledPlugins {
     byFile.keySet().removeIf(file -> !entries.containsKey(file));
   }
 
-  /** Of two files with the same symbolic name the higher version wins, in any order. */
+  /**
+   * Sorts by descending version, so that of two files with the same symbolic name the higher
+   * version always wins.
+   */
   private static Stream<PluginFile> newestFirst(Map<String, PluginFile> entries) {
     return entries.values().stream()
         .sorted(
@@ -144,7 +148,7 @@ final class InstalledPlugins {
     return entry.accepted().filter(a -> a.identity().symbolicName().equals(name)).isPresent();
   }
 
-  /** Returns whether a bundle was installed, which others may have waited for. */
+  /** Returns whether a bundle was installed, because other plugins may have been waiting for it. */
   private boolean apply(PluginFile entry) {
     if (entry.accepted().isEmpty()) {
       reportRefusal(entry);
@@ -191,7 +195,10 @@ final class InstalledPlugins {
     return identity.version().compareTo(inForce) > 0;
   }
 
-  /** Two bundles may not provide the same, because it would be open which one is used. */
+  /**
+   * Two bundles must not provide the same configuration value, because it would be undefined which
+   * of them is used.
+   */
   private Optional<String> conflict(BundleIdentity identity) {
     return deployer
         .conflict(identity)

@@ -7,14 +7,14 @@ import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.deploy.Deployment;
 
 /**
- * A file of {@code plugins/} and its state.
+ * A file in {@code plugins/} and its state.
  *
- * @param file its name
- * @param identity name and version of the bundle, if they are known
- * @param state its state
- * @param reason the reason for the state, one line that continues after the name of the file
- * @param since when it got that state
- * @param deployment the bundle that was made from it, if there is one
+ * @param file the file's name
+ * @param identity the name and version of the bundle, if they are known
+ * @param state the plugin's state
+ * @param reason the reason for the state, as one line that follows the file name in a message
+ * @param since when the plugin entered that state
+ * @param deployment the bundle that was installed from the file, if there is one
  */
 record Plugin(
     String file,

@@ -27,12 +27,12 @@ final class PluginDirectory {
     return path.resolve(name);
   }
 
-  /** Why it could not be listed the last time. Any thread. */
+  /** Why the last listing of the directory failed. Any thread. */
   Optional<String> problem() {
     return problem;
   }
 
-  /** Its jars by name; empty if it cannot be listed. */
+  /** Returns the jars by name; empty if the directory cannot be listed. */
   Optional<Map<String, FileStamp>> list() {
     if (!there && !Files.isDirectory(path)) {
       return Optional.of(Map.of());
@@ -41,7 +41,7 @@ final class PluginDirectory {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
       for (Path file : files) {
         String name = file.getFileName().toString();
-        // rsync and others write to a name with a dot until the copy is complete.
+        // rsync and other tools write to a name with a leading dot until the copy is complete.
         if (name.endsWith(".jar") && !name.startsWith(".")) {
           found.put(name, FileStamp.of(file));
         }

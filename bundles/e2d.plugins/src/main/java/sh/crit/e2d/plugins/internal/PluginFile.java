@@ -11,7 +11,7 @@ import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.check.CheckResult;
 import sh.crit.e2d.plugins.internal.deploy.BundleContent;
 
-/** What the reconciler knows about one file. Used by its thread only. */
+/** What the reconciler knows about one file. Used by the reconciler's thread only. */
 final class PluginFile {
   private static final Logger LOG = LoggerFactory.getLogger(PluginFile.class);
 
@@ -54,7 +54,7 @@ final class PluginFile {
     return checked;
   }
 
-  /** Has the file checked again. */
+  /** Marks the file to be checked again. */
   void recheck() {
     checked = false;
   }
@@ -64,7 +64,8 @@ final class PluginFile {
     boolean same = result.equals(Optional.of(now)) && !failed;
     result = Optional.of(now);
     failed = false;
-    // A file that could not be read is tried again: permissions change without a change of it.
+    // An unreadable file is checked again, because its permissions can change while the file itself
+    // does not.
     checked = !(now instanceof CheckResult.Refused refused && refused.digest().isEmpty());
     return !same;
   }
@@ -92,7 +93,7 @@ final class PluginFile {
         .map(a -> new BundleContent(a.copy(), a.identity().version().toString(), a.digest()));
   }
 
-  /** Whether it waits for something that another plugin may provide. */
+  /** Whether the plugin waits for something that another plugin may provide. */
   boolean isWaiting() {
     return last.filter(p -> p.state() == State.WAITING).isPresent();
   }
@@ -102,13 +103,13 @@ final class PluginFile {
     return failed;
   }
 
-  /** Records that its content does not work. */
+  /** Records that the file's content does not work. */
   void refuse(String reason) {
     failed = true;
     report(State.REFUSED, reason);
   }
 
-  /** Records that it may still be written to, which is not worth a warning. */
+  /** Records that the file may still be being written, without logging a warning. */
   void waitForEnd() {
     last =
         Optional.of(

@@ -20,13 +20,14 @@ import sh.crit.e2d.plugins.internal.check.Signers;
 import sh.crit.e2d.plugins.internal.deploy.BundleContent;
 
 /**
- * Installs and removes bundles so that they match the files. A file counts once it was the same in
- * two runs, so that no half copy is read; an invalid file never affects bundles that are active.
+ * Installs and removes bundles so that they match the files. A file is processed only once it is
+ * unchanged between two runs, so that no partial copy is read. An invalid file never affects active
+ * bundles.
  */
 final class PluginReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(PluginReconciler.class);
 
-  /** In the first run, a file counts at once if its last change is longer ago than this. */
+  /** In the first run, a file is processed at once if it has been unchanged for this long. */
   private static final Duration UNCHANGED = Duration.ofSeconds(3);
 
   private final PluginDirectory directory;
@@ -40,7 +41,7 @@ final class PluginReconciler {
   private volatile List<Plugin> plugins = List.of();
 
   /**
-   * @param signers whose signatures plugins need; empty if they need none
+   * @param signers the signers whose signature plugins need; empty if no signature is needed
    */
   PluginReconciler(
       PluginDirectory directory,
@@ -65,7 +66,7 @@ final class PluginReconciler {
     return files.isEmpty();
   }
 
-  /** Has the next run check all files again. Any thread. */
+  /** Makes the next run check all files again. Any thread. */
   void recheckAll() {
     recheck = true;
   }
@@ -93,7 +94,10 @@ final class PluginReconciler {
     plugins = states();
   }
 
-  /** By the current signers; a copy that cannot be read at the moment stays allowed. */
+  /**
+   * Whether the current signers allow a copy. A copy that cannot be read at the moment stays
+   * allowed.
+   */
   private boolean isAllowed(Path copy) {
     return !(jarCheck.check(copy, signers.get()) instanceof CheckResult.Refused refused
         && refused.digest().isPresent());
@@ -123,7 +127,10 @@ final class PluginReconciler {
     return List.copyOf(all);
   }
 
-  /** A file that is missing once may just be in the process of being replaced. */
+  /**
+   * Removes the files that were missing in two runs. A file that is missing once may just be being
+   * replaced.
+   */
   private boolean removeMissing(Map<String, FileStamp> found) {
     List<String> gone =
         files.values().stream()
@@ -149,7 +156,8 @@ final class PluginReconciler {
       return entry.checked(CheckResult.Refused.unread(stamp.problem()));
     }
     if (!complete) {
-      // Only for a new file: one that is active keeps its state until the check is done.
+      // Only a new file is reported as incomplete. An active plugin keeps its state until the check
+      // is done.
       if (entry.last().isEmpty()) {
         entry.waitForEnd();
       }

@@ -29,10 +29,10 @@ import sh.crit.e2d.plugins.internal.deploy.ExitRecord;
 public final class PluginsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginsService.class);
 
-  /** Each plugin of a run may take its time to start or to stop. */
+  /** Long, because each plugin in a run may be slow to start or stop. */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
-  /** A plugin that takes longer must not delay the start of etcd. */
+  /** How long the start waits for plugins. A slower plugin must not delay the start of etcd. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
   private static final String EXITS = "plugin.exits";
@@ -48,11 +48,13 @@ public final class PluginsService implements AutoCloseable {
   /**
    * Creates the service; {@link #start} starts it.
    *
-   * @param context of a bundle with a data area
+   * @param context the context of a bundle with a data area
    * @param plugins the directory, which may be missing
-   * @param signers the file with the certificates of permitted signers; empty: no signature needed
-   * @param trials the file that tells the next process which plugin was being started when this one
-   *     ended; beside it is the one for plugins that called {@code System.exit}
+   * @param signers the file with the certificates of permitted signers; empty if no signature is
+   *     needed
+   * @param trials the file that records for the next process which plugin was starting when this
+   *     process exited; the record of plugins that called {@code System.exit} is in the same
+   *     directory
    */
   public PluginsService(BundleContext context, Path plugins, Optional<Path> signers, Path trials) {
     this(context, plugins, signers, trials, DeployTimeouts.USUAL);
@@ -84,7 +86,7 @@ public final class PluginsService implements AutoCloseable {
   /**
    * Starts the service; returns after the first run, or when that takes too long.
    *
-   * @param interval between two runs; three times as long while there are no plugins
+   * @param interval the time between two runs; tripled while there are no plugins
    */
   public void start(Duration interval) {
     loop.start(

@@ -23,7 +23,10 @@ final class UnsatisfiedComponents {
     this.context = context;
   }
 
-  /** One line; empty if the bundle provides a service and no component has failed. */
+  /**
+   * Returns the reason in one line; empty if the bundle provides a service and no component has
+   * failed.
+   */
   Optional<String> of(Bundle bundle) {
     boolean offers = offers(bundle);
     List<String> reasons = reasons(bundle, offers);
@@ -44,7 +47,7 @@ final class UnsatisfiedComponents {
     List<String> reasons = new ArrayList<>();
     if (reference != null) {
       ServiceComponentRuntime runtime = context.getService(reference);
-      // It may have been unregistered in between, for example when e2d stops.
+      // The service may have been unregistered in the meantime, for example when e2d stops.
       if (runtime != null) {
         runtime
             .getComponentDescriptionDTOs(bundle)
@@ -99,7 +102,10 @@ final class UnsatisfiedComponents {
     };
   }
 
-  /** The innermost cause of a stack trace: the outer ones are about calls of the runtime. */
+  /**
+   * Returns the innermost cause of a stack trace. The outer causes only describe calls by the
+   * runtime.
+   */
   private static String cause(String trace) {
     return trace
         .lines()

@@ -50,7 +50,8 @@ public final class BundleCommand implements Command {
             call.path(call.value("--passphrase-file")),
             call.progress());
     try {
-      // Each node may keep its backups on its own disk.
+      // Report newer backups on other nodes, because each node may keep its backups on its own
+      // disk.
       nodeService.newerBackups(made.backup()).forEach(call.progress());
     } catch (E2dException e) {
       LOG.debug("the other nodes were not asked for newer backups", e);

@@ -21,7 +21,7 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
 
-/** A file that gets its name when it is complete and was read back. */
+/** A bundle file that gets its final name only when it is complete and has been read back. */
 final class BundleFile implements BundleTarget {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFile.class);
 
@@ -31,7 +31,7 @@ final class BundleFile implements BundleTarget {
     this.file = file;
   }
 
-  /** Refuses at once what would fail in the end. */
+  /** Refuses up front a path that would make the write fail at the end. */
   static BundleFile at(Path file) throws E2dException {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw exists(file);
@@ -82,7 +82,10 @@ final class BundleFile implements BundleTarget {
     }
   }
 
-  /** A link never replaces a file. The file systems of USB sticks have no links. */
+  /**
+   * Uses a hard link, which never replaces a file. Falls back to a move, because the file systems
+   * of USB sticks have no links.
+   */
   private void name(Path part) throws IOException {
     try {
       Files.createLink(file, part);

@@ -25,8 +25,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * The bundles of one cluster at {@code bundle.url}. Those of other clusters are never counted or
- * deleted: after a loss they are all that is left of the previous one.
+ * The bundles of one cluster at {@code bundle.url}. Bundles of other clusters are never counted or
+ * deleted, because after a loss they are all that is left of the previous cluster.
  */
 final class BundleFolder implements BundleTarget, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFolder.class);
@@ -61,7 +61,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
                     ErrorCode.BAD_USAGE,
                     "bundle.url",
                     "specify the FILE to write, or set bundle.url"));
-    // The settings of an S3 server follow the path.
+    // Insert the name before the query, which holds the settings of an S3 server.
     String object = url.replaceFirst("/?(\\?|$)", "/" + NAME + "$1");
     try {
       return new BundleFolder(stores.open(object), clusterId, settings.keep());
@@ -70,7 +70,10 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
     }
   }
 
-  /** When the newest bundle was made. One from the future, by a wrong clock, does not count. */
+  /**
+   * When the newest bundle was made. A bundle that a wrong clock has dated in the future is
+   * ignored.
+   */
   Optional<Instant> newest(Instant now) throws E2dException {
     return names().stream()
         .map(BundleFolder::time)
@@ -127,7 +130,10 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
     return new Written(store.url(name), stored.size());
   }
 
-  /** Also after a cancellation, which would end the store's request at once. */
+  /**
+   * Deletes an unverified bundle, even after a cancellation. The interrupt is cleared first,
+   * because it would abort the store's request at once.
+   */
   private void giveUp(String name) {
     boolean interrupted = Thread.interrupted();
     try {

@@ -40,7 +40,7 @@ final class BundleMaker implements RecoveryBundles {
   private final ReentrantLock turn = new ReentrantLock();
 
   /**
-   * Deletes what a killed node has left.
+   * Deletes any files that a killed node has left behind.
    *
    * @param work a directory that exists only while a bundle is made
    */

@@ -30,7 +30,7 @@ public final class BundleReader implements RecoveryFiles {
   private static final int MAX_SMALL = 12;
   private static final int BUFFER = 1 << 16;
 
-  /** A part of a name: it neither hides a file nor leaves the directory. */
+  /** A valid path segment: it neither hides a file nor leaves the directory. */
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]*");
 
   @Override

@@ -15,8 +15,8 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Makes a bundle on the leader's node when the newest one in the store is an interval old, whoever
- * made that. One thread calls {@link #tick}; any reads the warnings.
+ * Makes a bundle on the leader's node when the newest bundle in the store is one interval old, no
+ * matter which node made it. One thread calls {@link #tick}; any thread may read the warnings.
  *
  * <p>A fenced cluster makes no bundle.
  */
@@ -33,7 +33,7 @@ final class BundleSchedule implements WarningSource {
   private int failures;
   private volatile String failure = "";
 
-  /** When the bundle that is due last made progress; null if this node makes none. */
+  /** When the scheduled bundle last made progress; null if this node is not making one. */
   private volatile Instant working;
 
   BundleSchedule(
@@ -62,14 +62,14 @@ final class BundleSchedule implements WarningSource {
     } catch (E2dException e) {
       failed(e.getMessage(), e);
     } catch (RuntimeException | LinkageError | VirtualMachineError e) {
-      // Storage plugins are called here; what they throw must not end the schedule.
+      // Storage plugins are called here, and their exceptions must not stop the schedule.
       failed(JavaInstallation.describe(e), e);
     } finally {
       working = null;
     }
   }
 
-  /** The time of the newest bundle, after one that is due was made. */
+  /** Makes a bundle if one is due, and returns the time of the newest bundle. */
   private Instant newest(BundleSources.Maker node, Instant now) throws E2dException {
     try (BundleFolder folder = BundleFolder.open(sources::open, settings, node.clusterId())) {
       Optional<Instant> newest =

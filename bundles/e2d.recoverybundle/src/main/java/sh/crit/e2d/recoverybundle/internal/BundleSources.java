@@ -8,7 +8,7 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.storage.Store;
 
-/** What a bundle is made of. Any thread; the services behind it come and go. */
+/** The sources of a bundle's content. Thread-safe. The underlying services may come and go. */
 interface BundleSources {
   /**
    * The node that makes a bundle.
@@ -29,7 +29,7 @@ interface BundleSources {
 
   EffectiveConfiguration.Export configuration() throws E2dException;
 
-  /** Makes the store of backups hold all acknowledged writes, and returns its newest state. */
+  /** Ensures that the backup store has all acknowledged writes, and returns its newest state. */
   Snapshots.Target newest(Consumer<String> progress) throws E2dException;
 
   /** Copies the newest backup and its changes. */

@@ -14,7 +14,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarUtils;
 import sh.crit.e2d.api.error.E2dException;
 
-/** The tar archive in a bundle: regular files, for their owner alone. */
+/** The tar archive in a bundle. It contains only regular files, accessible only to their owner. */
 final class BundleTar {
   private static final int OWNER_ONLY = 0600;
 
@@ -36,7 +36,10 @@ final class BundleTar {
     return entry;
   }
 
-  /** Reads an archive. By itself the library ignores checksums, and does not miss the end. */
+  /**
+   * Reads an archive strictly. On its own, the library ignores checksums and does not notice a
+   * missing end marker.
+   */
   static final class Entries extends TarArchiveInputStream {
     Entries(InputStream in) {
       super(in, US_ASCII.name());
@@ -45,7 +48,7 @@ final class BundleTar {
     /**
      * Moves to the next entry; empty at the end of the archive.
      *
-     * @throws E2dException if neither follows
+     * @throws E2dException if neither an entry nor the end marker follows
      */
     Optional<TarArchiveEntry> next(String source) throws IOException, E2dException {
       try {
@@ -62,7 +65,7 @@ final class BundleTar {
           || (header != null && (isEOFRecord(header) || TarUtils.verifyCheckSum(header)))) {
         return header;
       }
-      // The library throws the same for a checksum that is no number.
+      // The library throws the same exception for a checksum that is not a number.
       throw new IllegalArgumentException("not a tar header");
     }
   }

@@ -107,7 +107,8 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   }
 
   /**
-   * Without the published object, which is a second copy of the backup, and the store's own files.
+   * Lists the files to archive. Leaves out the published object, which is a second copy of the
+   * backup, and the store's own files.
    */
   private List<Path> objects() throws IOException {
     try (Stream<Path> all = Files.walk(store)) {
@@ -122,7 +123,8 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   }
 
   /**
-   * Makes a file in that directory leave space for etcd, on whose disk the copy of the store is.
+   * Wraps the stream of a file in this directory so that it leaves free space for etcd. The copy of
+   * the store is on etcd's disk.
    */
   OutputStream sparing(Path directory, OutputStream file) {
     DiskReserve reserve = DiskReserve.of(directory, description().databaseSize());

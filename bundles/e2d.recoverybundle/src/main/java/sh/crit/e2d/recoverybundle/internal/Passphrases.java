@@ -12,7 +12,7 @@ import sh.crit.e2d.common.files.SavedText;
 
 /** Reads passphrases from files as editors save them. */
 final class Passphrases {
-  /** Whoever has a bundle can try passphrases without a limit. */
+  /** The minimum length, because anyone who has a bundle can try passphrases without limit. */
   private static final int MIN = 12;
 
   private static final int LARGEST_FILE = 4096;
@@ -34,7 +34,10 @@ final class Passphrases {
     }
   }
 
-  /** For a new bundle. A pipe or terminal would be the node's, not the operator's. */
+  /**
+   * Reads the passphrase for a new bundle. Pipes and terminals are refused, because they would be
+   * the node's and not the operator's.
+   */
   static String readStrong(Path file) throws E2dException {
     if (Files.exists(file)
         && (!Files.isRegularFile(file)

@@ -24,20 +24,20 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * OpenPGP encryption by a passphrase, in the form that every version of GnuPG reads. Ciphers and
- * digests are Java's own, which use the CPU's instructions.
+ * OpenPGP encryption with a passphrase, in the form that every version of GnuPG reads. Ciphers and
+ * digests are Java's own, which use hardware acceleration.
  */
 final class PgpEnvelope {
   private static final int BUFFER = 1 << 16;
 
-  /** The largest count of OpenPGP: the key is a digest of 65 MB. */
+  /** The highest iteration count of OpenPGP: the key is derived by hashing 65 MB. */
   private static final int KEY_ITERATIONS = 0xff;
 
   private static final int BEGINNING = 5;
 
   private PgpEnvelope() {}
 
-  /** Writes what is encrypted. */
+  /** Writes the plaintext to be encrypted. */
   interface Plaintext {
     void writeTo(OutputStream out) throws IOException;
   }
@@ -67,14 +67,15 @@ final class PgpEnvelope {
     } catch (PGPException e) {
       throw new IOException("cannot encrypt: " + e.getMessage(), e);
     }
-    // Only after success: what has failed must not get a valid end.
+    // Close only after success, because a failed bundle must not get a valid end.
     literal.close();
     cipher.close();
     buffered.flush();
   }
 
   /**
-   * Decrypts and authenticates. What the reader finds wrong is reported only if it is no damage.
+   * Decrypts and authenticates. A format error from the reader is reported only if the data is
+   * authentic, and not merely damaged.
    *
    * @param source the name in messages
    * @throws IOException if the stream has failed
@@ -125,7 +126,7 @@ final class PgpEnvelope {
     return read;
   }
 
-  /** Accepts a passphrase packet of version 4 whose derivation of the key needs no memory. */
+  /** Accepts only a version 4 passphrase packet whose key derivation is not memory-intensive. */
   private static void requireEnvelope(InputStream in, String source)
       throws IOException, E2dException {
     in.mark(BEGINNING);
@@ -172,7 +173,10 @@ final class PgpEnvelope {
     }
   }
 
-  /** Tells a failure of the disk or the network from damage. Only a buffer reads it. */
+  /**
+   * Records I/O failures, to distinguish a disk or network failure from damage. Only a buffered
+   * stream reads from it.
+   */
   private static final class Watched extends FilterInputStream {
     private IOException failure;
 
@@ -190,7 +194,10 @@ final class PgpEnvelope {
       }
     }
 
-    /** A channel's stream would ask a pipe for its position. */
+    /**
+     * Does not delegate, because a channel's stream would ask for its position, which a pipe does
+     * not have.
+     */
     @Override
     public int available() {
       return 0;

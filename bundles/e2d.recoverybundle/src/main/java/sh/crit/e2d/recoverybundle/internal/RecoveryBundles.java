@@ -14,15 +14,15 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
  */
 public interface RecoveryBundles {
   /**
-   * A recovery bundle that was read back.
+   * A recovery bundle that was written and read back.
    *
-   * @param url where it is
-   * @param size its bytes
-   * @param time when it was made, ISO-8601 in UTC
+   * @param url the bundle's location
+   * @param size the size in bytes
+   * @param time when the bundle was made, ISO-8601 in UTC
    * @param backup the id of the backup in it
-   * @param backupTime when that was made, ISO-8601 in UTC
-   * @param revision the revision that it reaches at least, with the changes; 0 if it is not known
-   * @param passphraseFile the file whose passphrase opens it
+   * @param backupTime when that backup was made, ISO-8601 in UTC
+   * @param revision the revision that the bundle reaches at least, with the changes; 0 if unknown
+   * @param passphraseFile the file whose passphrase opens the bundle
    */
   record Made(
       String url,
@@ -34,10 +34,10 @@ public interface RecoveryBundles {
       String passphraseFile) {}
 
   /**
-   * Makes one. Nothing is overwritten, and nothing is left after a failure.
+   * Makes a bundle. Nothing is overwritten, and nothing is left after a failure.
    *
-   * @param file absolute; empty for a new object at {@code bundle.url}
-   * @param passphraseFile absolute; empty for {@code bundle.passphraseFile}
+   * @param file an absolute path; empty for a new object at {@code bundle.url}
+   * @param passphraseFile an absolute path; empty for {@code bundle.passphraseFile}
    */
   Made make(Optional<Path> file, Optional<Path> passphraseFile, Consumer<String> progress)
       throws E2dException;

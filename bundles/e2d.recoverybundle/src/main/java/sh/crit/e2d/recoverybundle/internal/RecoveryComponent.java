@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Offers bundles to the commands, and has a thread only while they are scheduled. */
+/** Provides recovery bundles to the commands. Has a thread only while bundles are scheduled. */
 @Component(
     immediate = true,
     configurationPid = "sh.crit.e2d.recovery",

@@ -23,7 +23,10 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Looks services up when they are needed, so that a node without bundles holds none. */
+/**
+ * Looks up services when they are needed, so that a node that makes no recovery bundles holds no
+ * services.
+ */
 record ServiceSources(BundleContext context) implements BundleSources {
   private <T> Optional<T> find(Class<T> type) {
     return Optional.ofNullable(context.getServiceReference(type)).map(context::getService);

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.json.ConsoleLog;
 
-/** Lets through what is known to be harmless in etcd's log and in its stack dumps. */
+/** Keeps only the parts of etcd's log and stack dumps that are known to be harmless. */
 final class EtcdLogFilter {
-  /** The fields whose text is kept. Numbers and switches are kept in all fields. */
+  /** The fields whose text is kept. Numbers and booleans are kept in all fields. */
   private static final Pattern OPEN_FIELD =
       Pattern.compile(
           "level|ts|logger|caller|msg|error|reason|signal|alarm|status|from|to|remote|remote-addr"

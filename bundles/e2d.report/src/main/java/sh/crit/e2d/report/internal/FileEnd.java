@@ -19,14 +19,14 @@ record FileEnd(Path path, int length, LineFilter filter) {
   private static final int WINDOW = 256 << 10;
 
   /**
-   * Reads whole lines from a position on. A filter never gets a part of a line, whatever position
-   * is asked for, because it could take the middle of a value for an entry.
+   * Reads whole lines, starting at a position. The filter never gets a partial line, whatever
+   * position is requested, because it could mistake the middle of a value for an entry.
    */
   ReportPiece read(long position, Redactor redactor) throws IOException {
     try (FileChannel file = FileChannel.open(path)) {
       long size = file.size();
       long start = Math.min(size, Math.max(Math.max(0, position), size - length));
-      // The byte before the start tells whether a line begins there.
+      // The byte before the start shows whether a line begins there.
       long base = Math.max(0, start - 1);
       byte[] bytes = Channels.newInputStream(file.position(base)).readNBytes(WINDOW);
       for (int window = bytes.length; ; window /= 2) {

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
-/** Finds the values of the environment, and the withheld ones of the configuration, in any text. */
+/**
+ * Finds the values of environment variables, and the withheld values of the configuration, in any
+ * text.
+ */
 final class KnownSecrets {
   private static final Pattern OPEN_VARIABLE =
       Pattern.compile(
@@ -22,10 +25,15 @@ final class KnownSecrets {
   private static final Pattern SECRET_NAME =
       Pattern.compile("(?i)secret|token|pass|credential|key$");
 
-  /** Shorter values, such as "true" and "etcd", count only if their name calls them secret. */
+  /**
+   * Shorter values, such as "true" and "etcd", are hidden only if their name indicates a secret.
+   */
   private static final int DISTINCT = 8;
 
-  /** A message may repeat only one argument of a command, or one segment of a URL. */
+  /**
+   * Pieces of a value are hidden too, because a message may repeat only one argument of a command,
+   * or one segment of a URL.
+   */
   private static final Pattern PIECE = Pattern.compile("[\\p{L}\\w+%-]{" + DISTINCT + ",}");
 
   private static final Pattern ORDINARY_WORD = Pattern.compile("[A-Za-z][a-z]{0,10}");

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
-/** Makes the lines of one kind of file fit for strangers. */
+/** Redacts the lines of one kind of file, so that they can be shared with outsiders. */
 @FunctionalInterface
 interface LineFilter {
   Stream<String> filter(Stream<String> lines, Redactor redactor);
@@ -30,7 +30,7 @@ interface LineFilter {
         line -> label.matcher(line).replaceAll(value -> '"' + kept.apply(value.group(1)) + '"'));
   }
 
-  /** The line as an object of JSON; empty if it is none. */
+  /** Parses the line as a JSON object; empty if it is not one. */
   static Optional<JsonObject> object(String line) {
     try {
       return line.startsWith("{")

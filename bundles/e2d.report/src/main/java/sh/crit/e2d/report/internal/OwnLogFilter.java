@@ -9,14 +9,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lets through the entries of e2d's log that e2d has worded. Of those of plugins, libraries and
- * e2db, only the time, the level, the logger and the stack remain.
+ * Keeps the entries of e2d's log whose text e2d wrote itself. For entries of plugins, libraries and
+ * e2db, only the time, the level, the logger and the stack trace remain.
  */
 final class OwnLogFilter {
   private static final Pattern ENTRY =
       Pattern.compile("(?s)(\\d{4}-[\\d:.TZ+-]+ ([A-Z]+) +)(\\[.*?\\] )([\\w.$-]+) - (.*)");
 
-  /** The log shortens the names of packages. That of e2db is {@code sh.crit.e2d.db.internal}. */
+  /**
+   * The loggers whose messages are kept. The log abbreviates package names. The package of e2db is
+   * {@code sh.crit.e2d.db.internal}.
+   */
   private static final Pattern OPEN_LOGGER =
       Pattern.compile(
           "sh?\\.c(rit)?\\.e(2d)?\\.(?!db\\.|d\\.[is])|o(rg)?\\.(jgroups|j\\.p(rotocols)?)\\.");
@@ -28,7 +31,9 @@ final class OwnLogFilter {
       Pattern.compile(
           "(\t*(?:Caused by: |Suppressed: )?([a-z]+\\.[\\w.$]+(?:Exception|Error)))(?:: (.*))?");
 
-  /** Other exceptions, such as those of parsers, repeat their input. */
+  /**
+   * The exceptions whose messages are kept. Others, such as those of parsers, repeat their input.
+   */
   private static final Pattern OPEN_EXCEPTION =
       Pattern.compile(
           "sh\\.crit\\.e2d\\.api\\.|java\\.nio\\.|javax\\.net\\.|java\\.net\\.(Connect|Socket|Bind)"

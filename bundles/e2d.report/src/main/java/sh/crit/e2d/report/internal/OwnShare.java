@@ -37,12 +37,12 @@ import sh.crit.e2d.internal.runtime.RecentLog;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * The files that this node gives to a report. They are redacted here, so nothing else leaves the
- * node, and nothing is kept between two questions. Any thread.
+ * The files that this node contributes to a report. They are redacted here, so only redacted
+ * content leaves the node. No state is kept between requests. Thread-safe.
  *
- * <p>A node gives the last 256 KiB that it has logged, its own entries in the last 4 MiB of its log
- * files, the last 2 MiB of etcd's log, and the last 1 MiB of the two logs before that and of the
- * newest stack dump.
+ * <p>A node contributes the last 256 KiB that it has logged, its own entries in the last 4 MiB of
+ * its log files, the last 2 MiB of etcd's log, and the last 1 MiB of the two previous logs and of
+ * the newest stack dump.
  */
 final class OwnShare implements AutoCloseable {
   /** The name under which a node lists its files, so that later versions can add some. */
@@ -57,7 +57,10 @@ final class OwnShare implements AutoCloseable {
   private final Map<String, Content> live = new LinkedHashMap<>();
   private final Map<String, FileEnd> stored = new LinkedHashMap<>();
 
-  /** A disk that hangs holds one thread, and keeps back only the files that are on it. */
+  /**
+   * A separate worker for files on disk, so that a hanging disk blocks one thread and only those
+   * files.
+   */
   private final ExecutorService disk = worker();
 
   private final ExecutorService others = worker();
@@ -128,9 +131,9 @@ final class OwnShare implements AutoCloseable {
   }
 
   /**
-   * A piece of a file.
+   * Reads a piece of a file.
    *
-   * @param position 0, or what the piece before it has named
+   * @param position 0, or the next position from the previous piece
    * @throws E2dException with a message that is redacted too
    */
   ReportPiece read(String file, long position) throws E2dException {
@@ -206,7 +209,9 @@ final class OwnShare implements AutoCloseable {
     return facts;
   }
 
-  /** The reason may be an exception of the plugin, with its settings. */
+  /**
+   * Hides the reason, because it may be an exception from the plugin that contains its settings.
+   */
   private static PluginView withoutReason(PluginView plugin) {
     String reason = plugin.reason().isEmpty() ? "" : KeyNames.HIDDEN;
     return new PluginView(

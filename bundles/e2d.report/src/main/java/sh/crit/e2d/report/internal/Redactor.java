@@ -17,9 +17,9 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
- * Takes out of a sentence of e2d or etcd what its author has not worded. Most rules go by form,
- * because a sentence may come from another node, an earlier version or a previous configuration,
- * whose secrets this node does not know.
+ * Removes from a message of e2d or etcd all text that is not the message's own wording. Most rules
+ * match by pattern, because a message may come from another node, an earlier version or a previous
+ * configuration, whose secrets this node does not know.
  */
 final class Redactor {
   private static final int MAX = 4000;
@@ -29,7 +29,9 @@ final class Redactor {
       "runtime error: [a-z ]+|assertion failed|invalid page type|page \\d+ already freed"
           + "|freepages: failed to get all reachable pages|tocommit\\(\\d+\\) is out of range";
 
-  /** Nothing shows where the words of another program end, so the rest of the sentence goes. */
+  /**
+   * The rest of the message is hidden, because nothing marks where text from another program ends.
+   */
   private static final List<Rule> FOREIGN_WORDS =
       List.of(
           Rule.of(
@@ -37,9 +39,9 @@ final class Redactor {
               HIDDEN),
           Rule.of("(panic: (?:" + KNOWN_PANIC + ")?+).+", "$1" + HIDDEN),
           Rule.of("((?:[a-z]Key|\\bkey|\\bvalue)[:=]).+", "$1" + HIDDEN),
-          // This is the output of the command for alerts.
+          // Hides the output of the alert command.
           Rule.of("(ended with \\d+: ).*", "$1" + HIDDEN),
-          // A complaint about a line of a file repeats what is written there.
+          // An error about a line of a file repeats the content of that line.
           Rule.of("((?<![\\w:/.-])(?:[/«]\\S+|standard input):\\d+: ).*", "$1" + HIDDEN));
 
   private static final Pattern REJECTED =
@@ -57,7 +59,7 @@ final class Redactor {
       Pattern.compile(
           "(?<!\\p{Alnum})(?=\\p{Alpha}*+\\d)(?=\\d*+\\p{Alpha})(?!\\d{8}T)\\p{Alnum}{20,}");
 
-  /** The name of a bootstrap begins with the token that its cluster had then. */
+  /** The name of a bootstrap begins with the token that the cluster had at that time. */
   private static final Pattern BOOTSTRAP =
       Pattern.compile("(?<![^\\s\"])[^\\s\"]+(?=-\\p{XDigit}{8}-[\\p{XDigit}-]{27}-\\d)");
 

@@ -29,18 +29,21 @@ final class ReportArchive {
   private static final int NODES_AT_ONCE = 7;
   private static final Duration TIME_OF_NODE = Duration.ofMinutes(2);
 
-  /** How much all nodes together may send. It stays in memory, packed, until it is written. */
+  /**
+   * How much all nodes together may send. The data stays in memory, compressed, until it is
+   * written.
+   */
   private static final int SPACE = 10 << 20;
 
-  /** A log may grow as fast as it is read. */
+  /** Limits the pieces per file, because a log may grow as fast as it is read. */
   private static final int MAX_PIECES = 40;
 
   private static final int MAX_FILES = 100;
 
-  /** Another node must not be able to name a place outside of its folder. */
+  /** Another node must not be able to specify a path outside of its folder. */
   private static final Pattern FILE_NAME = Pattern.compile("(\\w{1,40}/)?\\w[\\w.-]{0,80}");
 
-  /** Reads as {@link OwnShare#read} does. After UNREACHABLE, the node is asked for nothing more. */
+  /** Reads as {@link OwnShare#read} does. After UNREACHABLE, the node gets no further requests. */
   interface PieceReader {
     ReportPiece read(String file, long position) throws E2dException;
   }
@@ -120,7 +123,8 @@ final class ReportArchive {
             return false;
           }
           ReportPiece piece = source.reader().read(file, position);
-          // A piece that cannot be unpacked has to fail now, when it costs only this node's files.
+          // Unpack now, so that a damaged piece fails only this node's files and not the whole
+          // archive.
           if (!piece.packed().isEmpty() && piece.unpack().length > 0) {
             files.computeIfAbsent(file, name -> new ArrayList<>()).add(piece);
           }

@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Collects the archive for whoever is asked to help. */
+/** Collects a diagnostic archive for support. */
 @Component
 @CommandSpec(
     name = "report",
@@ -31,7 +31,7 @@ import sh.crit.e2d.spi.command.TextStyle;
     arguments = "[FILE]",
     timeout = Wait.UNLIMITED)
 public final class ReportCommand implements Command {
-  /** The archive, and what each node has given to it. */
+  /** The archive, and each node's contribution to it. */
   public record Written(String file, long bytes, List<Reports.Share> nodes) {}
 
   private final Reports reports;

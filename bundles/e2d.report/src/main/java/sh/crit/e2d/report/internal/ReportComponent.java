@@ -23,7 +23,10 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
-/** Makes reports, and gives this node's files to those of others. It needs no other service. */
+/**
+ * Makes reports, and contributes this node's files to the reports of other nodes. Requires no other
+ * service.
+ */
 @Component(service = Reports.class, immediate = true)
 public final class ReportComponent implements Reports {
   private final BundleContext context;
@@ -77,7 +80,7 @@ public final class ReportComponent implements Reports {
     status.ifPresent(
         now -> now.members().forEach(each -> members.put(each.peerUrl(), each.name())));
     if (members.isEmpty()) {
-      // Without a quorum, the data still tells who is missing.
+      // Without a quorum, the member list in the node's data still shows which nodes are missing.
       gossip.flatMap(Gossip::published).stream()
           .flatMap(self -> self.data().members().stream())
           .forEach(each ->

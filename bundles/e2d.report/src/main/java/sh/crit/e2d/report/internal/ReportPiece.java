@@ -36,7 +36,7 @@ record ReportPiece(String packed, long next) {
         text.length == 0 ? "" : Base64.getEncoder().encodeToString(packed.toByteArray()), next);
   }
 
-  /** The last of the lines, as many as fit. */
+  /** Returns a piece with as many of the last lines as fit. */
   static ReportPiece ofLast(List<String> lines) throws IOException {
     ReportPiece all = of(lines.stream(), END);
     return all.fits() ? all : ofLast(lines.subList(lines.size() / 4 + 1, lines.size()));

@@ -19,7 +19,7 @@ final class ReportQuestions {
   static final String TOPIC = "report-file";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** A node that is not a member, and has been silent for this long, is not missed. */
+  /** A non-member that has been unreachable for this long is left out of the report. */
   private static final Duration GONE = Duration.ofSeconds(30);
 
   private record Wanted(String file, long position) {}
@@ -32,7 +32,7 @@ final class ReportQuestions {
   }
 
   /**
-   * The other nodes by name: those that were heard lately, and all members.
+   * The other nodes, sorted by name: all members, and the nodes that were reachable recently.
    *
    * @param members the names of the members by their peer URLs; empty if they are not known
    */
@@ -69,7 +69,7 @@ final class ReportQuestions {
     return new ReportArchive.Source(
         peer.name(),
         (file, position) -> {
-          // A question cannot have line ends.
+          // Compact JSON, because a question cannot contain line breaks.
           String question = ViewJson.tree(new Wanted(file, position)).toString();
           Questions.Reply reply = questions.ask(peer, TOPIC, question, TIMEOUT).join();
           return switch (reply.outcome()) {

@@ -5,16 +5,15 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * Collects what somebody needs who is asked to help. An OSGi service, registered while e2d.keyspace
- * is active.
+ * Collects diagnostics for support. An OSGi service, registered while e2d.keyspace is active.
  *
  * <p>Threading: any thread.
  */
 public interface Reports {
   /**
-   * What one node has given to a report.
+   * One node's contribution to a report.
    *
-   * @param folder its folder in the archive; empty if it has given nothing
+   * @param folder the node's folder in the archive; empty if it has contributed nothing
    * @param problems what is missing and why, one line each
    */
   record Share(String node, String folder, List<String> problems) {

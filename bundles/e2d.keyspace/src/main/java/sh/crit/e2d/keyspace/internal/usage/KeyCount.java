@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is kept of one count of a prefix. All lists begin with the largest.
+ * The stored result of counting one prefix. All lists are sorted by size, largest first.
  *
- * @param parts more than are shown, so that busy ones have their sizes
+ * @param parts more parts than are shown, so that the sizes of busy parts are known
  * @param below the counts of those parts that need no scan of their own
  */
 record KeyCount(

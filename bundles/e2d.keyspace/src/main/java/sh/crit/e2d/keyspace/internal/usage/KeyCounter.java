@@ -14,7 +14,10 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 final class KeyCounter {
   private static final int KEPT = 200;
 
-  /** In the usual heap this holds 1,800,000 changed keys. More take a further pass. */
+  /**
+   * The memory for key hashes. With the usual heap it holds 1,800,000 changed keys. More keys need
+   * another pass.
+   */
   private static final long HASH_BYTES = Runtime.getRuntime().maxMemory() / 5;
 
   private final String prefix;
@@ -60,7 +63,10 @@ final class KeyCounter {
     }
   }
 
-  /** Whether a size may be 1 % too low. A key whose creation is live has lost nothing. */
+  /**
+   * Whether a reported size may be more than 1 % too low. A single key that is unchanged since its
+   * creation is always counted in full.
+   */
   private boolean isInDoubt() {
     Stream<KeyGroup> parts =
         shown(sums.parts)

@@ -13,7 +13,7 @@ final class KeyGroup {
   long leasedKeys;
   long liveBytes;
 
-  /** The most weight that a {@link GroupTable} may have forgotten of this group. */
+  /** An upper bound for the weight of this group that a {@link GroupTable} has discarded. */
   long forgotten;
 
   KeyGroup(String name) {
@@ -40,7 +40,7 @@ final class KeyGroup {
     return records;
   }
 
-  /** Returns what some parts leave of this group, without a name. */
+  /** Returns an unnamed group with the sums of this group minus those of the given parts. */
   KeyGroup without(List<KeyGroup> parts) {
     KeyGroup rest = new KeyGroup("");
     rest.include(this, 1);

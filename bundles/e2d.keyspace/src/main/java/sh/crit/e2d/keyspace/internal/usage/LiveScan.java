@@ -8,15 +8,15 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Tells live records from old ones without writing to the disk, which may be full. It reads from
- * the newest record back, so that the first record of each key is its present state.
+ * Distinguishes live records from old ones without writing to the disk, which may be full. The scan
+ * reads from newest to oldest, so the first record of each key is its current state.
  *
- * <p>It remembers a hash of 64 bits of each key that has been changed or deleted. The hashes are
- * divided into shards. If they outgrow their memory, shards are given up, and a further pass goes
- * on with each where it was left.
+ * <p>The scan remembers a 64-bit hash of each key that has been changed or deleted. The hashes are
+ * divided into shards. If they exceed their memory limit, some shards are dropped, and another pass
+ * resumes each of them where it stopped.
  *
- * <p>If etcd compacts during a count, the keys that were changed meanwhile may be missing from it.
- * A value larger than a sixth of the heap ends the count with an error.
+ * <p>If etcd compacts during a count, keys that were changed in the meantime may be missing from
+ * the count. A value larger than a sixth of the heap makes the count fail.
  */
 public final class LiveScan {
   private static final int SHARD_BITS = 8;
@@ -32,7 +32,7 @@ public final class LiveScan {
 
   private static final long REST_NANOS = 250_000;
 
-  /** A record is as much work as so many bytes of its value. */
+  /** The fixed cost of a record, expressed as the number of value bytes that take as much work. */
   private static final int RECORD_BYTES = 1024;
 
   private final Shard[] shards = new Shard[1 << SHARD_BITS];
@@ -90,7 +90,8 @@ public final class LiveScan {
     int index = (int) (hash >>> (Long.SIZE - SHARD_BITS));
     if (index >= firstShard && index < endShard) {
       Shard shard = shards[index];
-      // What comes before the creation of a key is its deletion, which is never live.
+      // The creation of a key needs no hash: the next older record of that key is a deletion, which
+      // is never live.
       boolean newest = record.version() == 1 ? !shard.contains(hash) : shard.add(hash);
       if (record.position().isBefore(shard.reached)) {
         shard.reached = record.position();

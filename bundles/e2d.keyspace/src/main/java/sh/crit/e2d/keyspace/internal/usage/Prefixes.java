@@ -28,8 +28,8 @@ final class Prefixes {
   }
 
   /**
-   * Returns the key's group below a prefix of this length: its resource of Kubernetes, or else all
-   * up to the next slash, or else the key itself.
+   * Returns the key's group below a prefix of this length: its Kubernetes resource, or else
+   * everything up to the next slash, or else the key itself.
    */
   static String part(String key, int prefixLength) {
     int resource = KubernetesKey.resourcePrefixLength(key);

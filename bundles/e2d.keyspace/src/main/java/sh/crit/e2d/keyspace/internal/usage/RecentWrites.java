@@ -13,15 +13,17 @@ import sh.crit.e2d.internal.keyspace.UsageView.Share;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * What was written to one prefix of late. It adds the rates to a count.
+ * The recent writes to one prefix, which add write rates to a count.
  *
  * <p>Rates are up to 5 seconds old, and reach back no further than the start of e2d and the last
- * compaction. A member that catches up shows the pace at which it does so.
+ * compaction. A member that is catching up shows the rate at which it catches up.
  */
 final class RecentWrites {
   private static final int SHOWN = 10;
 
-  /** A write weighs as much as so many bytes, so that busy parts stay in the table too. */
+  /**
+   * The weight of each write in bytes, so that parts with many small writes also stay in the table.
+   */
   private static final int WRITE_WEIGHT = 1024;
 
   private final Breakdown sums;

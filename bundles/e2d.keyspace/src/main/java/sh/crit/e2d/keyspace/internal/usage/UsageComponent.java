@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 
-/** Offers the usage of this node's database, and the warning that names what fills it. */
+/** Provides the usage of this node's database, and the warning that reports what is filling it. */
 @Component(immediate = true)
 public final class UsageComponent implements KeyUsage, RecordListener, WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(UsageComponent.class);

@@ -22,24 +22,26 @@ import sh.crit.e2d.internal.keyspace.UsageView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 
 /**
- * Answers questions about usage, one scan at a time. Operators get a new count. Everybody else gets
- * an earlier one, and all of them together cause reading for a twentieth of the time at most.
+ * Answers usage queries, one scan at a time. Operators get a new count. All other callers may get a
+ * cached count, and their scans together take at most a twentieth of the time.
  */
 final class UsageService implements KeyUsage {
   private static final int KEPT_ANSWERS = 12;
   private static final int SECONDS_PER_SECOND_OF_READING = 20;
 
-  /** So much reading may be done at once, for a visitor who descends. */
+  /**
+   * The scan time that may be used in one burst, for a user who drills down through the prefixes.
+   */
   private static final long BURST = Duration.ofSeconds(15).toNanos();
 
   private static final long RATES_LAST = Duration.ofSeconds(5).toNanos();
   private static final long COUNT_LASTS = Duration.ofSeconds(30).toNanos();
   private static final long QUIET_COUNT_LASTS = Duration.ofMinutes(15).toNanos();
 
-  /** A result is used for at least so many times as long as it took. */
+  /** A result is reused for at least this multiple of the time it took to compute. */
   private static final int REUSE = 50;
 
-  /** A count is outdated when one part in so many has been written since. */
+  /** A count is outdated once the writes since then reach its total divided by this number. */
   private static final int NOTICEABLE = 50;
 
   private final DatabaseRecords records;
@@ -52,7 +54,7 @@ final class UsageService implements KeyUsage {
   private final Map<String, Answer> answers =
       Collections.synchronizedMap(new LinkedHashMap<>(KEPT_ANSWERS, 1, true));
 
-  /** The time at which all reading so far is paid for. */
+  /** The time at which the rate limit will have made up for all scans so far. */
   private long paidNanos;
 
   /** The circumstances of a count. */
@@ -122,7 +124,7 @@ final class UsageService implements KeyUsage {
     }
   }
 
-  /** Returns the newest count of a prefix, which may be a part of the count above it. */
+  /** Returns the newest count of a prefix, which may come from the count of its parent prefix. */
   private Optional<Counted> earlier(String prefix) {
     List<Counted> found = new ArrayList<>();
     answers.forEach((name, answer) -> {

@@ -10,8 +10,9 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 
 /**
- * Remembers which revisions were written in the last minute, and how much. It keeps no names:
- * whoever asks for them reads these revisions again, so that any prefix gets exact rates.
+ * Remembers which revisions were written in the last minute, and how much. Key names are not
+ * stored: a caller that needs them reads these revisions again, so that any prefix gets exact
+ * rates.
  */
 final class WritePace implements RecordListener {
   static final Duration WINDOW = Duration.ofMinutes(1);
@@ -21,10 +22,10 @@ final class WritePace implements RecordListener {
   private volatile List<Mark> marks = List.of();
   private long begunNanos;
 
-  /** A look at the file, with the sums of all records that were followed until then. */
+  /** One poll of the database file, with the sums of all records that were followed until then. */
   record Mark(long nanos, long revision, long records, long bytes, long newKeys) {}
 
-  /** The time between two looks. */
+  /** The time between two polls. */
   record Period(Mark from, Mark to) {
     double seconds() {
       return (to.nanos - from.nanos) / 1e9;
@@ -96,7 +97,9 @@ final class WritePace implements RecordListener {
     return periods;
   }
 
-  /** A follower that is stalled knows nothing of the present. */
+  /**
+   * Returns no marks if the follower is stalled, because its marks say nothing about the present.
+   */
   private List<Mark> current() {
     List<Mark> all = marks;
     boolean stale =

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** An item of CBOR as Kubernetes stores it: with definite lengths, and text in either string. */
+/**
+ * A CBOR item as Kubernetes stores it: lengths are definite, and text is a byte string or a text
+ * string.
+ */
 final class CborItem implements NamedItem {
   private static final int UNSIGNED = 0;
   private static final int BYTES = 2;

@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Reads the fields of an object of Kubernetes, whether it is stored in protobuf, JSON or CBOR.
+ * Reads the fields of a Kubernetes object, whether it is stored in protobuf, JSON or CBOR.
  *
- * <p>A path gives each field's name and its number in protobuf, as in {@code spec:2.claimRef:4}. A
- * field without a name exists only in protobuf, and one without a number only in custom resources.
- * What is damaged counts as absent.
+ * <p>A path gives each field's name and its protobuf number, as in {@code spec:2.claimRef:4}. A
+ * field without a name exists only in protobuf, and a field without a number only in custom
+ * resources. Damaged data is treated as absent.
  */
 public final class Fields {
   private static final byte[] PROTOBUF = {'k', '8', 's', 0};
@@ -25,7 +25,7 @@ public final class Fields {
   private static final byte[] JSON = {'{'};
   private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.US_ASCII);
 
-  /** What has no fields. */
+  /** An object without fields. */
   public static final Fields NONE = new Fields(new ProtobufItem(ByteBuffer.allocate(0)));
 
   private final Item item;
@@ -45,7 +45,7 @@ public final class Fields {
     return envelope.text(":1.apiVersion:1") + "/" + envelope.text(":1.kind:2");
   }
 
-  /** Whether a value begins as only the API server begins one. */
+  /** Whether a value starts with a signature that only the API server writes. */
   public static boolean hasSignature(Bytes value) {
     byte[] bytes = value.toArray();
     return begins(bytes, PROTOBUF) || begins(bytes, ENCRYPTED);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A part of a value in one of the API server's encodings, which is only read as far as it is asked.
- * Damaged input causes an IllegalArgumentException or a BufferUnderflowException.
+ * A part of a value in one of the API server's encodings, which is parsed only on demand. Damaged
+ * input causes an IllegalArgumentException or a BufferUnderflowException.
  */
 interface Item {
   /**

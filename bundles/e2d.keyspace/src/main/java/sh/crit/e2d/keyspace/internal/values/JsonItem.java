@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A value of JSON. It builds no tree, which would take ten times the size of a large object.
- * Escapes in strings stay as they are, because no name or UID needs any.
+ * A JSON value. No tree is built, because it would take ten times the size of a large object.
+ * Escapes in strings are not decoded, because no name or UID contains any.
  */
 final class JsonItem implements NamedItem {
   private final ByteBuffer content;
@@ -48,7 +48,7 @@ final class JsonItem implements NamedItem {
     return content.slice();
   }
 
-  /** The elements of a list, or the names and values of an object in turn. */
+  /** The elements of a list, or the alternating names and values of an object. */
   private List<Item> children() {
     if (children == null) {
       List<Item> found = new ArrayList<>();

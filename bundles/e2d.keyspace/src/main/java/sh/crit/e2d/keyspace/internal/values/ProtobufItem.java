@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A message, a string or an integer of protobuf. The objects of Kubernetes have nothing else. */
+/** A protobuf message, string or integer. Kubernetes objects use no other types. */
 final class ProtobufItem implements Item {
   private final ByteBuffer content;
 

@@ -49,21 +49,21 @@ public final class CryptoLibrary implements AutoCloseable {
     return new CryptoLibrary(bundles, new URLClassLoader(jars.toArray(URL[]::new), parent));
   }
 
-  /** Valid until this library is closed. */
+  /** The returned service is valid until this library is closed. */
   public CertificateFiles certificates() throws E2dException {
     return ServiceLoader.load(CertificateFiles.class, loader)
         .findFirst()
         .orElseThrow(() -> unusable(bundles, "has no bundle that creates certificates", null));
   }
 
-  /** Valid until this library is closed. */
+  /** The returned service is valid until this library is closed. */
   public CertificateIssuer issuer() throws E2dException {
     return ServiceLoader.load(CertificateIssuer.class, loader)
         .findFirst()
         .orElseThrow(() -> unusable(bundles, "has no bundle that issues certificates", null));
   }
 
-  /** Valid until this library is closed. */
+  /** The returned service is valid until this library is closed. */
   public RecoveryFiles recovery() throws E2dException {
     return ServiceLoader.load(RecoveryFiles.class, loader)
         .findFirst()

@@ -6,9 +6,9 @@ import java.time.Duration;
  * The timeouts of a client. A running e2d process accepts a request at once, whatever its etcd
  * does; the answer may depend on the cluster.
  *
- * @param taken until e2d has accepted the request
- * @param answered from then on until each further part of the answer, such as a line of progress;
- *     zero for no limit
+ * @param taken the time for e2d to accept the request
+ * @param answered the time for each further part of the answer, such as a progress line; zero for
+ *     no limit
  */
 public record ClientTimeouts(Duration taken, Duration answered) {
   public static final ClientTimeouts USUAL =

@@ -26,10 +26,10 @@ public final class ControlClient {
   private final Call.Editor editor;
 
   /**
-   * Does not connect yet. For programs, which parse the answers and retry by themselves if the e2d
-   * process does not listen yet.
+   * Does not connect yet. For callers that parse the answers, and that do their own retries if the
+   * e2d process is not listening yet.
    *
-   * @param files of the node to talk to
+   * @param files the files of the node to talk to
    */
   public ControlClient(NodeFiles files) {
     this(files, ClientTimeouts.USUAL, false, false, Call.Editor.NONE);
@@ -74,7 +74,7 @@ public final class ControlClient {
     return call(words, json, out, err, OutputStream.nullOutputStream());
   }
 
-  /** The same for a command that also sends a file. */
+  /** Runs a command that also sends a file, and copies its output and the file. */
   public int call(
       List<String> words, boolean json, OutputStream out, OutputStream err, OutputStream file)
       throws E2dException {

@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.command.Call;
 
 /** A connection to the running e2d process of a data directory. */
 final class ControlConnection implements AutoCloseable {
-  /** The time until the socket of a starting e2d process is open, on a busy machine. */
+  /** The time that a starting e2d process needs to open its socket on a busy machine. */
   private static final Duration OPENS = Duration.ofSeconds(10);
 
   private static final int LARGEST_FRAME = 64 * 1024 * 1024;
@@ -85,7 +85,10 @@ final class ControlConnection implements AutoCloseable {
     }
   }
 
-  /** The socket of a very long data directory is in a temporary directory of the node's user. */
+  /**
+   * If the path of the data directory is very long, the socket is in a temporary directory of the
+   * node's user.
+   */
   private Path socket() throws IOException {
     Path own = files.controlSocket();
     if (own.startsWith(files.home()) || Files.exists(own) || !Files.exists(files.home())) {
@@ -112,8 +115,8 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * To be called with each part of the answer. e2d then has this time for the next one, or no limit
-   * if zero.
+   * Must be called for each part of the answer. Sets the timeout for the next part; zero means no
+   * limit.
    */
   void taken(Duration timeout) {
     taken = true;
@@ -148,7 +151,7 @@ final class ControlConnection implements AutoCloseable {
     out.flush();
   }
 
-  /** Makes the change of the configuration that a frame asks for, and tells the node the result. */
+  /** Applies the configuration change that a frame requests, and sends the result to the node. */
   void edit(Frame request, Call.Editor editor) throws IOException {
     try {
       editor.apply(request.words());

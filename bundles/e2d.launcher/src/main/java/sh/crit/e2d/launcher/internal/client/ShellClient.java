@@ -85,7 +85,7 @@ public final class ShellClient {
     }
   }
 
-  /** Even in raw mode, the key would end this program instead of the command that runs. */
+  /** Even in raw mode, Ctrl-C would stop this process instead of the running command. */
   private static void passOnControlC(Terminal terminal) {
     Attributes attributes = terminal.getAttributes();
     attributes.setControlChar(Attributes.ControlChar.VINTR, 0);
@@ -139,7 +139,10 @@ public final class ShellClient {
     }
   }
 
-  /** Mentions an etcd that still runs, because only a graceful stop ends it too. */
+  /**
+   * The message mentions an etcd that is still running, because only a graceful stop of e2d also
+   * stops etcd.
+   */
   private E2dException gone(EOFException e) {
     String etcd =
         NodeProcesses.etcds(files).stream()

@@ -22,15 +22,15 @@ public final class ShellKeyboard {
   private volatile CompletableFuture<Byte> answer = CompletableFuture.completedFuture((byte) 0);
 
   /**
-   * @param lines gets each line that was typed or pasted without editing keys, whose effect only
-   *     the node knows
+   * @param lines receives each line that was typed or pasted without editing keys; only the node
+   *     knows the effect of those keys
    */
   public ShellKeyboard(Consumer<String> lines, PrintStream screen) {
     this.lines = lines;
     this.screen = screen;
   }
 
-  /** Returns the keys that go to the node. One thread. */
+  /** Returns the keys that are forwarded to the node. Called by one thread only. */
   byte[] filter(byte[] keys) {
     if (keys.length > 0 && answer.complete(keys[0])) {
       return new byte[0];
@@ -57,7 +57,7 @@ public final class ShellKeyboard {
     answer =
         new CompletableFuture<Byte>()
             .completeOnTimeout((byte) 'n', ANSWER_SECONDS, TimeUnit.SECONDS);
-    // Resets the colours, with which the node could hide the question.
+    // Resets the colours, because the node could use them to hide the question.
     screen.print("\033[0m\r\n" + question + " [y/N] ");
     screen.flush();
     byte key = answer.join();

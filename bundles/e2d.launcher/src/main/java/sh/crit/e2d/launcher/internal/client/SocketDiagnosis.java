@@ -14,7 +14,7 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 final class SocketDiagnosis {
   private static final Duration JUST_STARTED = Duration.ofSeconds(15);
 
-  /** Where packages put the program, beside a service that runs it. */
+  /** The directory in which packages install e2d. They also install a service that runs it. */
   private static final String INSTALLED = "/usr/lib/e2d";
 
   private static final String SERVICE =

@@ -14,12 +14,12 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 
 /**
- * What two runs of {@code e2d doctor} tell each other, once in each direction of a connection. It
- * is short, so that it passes a path that loses large packets.
+ * The message that two runs of {@code e2d doctor} exchange, once in each direction of a connection.
+ * It is short, so that it passes a network path that drops large packets.
  *
- * @param run random; distinguishes the runs
- * @param verdict what the sender has found wrong on its way to the receiver, "" for nothing; absent
- *     until it has checked
+ * @param run a random ID of the run
+ * @param verdict the problems that the sender has found on the path to the receiver, "" for none;
+ *     absent until the sender has checked
  */
 record Greeting(
     String run,
@@ -31,13 +31,14 @@ record Greeting(
   static final int TIMEOUT_MILLIS = 2_000;
 
   /**
-   * Neither gossip nor TLS begins like this. The line end makes a server of HTTP refuse at once.
+   * Neither gossip nor TLS begins like this. The line ending makes an HTTP server reject the
+   * request at once.
    */
   private static final byte[] OPENING = "e2d-doctor/1 greets another one\r\n".getBytes(UTF_8);
 
   private static final int MAX_VERDICT = 300;
 
-  /** The same sender with the present time. */
+  /** Returns this greeting with the current time and the given verdict. */
   Greeting now(Optional<String> found) {
     return new Greeting(
         run,

@@ -22,12 +22,14 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
 /**
  * Checks the network together with the runs of {@code e2d doctor} on the other machines.
  *
- * <p>A machine without a run of the doctor is tried at this node's port numbers, if its gossip port
- * is the same. A refused connection then counts as unchecked, and a timeout as failed. This also
- * covers the way from a new machine to a running cluster.
+ * <p>A machine on which the doctor is not running is probed at this node's port numbers, if its
+ * gossip port is the same. A refused connection then counts as unchecked, and a timeout as failed.
+ * This also covers the path from a new machine to a running cluster.
  */
 public final class Rendezvous {
-  /** For a run that was met at the last moment, and whose probes have to time out. */
+  /**
+   * Extra time for a run that was reached at the last moment, and whose probes have to time out.
+   */
   private static final Duration GRACE = Duration.ofSeconds(15);
 
   private final Configuration.Network network;
@@ -50,10 +52,10 @@ public final class Rendezvous {
   }
 
   /**
-   * Returns as soon as all ways from and to this machine have been checked.
+   * Returns as soon as all network paths from and to this machine have been checked.
    *
    * @param peers gossip addresses, which may include this node's
-   * @param wait for the other runs; zero to open no port
+   * @param wait how long to wait for the other runs; zero to open no port
    */
   public List<Finding> run(List<HostPort> peers, Duration wait) throws InterruptedException {
     long deadline = System.nanoTime() + wait.toNanos();
@@ -99,7 +101,7 @@ public final class Rendezvous {
     } catch (ExecutionException e) {
       throw new IllegalStateException("another machine cannot be checked", e.getCause());
     }
-    // A visit without findings has met this run under another address.
+    // A visit without findings has reached this same run under another address.
     return reports.stream().filter(report -> !report.findings().isEmpty()).toList();
   }
 
@@ -126,7 +128,7 @@ public final class Rendezvous {
       throws InterruptedException {
     Map<String, Greeting> others = new HashMap<>();
     reports.forEach(report -> report.met().ifPresent(other -> others.put(other.run(), other)));
-    // Machines that this one does not know may know it.
+    // Machines that are unknown here may still know this machine, and send a verdict.
     int expected = others.size() + size - 1 - reports.size();
     others.putAll(
         standIn.verdicts(

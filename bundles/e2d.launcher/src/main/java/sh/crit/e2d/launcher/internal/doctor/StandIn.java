@@ -26,7 +26,7 @@ import sh.crit.e2d.config.ValueTypes;
 final class StandIn implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
 
-  /** For each port, so that a silent connection does not hold up the others. */
+  /** The threads per port, so that an idle connection does not hold up the others. */
   private static final int THREADS = 8;
 
   private static final int MAX_VERDICTS = 64;
@@ -57,7 +57,8 @@ final class StandIn implements AutoCloseable {
                 "stop the process that uses the port, or set another address under listen"));
       }
     }
-    // Whoever gets an answer at one port may expect the others to be open.
+    // Serving starts after all ports are bound, because a peer that gets an answer on one port may
+    // expect the others to be open.
     for (ServerSocket socket : sockets) {
       for (int i = 0; i < THREADS; i++) {
         DaemonThreads.named("e2d-doctor-port").newThread(() -> serve(socket)).start();
@@ -70,7 +71,8 @@ final class StandIn implements AutoCloseable {
     while (!listener.isClosed()) {
       try (Socket socket = listener.accept()) {
         Greeting other = Greeting.read(socket);
-        // The last verdict ends this process, so the answer goes first.
+        // This process exits after the last verdict, so the answer is sent before the verdict is
+        // recorded.
         self.now(Optional.empty()).write(socket);
         note(other);
       } catch (IOException e) {
@@ -86,7 +88,10 @@ final class StandIn implements AutoCloseable {
     }
   }
 
-  /** The greetings with a verdict by their run, as soon as there are enough, or at the deadline. */
+  /**
+   * Returns the greetings that have a verdict, keyed by run, as soon as there are enough or the
+   * deadline has passed.
+   */
   synchronized Map<String, Greeting> verdicts(Predicate<Set<String>> enough, long deadlineNanos)
       throws InterruptedException {
     while (!enough.test(verdicts.keySet()) && deadlineNanos - System.nanoTime() > 0) {

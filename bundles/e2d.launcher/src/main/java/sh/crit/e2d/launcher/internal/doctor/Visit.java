@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Waits until {@code e2d doctor} runs on another machine, checks the way there, and tells it the
- * result.
+ * Waits until {@code e2d doctor} runs on another machine, checks the network path to it, and sends
+ * it the result.
  */
 final class Visit {
   private static final long PAUSE_MILLIS = 300;
@@ -36,7 +36,8 @@ final class Visit {
   record Report(List<Finding> findings, Optional<Greeting> met) {}
 
   /**
-   * The presumed ports count until the other machine tells its own. They include that of gossip.
+   * The presumed ports, which include the gossip port, are used until the other machine reports its
+   * own.
    */
   Visit(Greeting self, Timers timers, Map<Port, HostPort> presumed) {
     this.self = self;
@@ -99,7 +100,8 @@ final class Visit {
             .map(Finding::detail)
             .collect(Collectors.joining("; "));
     findings.add(checks.clock(() -> compareClocks(door)));
-    // If the other run has ended meanwhile, its closed ports prove nothing.
+    // If the other run has exited in the meantime, its closed ports prove nothing, so the findings
+    // are dropped.
     return greet(door, Optional.of(verdict)).map(still -> new Report(findings, met));
   }
 

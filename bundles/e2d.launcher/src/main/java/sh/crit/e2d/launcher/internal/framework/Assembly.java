@@ -25,7 +25,9 @@ public record Assembly(
         .toList();
   }
 
-  /** The bundles that start later, or those that do not. */
+  /**
+   * Returns the bundles that start later if the argument is true, and otherwise the other bundles.
+   */
   List<BundleEntry> bundles(boolean later) {
     return bundles.stream().filter(entry -> entry.later() == later).toList();
   }

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A plugin that comes with e2d, in {@code plugins/available}. It is known from an index that the
- * build writes, so that a node which does not use it never opens its jar.
+ * A plugin that comes with e2d, in {@code plugins/available}. It is described by an index that the
+ * build writes, so that a node which does not use the plugin never opens its jar.
  *
- * @param jar its file
- * @param sha256 of the file that the build has put there
- * @param types the entries of its header of discovery types
- * @param schemes the entries of its header of storage schemes
+ * @param jar the plugin's file
+ * @param sha256 the hash of the file as built
+ * @param types the entries of its discovery types header
+ * @param schemes the entries of its storage schemes header
  */
 public record AvailablePlugin(Path jar, String sha256, List<String> types, List<String> schemes) {
   private static final int COLUMNS = 4;

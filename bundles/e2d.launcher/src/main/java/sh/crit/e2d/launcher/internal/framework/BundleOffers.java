@@ -32,7 +32,7 @@ public enum BundleOffers {
   private final String header;
 
   /**
-   * @param header lists what a bundle provides, separated by commas
+   * @param header the manifest header that lists the values a bundle provides, separated by commas
    */
   BundleOffers(String header) {
     this.header = header;
@@ -78,12 +78,12 @@ public enum BundleOffers {
     }
   }
 
-  /** The provided values without their requirements. */
+  /** Returns the value of a header entry without its requirements. */
   static String offered(String entry) {
     return entry.split(";", 2)[0].strip();
   }
 
-  /** The content of the plugins directory, for a user who misses a plugin. */
+  /** Describes the content of the plugins directory, for a message about a missing plugin. */
   public static String plugins(InstallLayout layout) {
     List<String> all = new ArrayList<>();
     try {
@@ -112,7 +112,7 @@ public enum BundleOffers {
     return InstallLayout.list(directory, "*.jar");
   }
 
-  /** The commands that the plugins declare. One that cannot be read declares none. */
+  /** The commands that the plugins declare. Unreadable plugins are skipped. */
   static List<Declaration> commands(InstallLayout layout) {
     List<Declaration> all = new ArrayList<>();
     for (Path plugin : pluginJars(layout)) {
@@ -143,7 +143,7 @@ public enum BundleOffers {
     return AvailablePlugin.entries(header(jar, header));
   }
 
-  /** Null if the manifest lacks it. */
+  /** Returns a header of the jar's manifest, or null if it is absent. */
   private static String header(Path jar, String header) throws IOException {
     try (JarFile file = new JarFile(jar.toFile(), false)) {
       JarEntry entry = file.getJarEntry(JarFile.MANIFEST_NAME);

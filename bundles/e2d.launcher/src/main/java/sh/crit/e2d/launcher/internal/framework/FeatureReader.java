@@ -40,8 +40,9 @@ public final class FeatureReader {
   private static final String UNLESS_DISCOVERY = "unless-discovery-";
 
   /**
-   * Builds before 1.0.0 had these files in features/, where they stay if an archive is unpacked
-   * over the installation. They would bring a node's bundles into every mode.
+   * The features that builds before 1.0.0 had in features/. Their files remain if an archive is
+   * unpacked over the installation. They are ignored, because they would bring a node's bundles
+   * into every mode.
    */
   private static final Set<String> PREVIOUS =
       Set.of("core", "db", "discovery", "recovery", "report", "vitals", "web");
@@ -74,8 +75,8 @@ public final class FeatureReader {
   }
 
   /**
-   * If the directory cannot be listed, the plugins bundle warns about it; that must not prevent the
-   * start.
+   * Also true if the directory cannot be listed. That must not prevent the start, and the plugins
+   * bundle warns about it.
    */
   public static boolean mayHavePlugins(InstallLayout layout) {
     try {
@@ -86,7 +87,7 @@ public final class FeatureReader {
   }
 
   /**
-   * Everything to install: the shared features, and that of the mode.
+   * Returns everything to install: the shared features and the feature of the mode.
    *
    * @throws E2dException if a feature file or one of its bundles cannot be read
    */
@@ -155,7 +156,7 @@ public final class FeatureReader {
         || (when.startsWith(UNLESS_DISCOVERY) && !when.equals(discovery));
   }
 
-  /** The reference implementation returns JSON's true as a text. */
+  /** Compares strings, because the reference implementation returns JSON's true as a string. */
   private static boolean flag(FeatureBundle bundle, String key) {
     return "true".equals(text(bundle, key));
   }

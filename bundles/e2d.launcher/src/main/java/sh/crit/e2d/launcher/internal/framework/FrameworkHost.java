@@ -54,7 +54,8 @@ public final class FrameworkHost {
     settings.putAll(available.properties());
     settings.put(Constants.FRAMEWORK_STORAGE, storage.toString());
     settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
-    // Every start publishes the configuration again, and a full disk must not prevent that.
+    // Configurations are kept in memory, because every start publishes them again, and a full disk
+    // must not prevent that.
     settings.put("felix.cm.pm", "memory");
     settings.put(
         Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA,
@@ -97,7 +98,8 @@ public final class FrameworkHost {
    * @throws E2dException naming a required bundle that failed
    */
   public void startLater(Assembly assembly) throws E2dException {
-    // The framework finds an installed bundle by its location.
+    // A bundle that is already installed is not installed twice: the framework finds it by its
+    // location.
     Map<BundleEntry, Bundle> installed = install(assembly.bundles(true));
     resolve(installed);
     for (Map.Entry<BundleEntry, Bundle> each : installed.entrySet()) {
@@ -120,7 +122,10 @@ public final class FrameworkHost {
     return installed;
   }
 
-  /** All at once, which is quicker. One that may never be needed is resolved when it starts. */
+  /**
+   * Resolves the bundles all at once, which is faster. An on-demand bundle is resolved when it
+   * starts.
+   */
   private void resolve(Map<BundleEntry, Bundle> installed) {
     Map<BundleEntry, Bundle> needed = new LinkedHashMap<>(installed);
     needed.keySet().removeIf(entry -> !entry.onDemand().isEmpty());
@@ -167,7 +172,10 @@ public final class FrameworkHost {
     return bundle.getLastModified() == installedAt.getOrDefault(entry.name(), -1L);
   }
 
-  /** A plugin that replaces one of e2d's own bundles must not prevent the start of a node. */
+  /**
+   * Falls back to the original bundle, because a plugin that replaces one of e2d's own bundles must
+   * not prevent the start of a node.
+   */
   private void startShipped(BundleEntry entry, Bundle bundle, BundleException plugin)
       throws E2dException {
     LOG.error(
@@ -228,8 +236,8 @@ public final class FrameworkHost {
   }
 
   /**
-   * A service of a bundle; null if there is none. If its type is not among the shared packages, it
-   * is an object of the bundle's own class loader.
+   * Returns a service of a bundle, or null if there is none. If its type is not in a shared
+   * package, its class comes from the bundle's own class loader.
    */
   public Object service(String type) {
     BundleContext context = framework.getBundleContext();
@@ -262,7 +270,7 @@ public final class FrameworkHost {
     framework.getBundleContext().registerService(type, service, null);
   }
 
-  /** Starts to stop and returns at once. */
+  /** Begins to stop the framework, and returns at once. */
   public void stop() {
     try {
       framework.stop();

@@ -16,10 +16,10 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.files.FileErrors;
 
 /**
- * The directories and files of the unpacked e2d process.
+ * The directories and files of an e2d installation.
  *
- * @param home absolute directory of e2d
- * @param plugins bundles that users have added
+ * @param home the absolute installation directory
+ * @param plugins the directory of the bundles that users have added
  */
 public record InstallLayout(Path home, Path plugins) {
   public InstallLayout {
@@ -36,7 +36,10 @@ public record InstallLayout(Path home, Path plugins) {
     return features().resolve("modes").resolve(mode.name().toLowerCase(Locale.ROOT) + ".json");
   }
 
-  /** The OSGi feature files that all modes share, with those that users have added. */
+  /**
+   * The directory of the OSGi feature files that all modes share, including those that users have
+   * added.
+   */
   public Path features() {
     return home.resolve("features");
   }
@@ -68,7 +71,8 @@ public record InstallLayout(Path home, Path plugins) {
   }
 
   /**
-   * Sorted, so that bundles are installed in the same order everywhere. Empty without a directory.
+   * Lists the matching files, sorted so that bundles are installed in the same order everywhere.
+   * Empty if the directory does not exist.
    */
   public static List<Path> list(Path directory, String glob) throws IOException {
     List<Path> all = new ArrayList<>();
@@ -88,12 +92,12 @@ public record InstallLayout(Path home, Path plugins) {
     return home.resolve("config").resolve("logback.xml");
   }
 
-  /** The program that users call. */
+  /** The executable that users run. */
   public Path program() {
     return home.resolve("bin").resolve("e2d");
   }
 
-  /** State of the installation between calls; may not be writable. */
+  /** The directory for the installation's state between calls; may not be writable. */
   public Path run() {
     return home.resolve("run");
   }

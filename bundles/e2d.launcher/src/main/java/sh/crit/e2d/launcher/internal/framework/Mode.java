@@ -1,10 +1,10 @@
 package sh.crit.e2d.launcher.internal.framework;
 
-/** What e2d runs as. Each mode has a feature file of its name in features/modes. */
+/** The modes in which e2d runs. Each mode has a feature file of the same name in features/modes. */
 public enum Mode {
   /** Runs its own etcd. */
   NODE,
-  /** Looks after an etcd that somebody else runs. */
+  /** Runs alongside an externally managed etcd. */
   COMPANION,
   /** Runs one command that reads a file or a store. */
   STANDALONE

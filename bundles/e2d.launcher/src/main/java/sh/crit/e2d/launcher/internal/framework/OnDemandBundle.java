@@ -10,7 +10,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * A bundle of the e2d process that is installed, but neither resolved nor started until it is
- * needed. So its offers are known, and a plugin can replace it. Safe for several threads.
+ * needed. Because it is installed, the values it provides are known, and a plugin can replace it.
+ * Thread-safe.
  */
 final class OnDemandBundle {
   private final List<String> needs;
@@ -29,7 +30,7 @@ final class OnDemandBundle {
     this.start = start;
   }
 
-  /** Its needs of one kind, without that prefix. */
+  /** Returns the bundle's needs that begin with this prefix, with the prefix removed. */
   List<String> needs(String kind) {
     return needs.stream()
         .filter(need -> need.startsWith(kind))
@@ -37,7 +38,7 @@ final class OnDemandBundle {
         .toList();
   }
 
-  /** Starts it only once, so that it stays stopped if an operator stops it. */
+  /** Starts the bundle only once, so that it stays stopped if an operator stops it. */
   synchronized Bundle load() throws E2dException {
     if (!started) {
       start.run();

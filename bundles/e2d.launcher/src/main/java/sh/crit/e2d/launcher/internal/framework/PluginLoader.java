@@ -37,17 +37,18 @@ import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Starts an {@link AvailablePlugin} when it is needed: when the configuration names one of its
- * discovery types, or when a store is opened with one of its URLs. For that it stands in for their
- * storage providers. What an installed bundle provides is never loaded.
+ * Starts an {@link AvailablePlugin} when it is needed: when the configuration specifies one of its
+ * discovery types, or when a store is opened with one of its URLs. To notice the latter, this class
+ * acts as a proxy for the plugins' storage providers. A plugin is never loaded for something that
+ * an installed bundle provides.
  *
  * <p>Starts an {@link OnDemandBundle} in the same way. The key {@code on-demand} of its feature
  * lists its needs, separated by commas: {@code discovery:NAME} (the type is that name, or begins
  * with it and a slash), {@code storage:SCHEME} (as in {@link StorageOffers}), {@code pid:PID}
- * (Config Admin has this configuration) and {@code service:INTERFACE} (somebody calls this service
- * of api or spi).
+ * (Config Admin has this configuration) and {@code service:INTERFACE} (this service of api or spi
+ * is called).
  *
- * <p>Safe for several threads.
+ * <p>Thread-safe.
  */
 public final class PluginLoader implements StorageProvider, ConfigurationListener {
   private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
@@ -62,14 +63,14 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
   private volatile BundleContext context;
 
   /**
-   * @param discoveryType counts while Config Admin has no {@code discovery.type}
+   * @param discoveryType the type to use while Config Admin has no {@code discovery.type}
    */
   public PluginLoader(List<AvailablePlugin> plugins, String discoveryType) {
     this.plugins = List.copyOf(plugins);
     this.firstType = discoveryType;
   }
 
-  /** The framework properties by which a change of the configuration is checked. */
+  /** The framework properties against which a configuration change is checked. */
   public Map<String, String> properties() {
     return Map.of(
         "e2d.available.discovery", String.join(",", offers(BundleOffers.DISCOVERY_TYPES)),
@@ -93,7 +94,8 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     storage = framework.registerService(StorageProvider.class, this, schemes());
     framework.registerService(ConfigurationListener.class, this, null);
     framework.addBundleListener(event -> {
-      // It may have been the plugin that was preferred to the available one.
+      // The uninstalled bundle may have been a plugin that took precedence over the available
+      // plugin.
       if (event.getType() == BundleEvent.UNINSTALLED) {
         loadDiscovery();
       }
@@ -108,7 +110,10 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     return FrameworkUtil.asDictionary(Map.of(SCHEMES_PROPERTY, entries.toArray(new String[0])));
   }
 
-  /** Starts a bundle now if the configuration needs it, and otherwise stands in for it. */
+  /**
+   * Starts a bundle now if the configuration needs it, and otherwise registers proxies that start
+   * it on demand.
+   */
   void add(OnDemandBundle bundle) throws E2dException {
     bundles.add(bundle);
     if (isConfigured(bundle)) {
@@ -147,7 +152,7 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
         || bundle.needs("pid:").stream().anyMatch(pid -> configuration(pid).isPresent());
   }
 
-  /** The file may have changed between the launcher's reading of it and its publication. */
+  /** Prefers the published type, because the file may have changed since the launcher read it. */
   private String discoveryType() {
     return configuration(CORE)
         .map(now -> now.get("discoveryType"))
@@ -248,7 +253,9 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
         "the plugin for '" + url + "' provides no storage; see e2d plugins and the log");
   }
 
-  /** The available plugin that offers something, unless another bundle does. */
+  /**
+   * Returns the available plugin that provides the wanted value, unless another bundle provides it.
+   */
   private Optional<AvailablePlugin> needed(BundleOffers kind, Predicate<List<String>> wanted) {
     for (AvailablePlugin plugin : plugins) {
       if (wanted.test(plugin.offers(kind))) {
@@ -286,7 +293,10 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     }
   }
 
-  /** Needs no signature, so it must be what the build has put there, whoever writes to plugins/. */
+  /**
+   * Copies the plugin and verifies the copy's hash. An available plugin needs no signature, so it
+   * must be exactly the file from the build, no matter who can write to plugins/.
+   */
   private Path copy(AvailablePlugin plugin) throws IOException {
     Path copy = context.getDataFile(plugin.jar().getFileName().toString()).toPath();
     Files.copy(plugin.jar(), copy, StandardCopyOption.REPLACE_EXISTING);

@@ -30,12 +30,12 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
- * A start that shows the JVM which classes are needed, for its shared class archive. It bootstraps
- * a cluster of one node on the loopback address, kills its etcd so that it is restarted as after a
- * power cycle, and stops gracefully. The node has TLS, a store and discovery, because each brings
- * many classes. Leaves no files behind.
+ * A training run that shows the JVM which classes to put into its shared class archive. It
+ * bootstraps a single-node cluster on the loopback address, kills its etcd so that it is restarted
+ * as after a power cycle, and stops gracefully. The node has TLS, a store and discovery, because
+ * each loads many classes. Leaves no files behind.
  *
- * <p>Starts no plugins: an installation runs this as root, and plugins are others' code.
+ * <p>Starts no plugins, because an installation runs this as root and plugins are third-party code.
  */
 public final class ArchiveTraining {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveTraining.class);
@@ -53,8 +53,8 @@ public final class ArchiveTraining {
   /**
    * Starts nothing yet.
    *
-   * @param layout of e2d
-   * @param version of e2d
+   * @param layout the installation of e2d
+   * @param version the version of e2d
    */
   public ArchiveTraining(InstallLayout layout, String version) {
     this.layout = layout;
@@ -62,9 +62,9 @@ public final class ArchiveTraining {
   }
 
   /**
-   * Runs a node from its bootstrap to its end.
+   * Runs a node from its bootstrap until it has stopped.
    *
-   * @throws E2dException if it does not serve, or does not stop
+   * @throws E2dException if the node does not serve, or does not stop
    */
   public void run(ConfigurationChecker checker) throws E2dException, InterruptedException {
     try {
@@ -79,7 +79,8 @@ public final class ArchiveTraining {
       trainer.start();
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
       InstallLayout withoutPlugins = new InstallLayout(layout.home(), plugins);
-      // The memory of this node is deleted with its directory.
+      // The node's memory is kept in the temporary directory, so that it is deleted with that
+      // directory.
       new NodeRun(withoutPlugins, version, List.of(directory.resolve("memory")), List.of())
           .run(node, choice);
       trainer.join();
@@ -108,7 +109,7 @@ public final class ArchiveTraining {
     }
   }
 
-  /** As after a power failure, up to the moment when etcd serves. */
+  /** Repeats the start as after a power failure, until etcd serves. */
   private void startAgain(ConfigurationChoice choice, NodeFiles files, NamedPeers peers)
       throws IOException, E2dException, InterruptedException {
     RestartRecord record = RestartRecord.parse(Files.readString(files.etcdRestart())).orElseThrow();
@@ -125,7 +126,10 @@ public final class ArchiveTraining {
     }
   }
 
-  /** Another file stands in for the owner's record, which the node would write only much later. */
+  /**
+   * Writes a bookmark that points to another file in place of the owner's record, which the node
+   * would write only much later.
+   */
   private static void bookmark(NodeFiles files, RestartRecord record) throws IOException {
     Path unchanged = files.etcdRestart();
     Files.writeString(
@@ -168,7 +172,7 @@ public final class ArchiveTraining {
             directory.resolve("store/etcd.snapshot").toUri());
   }
 
-  /** Runs in its own thread beside the node. Ends the process after a failure. */
+  /** Runs in its own thread, concurrently with the node. Halts the process after a failure. */
   private static void train(NodeFiles files) {
     ControlClient client = new ControlClient(files);
     try {
@@ -192,7 +196,7 @@ public final class ArchiveTraining {
     LaunchLogging.halt(ErrorCode.FAILED.exitCode());
   }
 
-  /** The process ID of the serving etcd, if it differs from the previous one. */
+  /** Waits until an etcd other than the previous one serves, and returns its process ID. */
   private static long awaitServing(ControlClient client, long gone)
       throws E2dException, InterruptedException {
     long begin = System.nanoTime();

@@ -48,7 +48,7 @@ public interface ConfigurationChecker {
      * nothing.
      *
      * @return warnings that do not prevent a start, one line each
-     * @throws E2dException one line for each problem that prevents it
+     * @throws E2dException with one line for each problem that prevents a start
      */
     List<String> preflight() throws E2dException;
   }

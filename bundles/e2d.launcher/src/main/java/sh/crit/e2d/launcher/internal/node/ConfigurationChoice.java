@@ -4,10 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The configuration of a call. If both are empty, the built-in defaults and the environment.
+ * The configuration of a call. If both components are empty, the built-in defaults and the
+ * environment apply.
  *
- * @param file absolute
- * @param text from standard input
+ * @param file an absolute path
+ * @param text the configuration from standard input
  */
 public record ConfigurationChoice(Optional<Path> file, Optional<String> text) {
   public static ConfigurationChoice ofFile(Path file) {

@@ -17,11 +17,12 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * The disks of a node's data. A mount point without its disk looks like lost data, so a node starts
- * nothing and writes nothing there until they are mounted: all that it remembers is on them.
+ * The disks that hold a node's data. A mount point without its disk looks like lost data, and all
+ * the node's state is on these disks. The node therefore starts nothing and writes nothing there
+ * until they are mounted.
  *
  * <p>A disk is expected at the data directory, at its parts and at the directories above them, if
- * {@code /etc/fstab} lists one there, even with {@code noauto} or {@code nofail}, if systemd has a
+ * {@code /etc/fstab} lists one there (even with {@code noauto} or {@code nofail}), if systemd has a
  * mount unit for it, or if one was mounted there at the last start.
  */
 final class DataDisks {
@@ -39,8 +40,9 @@ final class DataDisks {
   }
 
   /**
-   * What a start must wait for, with the remedy; empty if nothing. Data that lies in the mount
-   * point of a listed disk does not count, because it may be an old copy, unless etcd runs on it.
+   * Returns the disk that a start must wait for, with the remedy; empty if there is none. Data in
+   * the mount point of a listed but unmounted disk is ignored, because it may be an old copy,
+   * unless etcd is running on it.
    */
   Optional<Awaited> awaited() {
     boolean hasData = Files.exists(files.database());
@@ -56,7 +58,7 @@ final class DataDisks {
   }
 
   /**
-   * Whether the database was left in the mount point before the note was written. Data that has
+   * Whether the database was left in the mount point before the disks were recorded. Data that has
    * been moved off its disk since then has a later ctime, which no copy preserves.
    */
   private boolean isOldCopy(Path note) {
@@ -91,7 +93,8 @@ final class DataDisks {
   Optional<String> remember() {
     List<Path> disks =
         places.stream().flatMap(place -> mounts.holding(place).stream()).distinct().toList();
-    // The machine's tables cover the listed disks, and e2d cannot start without its configuration.
+    // Two kinds of disk need no record: those in the machine's mount tables, and the disk of the
+    // configuration, without which e2d cannot start.
     Optional<Path> ofConfiguration =
         memory.directories().stream().findFirst().flatMap(mounts::holding);
     List<Path> unprotected =
@@ -105,7 +108,10 @@ final class DataDisks {
                 .formatted(unprotected.get(0), problem, mounts.table()));
   }
 
-  /** Returns why the disks could not be recorded. A record on one of them would be of no use. */
+  /**
+   * Records the disks, and returns the reason if that fails. The record must be on another disk to
+   * be of any use.
+   */
   private Optional<String> record(List<Path> disks, List<Path> unprotected) {
     List<Path> elsewhere =
         memory.directories().stream()

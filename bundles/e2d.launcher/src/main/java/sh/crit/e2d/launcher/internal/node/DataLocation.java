@@ -49,8 +49,8 @@ public final class DataLocation {
   }
 
   /**
-   * A file configures one node. With variables or standard input, several nodes can share a source,
-   * and differ in the address of their peer port.
+   * Identifies the node by its configuration source. A file configures one node. With variables or
+   * standard input, several nodes can share a source, and are distinguished by their peer address.
    */
   public static DataLocation of(
       Configuration configuration,
@@ -71,9 +71,9 @@ public final class DataLocation {
   }
 
   /**
-   * Where the {@link NodeMemory} has its copy outside the data directory, the preferred place
-   * first. Beside the configuration, it survives a new installation, and is deleted with a trial's
-   * folder.
+   * The directories for the copy of the {@link NodeMemory} outside the data directory, in order of
+   * preference. A copy next to the configuration survives a reinstallation, and is deleted with the
+   * folder of a trial setup.
    */
   public static List<Path> memoryDirectories(
       Optional<Path> configuration, InstallLayout layout, Map<String, String> environment) {
@@ -121,7 +121,10 @@ public final class DataLocation {
         .filter(previous -> !previous.equals(files));
   }
 
-  /** A disk that is not mounted may have the data too. */
+  /**
+   * Whether data is left in the previous directory. The data may also be on a disk that is not
+   * mounted.
+   */
   private boolean hasDataLeft(NodeFiles previous) {
     if (Files.exists(previous.database())) {
       return !isCopyOf(previous);
@@ -131,8 +134,8 @@ public final class DataLocation {
   }
 
   /**
-   * Whether a copy is complete, and was made after the last write. A waiting node must not start
-   * while the operator is still copying.
+   * Whether the data directory is a complete copy of the previous one, made after the last write. A
+   * waiting node must not start while the operator is still copying.
    */
   private boolean isCopyOf(NodeFiles previous) {
     try (Stream<Path> all = Files.walk(previous.member(), FileVisitOption.FOLLOW_LINKS)) {
@@ -155,8 +158,8 @@ public final class DataLocation {
   }
 
   /**
-   * The previous data directory, if its etcd has outlived e2d. It stays in force until the node is
-   * stopped, so that an update of e2d does not leave that etcd without supervision.
+   * The previous data directory, if its etcd has outlived e2d. That directory stays in use until
+   * the node is stopped, so that an update of e2d does not leave this etcd without supervision.
    */
   public Optional<Path> stillServing() {
     return lastDataDirs.stream()

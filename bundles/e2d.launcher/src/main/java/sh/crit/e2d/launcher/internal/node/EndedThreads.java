@@ -6,8 +6,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Reports threads that end by a failure. e2d's own loops do not, but those of libraries and plugins
- * may, above all when the heap is full. Any thread.
+ * Reports threads that die from an uncaught exception. e2d's own loops never do, but those of
+ * libraries and plugins may, especially when the heap is full. Thread-safe.
  */
 final class EndedThreads implements Thread.UncaughtExceptionHandler, WarningSource {
   private static final long REPORTED_NANOS = Duration.ofHours(1).toNanos();
@@ -18,7 +18,7 @@ final class EndedThreads implements Thread.UncaughtExceptionHandler, WarningSour
 
   @Override
   public void uncaughtException(Thread thread, Throwable e) {
-    // First, and without memory, because the next statement may fail for the same reason.
+    // Record the error first and without allocating, because logging may fail for the same reason.
     if (e instanceof VirtualMachineError) {
       atNanos = System.nanoTime();
       name = thread.getName();

@@ -40,23 +40,29 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Starts etcd before the rest of e2d, which then finds it running. After a power failure clients
- * wait for their database, and not for a framework.
+ * Starts etcd before the rest of e2d, which then finds it running. After a power failure, clients
+ * thus wait only for their database, and not for the framework.
  *
- * <p>This needs a {@link RestartRecord} of the last run: it was a healthy member then, and nobody
- * had ordered anything else. {@link EarlyStart} then decides by the other members, the store and
- * discovery. In all other cases e2d starts etcd, after it has asked discovery and heard the other
- * nodes.
+ * <p>This needs a {@link RestartRecord} from the last run, which shows that etcd was a healthy
+ * member and that nothing else had been requested. {@link EarlyStart} then decides based on the
+ * other members, the store and discovery. In all other cases, e2d starts etcd after it has queried
+ * discovery and heard from the other nodes.
  *
- * <p>Clients wait for every class that is loaded on this way, so nothing here logs before etcd
+ * <p>Every class that is loaded on this path delays clients, so nothing here logs before etcd
  * serves.
  */
 public final class EtcdFirst {
 
-  /** A node whose cluster has no quorum must be able to report that. */
+  /**
+   * The longest wait for etcd. It is limited, because a node whose cluster has no quorum must be
+   * able to report that.
+   */
   private static final Duration HEAD_START = Duration.ofSeconds(2);
 
-  /** All clients that have waited come back at once, and etcd needs the CPUs for them. */
+  /**
+   * A pause after etcd serves: all waiting clients reconnect at once, and etcd needs the CPUs for
+   * them.
+   */
   private static final Duration FOR_CLIENTS = Duration.ofMillis(300);
 
   private static final Duration FOR_ETCD = Duration.ofSeconds(20);
@@ -96,7 +102,8 @@ public final class EtcdFirst {
   /**
    * Starts etcd if that is allowed, and returns when it serves or takes too long.
    *
-   * @param namesOnly whether discovery names no other nodes than those at these gossip addresses
+   * @param namesOnly tests whether discovery lists no nodes other than those at the given gossip
+   *     addresses
    */
   public void start(NodeFiles files, Predicate<List<HostPort>> namesOnly) {
     if (choice.text().isPresent()) {
@@ -112,13 +119,13 @@ public final class EtcdFirst {
         result = "etcd is not started first: the last run has left no record for that";
       }
     } catch (IOException | E2dException | RuntimeException e) {
-      // e2d reports what is wrong, if it matters to it.
+      // The normal start reports the problem if it is affected too.
       String why = e instanceof IOException file ? FileErrors.fileAndReason(file) : e.getMessage();
       result = "etcd could not be started first: " + why;
     }
   }
 
-  /** Logs what happened, when there is a log. */
+  /** Logs what happened. Called once logging is set up. */
   public void report() {
     if (!result.isEmpty()) {
       LoggerFactory.getLogger(EtcdFirst.class).info(result);
@@ -144,7 +151,7 @@ public final class EtcdFirst {
       if (doubt.isEmpty()) {
         run(record.get().commandLine(), files, head);
       } else {
-        // e2d writes a new record when it has seen that all is well.
+        // e2d writes a new record once it has verified that the member is healthy.
         Files.delete(files.etcdRestart());
         DurableFile.sync(files.home());
         result = "etcd is not started first: " + doubt.get();
@@ -154,7 +161,7 @@ public final class EtcdFirst {
 
   private void run(List<String> commandLine, NodeFiles files, EtcdHeadStart head)
       throws IOException {
-    // Handlers of signals would do the same, but take as long to load as etcd takes to start.
+    // A shutdown hook is used because signal handlers take as long to load as etcd takes to start.
     Thread hook = new Thread(() -> stopBoth(files), "e2d-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     try {
@@ -244,7 +251,8 @@ public final class EtcdFirst {
   }
 
   /**
-   * A record that was written while a change was pending has the new file, but the old addresses.
+   * A record that was written while a change was pending matches the new configuration file, but
+   * has the old addresses.
    */
   private boolean hasOtherAddresses(RestartRecord record) {
     return differs(record, "--listen-client-urls=", network.client())
@@ -275,7 +283,8 @@ public final class EtcdFirst {
   }
 
   /**
-   * etcd writes its log with each change, and an e2d process touches the record while etcd runs.
+   * Returns when etcd last ran. etcd writes its WAL with each change, and e2d touches the restart
+   * record while etcd runs.
    */
   private static Instant lastSignOfLife(NodeFiles files) throws IOException {
     try (Stream<Path> log = Files.list(files.member().resolve("wal"))) {
@@ -296,7 +305,8 @@ public final class EtcdFirst {
     Optional<ProcessRecord> process = ProcessRecord.of(etcd.pid());
     if (process.isPresent()) {
       process.get().write(files.etcdPid());
-      // e2d compares its settings with those of the last start, which was the same.
+      // Update the launch record: e2d compares its settings with those of the last launch, which
+      // this start repeats.
       List<String> launch = new ArrayList<>(Files.readAllLines(files.etcdLaunch()));
       if (!launch.isEmpty()) {
         launch.set(0, process.get().pid() + " " + process.get().started());
@@ -305,7 +315,10 @@ public final class EtcdFirst {
     }
   }
 
-  /** Until e2d can stop in order: whoever stops it does not want etcd to go on. */
+  /**
+   * Handles a stop until e2d can shut down gracefully. Stops etcd too, because whoever stops e2d
+   * does not want etcd to keep running.
+   */
   private static void stopBoth(NodeFiles files) {
     try {
       new OrphanedEtcd(files).stop(FOR_ETCD);

@@ -20,7 +20,7 @@ import sh.crit.e2d.transport.http.EtcdPage;
  * other tools for operators are less urgent, so they start afterwards.
  */
 final class EtcdHeadStart {
-  /** The usual time until an etcd serves, for one that cannot be asked. */
+  /** The usual time until etcd serves. Used if etcd cannot be queried. */
   private static final Duration USUAL = Duration.ofSeconds(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -51,7 +51,7 @@ final class EtcdHeadStart {
     this.over = etcdRuns();
   }
 
-  /** Whether etcd ran already. */
+  /** Whether etcd was already running. */
   boolean isOver() {
     return over;
   }
@@ -71,7 +71,10 @@ final class EtcdHeadStart {
     }
   }
 
-  /** An unreadable record is reported where it is needed. */
+  /**
+   * An unreadable process record counts as not running here. The code that needs the record reports
+   * it.
+   */
   private boolean etcdRuns() {
     try {
       return Files.exists(files.etcdPid()) && NodeProcesses.recordedEtcd(files).isPresent();

@@ -11,7 +11,7 @@ final class ExitExplanation {
   private static final String PREFIX = "e2d: ";
   private static final int SUCCESS = 0;
 
-  /** Exit codes above this contain the signal that ended the process. */
+  /** An exit code above this value is this value plus the signal that terminated the process. */
   private static final int SIGNAL = 128;
 
   private ExitExplanation() {}
@@ -26,7 +26,7 @@ final class ExitExplanation {
         .toList();
   }
 
-  /** One line for a process that a signal ended; empty for others. */
+  /** Returns one line for a process that was terminated by a signal; empty otherwise. */
   static String ofSignal(int exitCode) {
     return switch (exitCode) {
       case SUCCESS, SIGNAL + 15 -> "e2d was stopped during startup (SIGTERM)";

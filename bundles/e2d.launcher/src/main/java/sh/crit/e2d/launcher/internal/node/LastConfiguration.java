@@ -39,7 +39,7 @@ public final class LastConfiguration {
     String home = environment.getOrDefault("HOME", "/");
     String state = environment.getOrDefault("XDG_STATE_HOME", "");
     Path base = Path.of(state.isEmpty() ? home + "/.local/state" : state);
-    // Two e2d processes on one machine must not use each other's configuration.
+    // Two e2d installations on one machine must not use each other's configuration.
     String installation =
         UUID.nameUUIDFromBytes(
                 layout.home().toString().getBytes(java.nio.charset.StandardCharsets.UTF_8))

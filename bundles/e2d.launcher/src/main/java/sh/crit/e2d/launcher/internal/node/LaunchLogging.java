@@ -27,12 +27,12 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 public final class LaunchLogging {
   private static final Duration BLOCKED = Duration.ofSeconds(10);
 
-  /** How long the last lines may delay the end of the process. */
+  /** How long writing the last log lines may delay the exit of the process. */
   private static final Duration LAST_LINES = Duration.ofSeconds(3);
 
   private LaunchLogging() {}
 
-  /** What only e2d needs, so that commands do not load it. */
+  /** Holds the objects that only a running node needs, so that CLI commands do not load them. */
   private static final class OfE2d {
     static final LogQueues QUEUES = new LogQueues(BLOCKED, LaunchLogging::logGap);
     static final LogMemory MEMORY = new LogMemory();
@@ -50,7 +50,10 @@ public final class LaunchLogging {
         .warn("{} lines were dropped because the log was blocked or could not be written", lines);
   }
 
-  /** For e2d: nobody who prints waits for a reader. Returns the new standard error. */
+  /**
+   * Queues standard output and error for a node, so that printing never waits for a reader. Returns
+   * the new standard error.
+   */
   public static PrintStream queueStandardStreams() {
     LogQueues queues = OfE2d.QUEUES;
     System.setOut(queues.printer(new FileOutputStream(FileDescriptor.out), "standard output"));
@@ -58,7 +61,9 @@ public final class LaunchLogging {
     return System.err;
   }
 
-  /** Lines of the log that are blocked or were dropped, and threads that have failed. */
+  /**
+   * Warnings about log lines that are blocked or were dropped, and about threads that have failed.
+   */
   static List<Notice> notices() {
     return Notice.concat(
         WarningCode.LOG_BLOCKED.all(OfE2d.QUEUES.warnings()),
@@ -73,7 +78,7 @@ public final class LaunchLogging {
     return new LogbackLog((LoggerContext) LoggerFactory.getILoggerFactory(), OfE2d.MEMORY);
   }
 
-  /** Ends the process without its shutdown hooks, but with the last lines of the log. */
+  /** Flushes the log, and halts the process without running its shutdown hooks. */
   static void halt(int code) {
     try {
       flush();
@@ -86,12 +91,18 @@ public final class LaunchLogging {
     OfE2d.QUEUES.flush(LAST_LINES);
   }
 
-  /** For short commands: their output is their answer, and logging would cost start time. */
+  /**
+   * Disables logging for short commands: their output is their answer, and logging would slow down
+   * their start.
+   */
   public static void none() {
     provider("org.slf4j.helpers.NOP_FallbackServiceProvider");
   }
 
-  /** For e2d, before any logger is used: no search for a configuration, no output. */
+  /**
+   * Selects a logger that searches for no configuration and prints nothing. Must be called before
+   * any logger is used.
+   */
   public static void quiet() {
     provider(QuietLogging.class.getName());
   }
@@ -103,9 +114,10 @@ public final class LaunchLogging {
   }
 
   /**
-   * For e2d, before its framework starts, because the bundles share this instance.
+   * Sets up the logging of a node. Must be called before the framework starts, because the bundles
+   * share this instance.
    *
-   * @param directory of the log files; null for standard output, for service managers
+   * @param directory the directory of the log files; null for standard output, for service managers
    * @throws E2dException if the user's own configuration cannot be read
    */
   public static void e2d(InstallLayout layout, Path directory) throws E2dException {

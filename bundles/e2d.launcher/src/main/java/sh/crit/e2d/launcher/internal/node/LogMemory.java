@@ -17,8 +17,9 @@ import sh.crit.e2d.internal.runtime.NodeLog.LogLine;
 import sh.crit.e2d.internal.runtime.RecentLog;
 
 /**
- * Keeps the end of the log for reports and commands, because standard output cannot be read back.
- * Entries below INFO have space of their own, so that they displace no others. Any thread.
+ * Keeps the most recent log entries for reports and commands, because standard output cannot be
+ * read back. Entries below INFO have their own buffer, so that they displace no others.
+ * Thread-safe.
  */
 final class LogMemory implements RecentLog {
   private static final int SPACE = 256 << 10;

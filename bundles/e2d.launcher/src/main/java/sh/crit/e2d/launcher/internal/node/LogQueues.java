@@ -17,13 +17,13 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.SideChannel;
 
 /**
- * Puts a queue between whoever logs and each place that the log goes to, so that a pipe which
- * nobody reads or a disk that hangs stops nothing else. Any thread.
+ * Puts a queue between the logging threads and each log destination, so that an unread pipe or a
+ * hanging disk blocks nothing else. Thread-safe.
  */
 final class LogQueues implements WarningSource {
   private static final long SPACE = 2 << 20;
 
-  /** What a waiting line costs in memory beside its text. */
+  /** The memory that a queued line needs in addition to its text. */
   private static final int OVERHEAD = 100;
 
   private static final int OVERHEAD_OF_EVENT = 1000;
@@ -33,8 +33,8 @@ final class LogQueues implements WarningSource {
   private final LongConsumer gap;
 
   /**
-   * @param patience after how long a write counts as blocked
-   * @param gap gets the number of dropped lines when writing works again
+   * @param patience the time after which a write counts as blocked
+   * @param gap receives the number of dropped lines when writing works again
    */
   LogQueues(Duration patience, LongConsumer gap) {
     this.patience = patience;
@@ -60,14 +60,14 @@ final class LogQueues implements WarningSource {
     };
   }
 
-  /** An appender that passes events to one of the user's own configuration. */
+  /** An appender that passes events to an appender of the user's own configuration. */
   Appender<ILoggingEvent> to(Appender<ILoggingEvent> target) {
     SideChannel channel =
         channel("the log " + target.getName(), "check that appender of logback.xml");
     return new UnsynchronizedAppenderBase<>() {
       @Override
       protected void append(ILoggingEvent event) {
-        // Its pattern may show what only this thread knows.
+        // The target's pattern may show data that only this thread has, so capture it here.
         event.prepareForDeferredProcessing();
         long size =
             OVERHEAD_OF_EVENT

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import sh.crit.e2d.internal.runtime.NodeLog;
 
-/** Lets commands read the log and change its levels. Any thread. */
+/** Lets commands read the log and change its levels. Thread-safe. */
 final class LogbackLog implements NodeLog {
   private final LoggerContext context;
   private final LogMemory memory;

@@ -55,7 +55,7 @@ final class LogbackSetup {
     context.getLogger("sh.crit.e2d").setLevel(ownLevel());
     QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
     STOPPED.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-    // jetcd warns of each failed call, which its caller reports in better words.
+    // jetcd warns about each failed call, which its caller reports more clearly.
     context.getLogger("io.etcd.jetcd").setLevel(Level.ERROR);
     LevelChangePropagator propagator = new LevelChangePropagator();
     propagator.setContext(context);

@@ -35,10 +35,13 @@ import sh.crit.e2d.transport.tls.TlsClient;
 /** Asks another member's etcd at its peer port whether it lists the same members. */
 final class MemberListCheck {
 
-  /** Right after a power failure most members are silent, and each start waits for that. */
+  /**
+   * Short, because most members are unreachable right after a power failure, and each start waits
+   * for this timeout.
+   */
   private static final int CONNECT_MILLIS = 250;
 
-  /** An etcd listens before it has read its data, and answers after that. */
+  /** etcd listens before it has read its data, but answers only afterwards. */
   private static final Duration ANSWER = Duration.ofMillis(400);
 
   private static final Duration READING = Duration.ofSeconds(3);
@@ -56,7 +59,7 @@ final class MemberListCheck {
     this.other = other;
   }
 
-  /** Asks all at once. */
+  /** Queries all members concurrently. */
   static List<Answer> askAll(List<MemberListCheck> questions) {
     List<FutureTask<Answer>> asked = new ArrayList<>();
     for (MemberListCheck question : questions) {
@@ -76,10 +79,11 @@ final class MemberListCheck {
   }
 
   /**
-   * Asks again if they are not the same, because an etcd that starts reads its members one by one.
+   * Retries while the member lists differ, because a starting etcd loads its members one by one.
    */
   Answer ask() {
-    // The timeout of a request does not tell a machine that is off from an etcd that starts.
+    // Probe the port first, because a request timeout does not distinguish a machine that is off
+    // from an etcd that is starting.
     PortState port = probe(EtcdFirst.address(other.peerUrl()));
     if (port != PortState.OPEN) {
       return port == PortState.REFUSED ? withoutEtcd() : unresponsive();
@@ -101,7 +105,7 @@ final class MemberListCheck {
     try (EtcdPage members = new EtcdPage(other.peerUrl() + "/members", ANSWER)) {
       if (other.peerUrl().startsWith("https:")) {
         members.useTls(tls());
-        // The ID of the cluster tells who answers.
+        // The cluster ID in the answer identifies the server.
         members.acceptAnyHostName();
       }
       doubt = "the member at " + other.peerUrl() + " does not list the same members";
@@ -129,7 +133,8 @@ final class MemberListCheck {
   }
 
   /**
-   * Its node may be about to restore a backup, or know that the cluster went on without this one.
+   * Classifies a member whose etcd is not running. If its e2d runs, that node may be about to
+   * restore a backup, or may know that the cluster has continued without this node.
    */
   private Answer withoutEtcd() {
     if (probe(other.gossip()) != PortState.OPEN) {
@@ -157,7 +162,7 @@ final class MemberListCheck {
         .orElseThrow(() -> new IOException("etcd ran without " + flag));
   }
 
-  /** The value of a flag, which ends with the equals sign. */
+  /** Returns the value of a flag. The flag's name is given with its equals sign. */
   static Optional<String> flag(List<String> commandLine, String flag) {
     return commandLine.stream()
         .filter(word -> word.startsWith(flag))

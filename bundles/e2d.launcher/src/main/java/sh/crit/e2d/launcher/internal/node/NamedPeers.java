@@ -31,8 +31,8 @@ public record NamedPeers(InstallLayout layout, String version, Configuration con
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   /**
-   * Whether discovery names no node besides this one and these. An answer that lacks one of them
-   * does not count, because it may lack others too.
+   * Whether discovery lists no nodes besides this node and the given members. An answer that lacks
+   * one of the members is not trusted, because it may lack other nodes too.
    *
    * @param members the gossip addresses of the other members
    */
@@ -50,7 +50,7 @@ public record NamedPeers(InstallLayout layout, String version, Configuration con
     return !named.isEmpty() && areAmong(named, known) && areAmong(members, named);
   }
 
-  /** Empty after a failure, which e2d reports when it asks again. */
+  /** Returns an empty list after a failure, which e2d reports when it queries discovery again. */
   @SuppressWarnings("try") // The provider only has to be closed.
   private List<HostPort> ask(String type) {
     Path jar = layout.bundle("e2d.discovery." + type.split("/", 2)[0], version);
@@ -80,7 +80,10 @@ public record NamedPeers(InstallLayout layout, String version, Configuration con
         .allMatch(one -> all.contains(one) || all.stream().anyMatch(other -> isSame(one, other)));
   }
 
-  /** One may have a name where the other has an address. */
+  /**
+   * Compares the resolved addresses, because one side may have a host name and the other an IP
+   * address.
+   */
   private static boolean isSame(HostPort one, HostPort other) {
     return new InetSocketAddress(one.host(), one.port())
         .equals(new InetSocketAddress(other.host(), other.port()));

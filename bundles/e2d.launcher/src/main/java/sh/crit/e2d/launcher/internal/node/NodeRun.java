@@ -30,11 +30,14 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.framework.Mode;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
 
-/** Runs e2d in this process, from taking its lock to its end. */
+/** Runs e2d in this process, from taking its lock until it stops. */
 public final class NodeRun {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
 
-  /** A node that waits for others must be able to report that. */
+  /**
+   * The longest wait for etcd. It is limited, because a node that waits for others must be able to
+   * report that.
+   */
   private static final Duration HEAD_START = Duration.ofSeconds(4);
 
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
@@ -47,8 +50,8 @@ public final class NodeRun {
   /**
    * Starts nothing yet.
    *
-   * @param layout of e2d
-   * @param version of e2d
+   * @param layout the installation of e2d
+   * @param version the version of e2d
    * @param memory the directories of the {@link NodeMemory}
    * @param unremembered warnings about what could not be recorded there
    */
@@ -154,7 +157,10 @@ public final class NodeRun {
         .orElse("");
   }
 
-  /** A framework that is stopped while it starts fails in many ways. None of them is reported. */
+  /**
+   * A framework that is stopped while it starts can fail in many ways. Those failures are not
+   * reported.
+   */
   private void start(FrameworkHost host, Assembly assembly, OrderlyStop stop, EtcdHeadStart etcd)
       throws E2dException {
     try {
@@ -194,7 +200,7 @@ public final class NodeRun {
     return properties;
   }
 
-  /** What all bundles may know of the process. */
+  /** The framework properties that describe this process to all bundles. */
   static Map<String, String> properties(InstallLayout layout, NodeFiles files, String version) {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("e2d.home", layout.home().toString());

@@ -11,10 +11,10 @@ import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
 /**
  * Handles SIGTERM: stops etcd first, then e2d. A service manager kills the process after 90
- * seconds, so each part gets a share of that time. Every other end of the framework leaves etcd
- * running for the next e2d process.
+ * seconds, so each part gets a share of that time. If the framework stops in any other way, etcd
+ * keeps running for the next e2d process.
  *
- * <p>A second signal ends the process at once; etcd then keeps running.
+ * <p>A second signal halts the process at once; etcd then keeps running.
  */
 final class OrderlyStop {
   private static final Logger LOG = LoggerFactory.getLogger(OrderlyStop.class);
@@ -44,7 +44,8 @@ final class OrderlyStop {
    * Called by signal handlers.
    */
   void request(String why) {
-    // The time at which the signal came, not the one at which the first handler made space.
+    // Take the time before the lock, so that it is when the signal arrived and not when the first
+    // handler released the lock.
     request(why, System.nanoTime());
   }
 
@@ -61,7 +62,7 @@ final class OrderlyStop {
   }
 
   /**
-   * Starts to end only e2d and returns at once; etcd keeps serving until the next e2d process
+   * Begins to stop only e2d, and returns at once; etcd keeps serving until the next e2d process
    * adopts it. Has no effect once etcd is being stopped. Called by signal handlers.
    */
   synchronized void detach(String why) {
@@ -89,12 +90,12 @@ final class OrderlyStop {
     return requested;
   }
 
-  /** Whether e2d should end, with or without its etcd. */
+  /** Whether e2d should stop, with or without its etcd. */
   synchronized boolean ending() {
     return requested || detaching;
   }
 
-  /** Whether only e2d should end, and no full stop was requested later. */
+  /** Whether only e2d should stop, and no full stop was requested later. */
   synchronized boolean detached() {
     return detaching && !requested;
   }

@@ -14,9 +14,9 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** The etcd of a node whose e2d process has ended. etcd keeps running on purpose. */
+/** The etcd of a node whose e2d process has exited. etcd keeps running on purpose. */
 public final class OrphanedEtcd {
-  /** After SIGKILL only the kernel can delay the end. */
+  /** After SIGKILL, only the kernel can delay the exit. */
   private static final Duration KERNEL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(OrphanedEtcd.class);
@@ -52,7 +52,7 @@ public final class OrphanedEtcd {
   /**
    * Sends SIGTERM, then SIGKILL. This loses no data, because etcd writes its log before it answers.
    *
-   * @return whether etcd ran
+   * @return whether etcd was running
    * @throws E2dException if it still runs afterwards
    */
   public boolean stop(Duration timeout) throws E2dException, InterruptedException {
@@ -75,7 +75,7 @@ public final class OrphanedEtcd {
         "etcd (process " + process.get().pid() + ") has not exited, even after SIGKILL");
   }
 
-  /** Waits for the end of any process, whether or not its parent takes note of it. */
+  /** Waits for any process to exit, whether or not its parent reaps it. */
   static boolean ended(ProcessHandle process, Duration timeout) throws InterruptedException {
     long begin = System.nanoTime();
     while (ProcessInfo.isAlive(process)) {

@@ -23,8 +23,8 @@ import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Reads the owner's record in the background, and compares it with this node's bookmark. No
- * exception's text is passed on, because it may contain the secret link.
+ * Reads the owner's record in the background, and compares it with this node's bookmark. Exception
+ * messages are never passed on, because they may contain the secret link.
  */
 final class OwnerRecordCheck {
   private static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -38,7 +38,8 @@ final class OwnerRecordCheck {
     Optional<OwnerBookmark> bookmark =
         load(files).filter(b -> b.cluster().equals(HexId.format(clusterId)));
     if (bookmark.filter(b -> !b.link().isFile()).isPresent()) {
-      // This allows a proxy's password, which the JDK looks up before its first request to anybody.
+      // This enables password authentication for proxies. The JDK reads that setting before its
+      // first request to any host.
       Proxies.ofEnvironment();
     }
     task =
@@ -59,7 +60,7 @@ final class OwnerRecordCheck {
     }
   }
 
-  /** Waits for the result, until a second after the beginning. */
+  /** Waits for the result, until one second after reading began. */
   Evidence await() {
     try {
       return task.get(begun + DEADLINE.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -105,7 +106,8 @@ final class OwnerRecordCheck {
 
   private Evidence compare(OwnerBookmark bookmark, InputStream stored) throws IOException {
     try (stored) {
-      // The encoded form is longer than the record, so one that has grown is noticed.
+      // The encoded form is longer than the record, so reading this many bytes detects a record
+      // that has grown.
       String content = OwnerBookmark.encode(stored.readNBytes(bookmark.content().length() + 1));
       return content.equals(bookmark.content())
           ? Evidence.of(bookmark.link().isFile(), bookmark.shared())

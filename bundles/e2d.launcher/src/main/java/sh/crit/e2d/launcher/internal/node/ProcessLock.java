@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * Ensures that at most one e2d process runs on a data directory. The kernel releases the lock when
- * the process ends in any way, so only the lock decides. The process record beside it has the
- * process ID for messages.
+ * Ensures that at most one e2d process runs on a data directory. Only the lock is authoritative,
+ * because the kernel releases it however the process exits. The process record next to it provides
+ * the process ID for messages.
  */
 public final class ProcessLock implements AutoCloseable {
   private final NodeFiles files;
@@ -49,8 +49,8 @@ public final class ProcessLock implements AutoCloseable {
   }
 
   /**
-   * If the data directory was removed under a running e2d process, its lock is on a file without a
-   * name.
+   * Looks for an e2d process whose data directory was removed while it ran. Its lock is on a
+   * deleted file.
    */
   private static void requireNoneLeft(NodeFiles files) throws E2dException {
     for (ProcessHandle e2d : NodeProcesses.e2dProcesses(files)) {

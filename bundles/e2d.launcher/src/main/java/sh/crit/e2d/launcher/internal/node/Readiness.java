@@ -25,12 +25,12 @@ import sh.crit.e2d.launcher.internal.client.ControlClient;
  * The parts of e2d's status that matter for a start.
  *
  * @param json the whole status
- * @param node its name
- * @param state its state
- * @param reason one line
- * @param etcdPid process ID of its etcd, 0 if it does not run
- * @param waitingFor what must happen before it continues
- * @param warnings what may be the cause, such as a port that another process has
+ * @param node the node's name
+ * @param state the node's state
+ * @param reason the reason for that state, in one line
+ * @param etcdPid the process ID of its etcd, 0 if etcd is not running
+ * @param waitingFor what must happen before the node continues
+ * @param warnings possible causes, such as a port that another process uses
  */
 public record Readiness(
     String json,
@@ -86,7 +86,7 @@ public record Readiness(
     return strings;
   }
 
-  /** The codes of its waits. */
+  /** The codes of the conditions that the node waits for. */
   private List<String> codes() {
     List<String> codes = new ArrayList<>();
     JsonObject status = fields();
@@ -118,7 +118,10 @@ public record Readiness(
         .orElseGet(() -> Triage.assess(view()));
   }
 
-  /** The state for people, to whom "degraded" means that clients can still write. */
+  /**
+   * The state as shown to users. It avoids "degraded" without a quorum, because users take that to
+   * mean that clients can still write.
+   */
   private String word() {
     return degraded()
         ? assessment().condition().toLowerCase(Locale.ROOT)
@@ -131,7 +134,8 @@ public record Readiness(
   }
 
   /**
-   * Whether a failed step is being repeated. What the node waited for before says more than that.
+   * Whether a failed step is being retried. The previous status, which shows what the node waited
+   * for, is then more informative.
    */
   boolean repeats(Readiness before) {
     return state.equals(before.state)
@@ -141,20 +145,20 @@ public record Readiness(
         && !before.waitingFor.isEmpty();
   }
 
-  /** Whether it waits for another node to start or to change. */
+  /** Whether the node waits for another node to start or to change. */
   boolean waits() {
     return state.equalsIgnoreCase("waiting");
   }
 
-  /** Whether it restores a backup, which takes as long as the backup is large. */
+  /** Whether the node is restoring a backup, which takes longer the larger the backup is. */
   boolean restores() {
     return state.equalsIgnoreCase("restoring") && waitingFor.isEmpty();
   }
 
   /**
-   * Whether a backup store is being read, which takes as long as it has changes to check. When that
-   * has taken too long, the node offers the operator a command. Reading has no code of its own, so
-   * the API has constants for its words.
+   * Whether a backup store is being read, which takes longer the more changes there are to check.
+   * When it has taken too long, the node offers the operator a command. Reading has no waiting code
+   * of its own, so it is recognized by text constants of the API.
    */
   boolean readsBackups() {
     return !awaits(WaitingState.OVERDUE)
@@ -166,8 +170,8 @@ public record Readiness(
   }
 
   /**
-   * Whether it becomes part of a cluster. What it waits for then are short steps of nodes that are
-   * there.
+   * Whether the node is becoming part of a cluster. It then waits only for short steps of nodes
+   * that are present.
    */
   boolean progresses() {
     return List.of("restoring", "founding", "joining").contains(state.toLowerCase(Locale.ROOT))
@@ -194,7 +198,7 @@ public record Readiness(
     return state.equalsIgnoreCase("refused");
   }
 
-  /** Whether etcd runs without a quorum. */
+  /** Whether etcd is running without a quorum. */
   boolean degraded() {
     return state.equalsIgnoreCase("degraded");
   }
@@ -219,8 +223,8 @@ public record Readiness(
   }
 
   /**
-   * The text for the end of a start: of a node that does not serve also the warnings and the
-   * assessment.
+   * The text that is printed when a start finishes. If the node does not serve, it includes the
+   * warnings and the assessment.
    */
   public String report() {
     StringBuilder report = new StringBuilder(text());

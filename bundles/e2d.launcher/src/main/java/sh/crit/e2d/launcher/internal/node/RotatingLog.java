@@ -9,8 +9,9 @@ import java.nio.file.StandardCopyOption;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * {@code e2d.log}, and the files before it from {@code e2d.1.log} on. Unlike logback's files, it
- * tells of each line that it cannot write, and tries again with the next. For one thread at a time.
+ * Writes {@code e2d.log}, and rotates it to {@code e2d.1.log} and so on. Unlike logback's file
+ * appenders, it reports each line that it cannot write, and tries again with the next line. Not
+ * thread-safe.
  */
 final class RotatingLog extends OutputStream {
   private static final int OLD_FILES = 4;
@@ -24,7 +25,7 @@ final class RotatingLog extends OutputStream {
   /**
    * Touches no file yet.
    *
-   * @param largest from how many bytes on the next file is begun
+   * @param largest the size in bytes at which the log is rotated
    */
   RotatingLog(Path directory, long largest) {
     this.directory = directory;
@@ -47,7 +48,7 @@ final class RotatingLog extends OutputStream {
 
   private void open() throws IOException {
     close();
-    // A data directory that was taken away must not come back as an empty one.
+    // A data directory that was removed must not be recreated empty.
     if (!opened || Files.isDirectory(directory.getParent())) {
       Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
     }

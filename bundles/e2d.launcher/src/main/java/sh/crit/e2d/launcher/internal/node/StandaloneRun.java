@@ -19,9 +19,9 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.framework.Mode;
 
 /**
- * Runs the bundles that read files and stores for one command, in the command's own process. They
- * get a temporary data directory, and the command reaches them like a node. So no machine needs a
- * node for it, and a plugin for a store works here too.
+ * Runs the bundles that read files and stores for one command, in the command's own process. The
+ * bundles get a temporary data directory, and the command talks to them as to a node. The command
+ * therefore needs no running node, and storage plugins work here too.
  */
 public final class StandaloneRun implements AutoCloseable {
 
@@ -33,7 +33,9 @@ public final class StandaloneRun implements AutoCloseable {
   private final NodeFiles files;
   private Optional<FrameworkHost> host = Optional.empty();
 
-  /** Creates the directory, which goes when this is closed or the process is told to end. */
+  /**
+   * Creates the temporary directory, which is deleted on close or when the process is terminated.
+   */
   public StandaloneRun(InstallLayout layout, Map<String, String> environment) throws E2dException {
     this.layout = layout;
     // An unpacked database may be too large for /tmp, which is often in memory.
@@ -58,10 +60,10 @@ public final class StandaloneRun implements AutoCloseable {
   }
 
   /**
-   * Starts the bundles, and returns when they take commands.
+   * Starts the bundles, and returns when they accept commands.
    *
-   * @param configurations for Config Admin, by PID
-   * @param component the name of the one that carries out the command
+   * @param configurations the configurations for Config Admin, by PID
+   * @param component the name of the component that runs the command
    */
   public void start(
       Map<String, Map<String, Object>> configurations, String component, String version)

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
  */
 final class StartMonitor {
   /**
-   * How long e2d may be silent, and how long the start may take after its first answer. Reading and
-   * restoring backups take as long as these are large, so the time begins after them.
+   * How long e2d may fail to answer, and how long the start may take after its first answer. The
+   * time to read and restore backups depends on their size, so this timeout begins afterwards.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -37,7 +37,10 @@ final class StartMonitor {
   /** A node without etcd whose status has not changed for this time needs help. */
   private static final Duration STUCK = Duration.ofSeconds(10);
 
-  /** The same for one that agrees with others, which may be slower. */
+  /**
+   * The limit for an unchanged status while the node coordinates with other nodes, which may be
+   * slower.
+   */
   private static final Duration PROGRESS = Duration.ofSeconds(60);
 
   /**
@@ -46,13 +49,13 @@ final class StartMonitor {
    */
   private static final Duration ALIVE = Duration.ofSeconds(5);
 
-  /** If no etcd has stayed alive for this time, its starts fail again and again. */
+  /** If no etcd has stayed alive within this time, etcd is in a crash loop. */
   private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** A usual start is done before any message is needed. */
+  /** No message is printed for this time, within which a normal start finishes. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
-  /** On a busy machine the framework needs as long for a usual start. */
+  /** On a busy machine, the framework needs this long even for a normal start. */
   private static final Duration SLOW = Duration.ofSeconds(15);
 
   private final Consumer<String> say;
@@ -84,8 +87,8 @@ final class StartMonitor {
   }
 
   /**
-   * The time until the next question: a fiftieth of the start so far, because answers take CPU time
-   * from a start that is slow already.
+   * The time until the next poll: a fiftieth of the start's duration so far, because answering
+   * takes CPU time from a start that is already slow.
    */
   Duration pause(long now) {
     long nanos = Math.max(MIN_PAUSE.toNanos(), (now - begin) / 50);
@@ -100,7 +103,7 @@ final class StartMonitor {
     return longer(TIMEOUT, answeredAt, now);
   }
 
-  /** Called when the node was seen working on its data. All times begin again. */
+  /** Called when the node was seen working on its data. Restarts all timeouts. */
   void progressed(long now) {
     progressedAt = OptionalLong.of(now);
     stateSince = now;
@@ -109,7 +112,7 @@ final class StartMonitor {
     livedAt = now;
   }
 
-  /** Whether the start is over: the node serves, or cannot continue by itself. */
+  /** Whether the start is over: the node serves, or cannot continue without help. */
   boolean isOver(Readiness latest, long now) {
     Readiness status = before.filter(latest::repeats).orElse(latest);
     before = Optional.of(status);
@@ -117,7 +120,7 @@ final class StartMonitor {
     if (status.serves()) {
       return true;
     }
-    // The node says this only as long as the work makes progress.
+    // The node reports these states only as long as the work makes progress.
     if (status.restores() || status.readsBackups()) {
       livedAt = now;
       timedSince = now;

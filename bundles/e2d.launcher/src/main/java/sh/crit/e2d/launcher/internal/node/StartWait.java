@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * The wait of a node for its data or for its own name, before anything else runs. It has no control
- * socket yet, so commands learn of the wait from the name of a thread.
+ * Makes a node wait for its data, or for its own name to resolve, before anything else runs. The
+ * node has no control socket yet, so commands detect the wait by the name of a thread.
  */
 public final class StartWait {
   private static final Logger LOG = LoggerFactory.getLogger(StartWait.class);
@@ -53,9 +53,9 @@ public final class StartWait {
   }
 
   /**
-   * Returns when nothing is awaited any more, or when the process is asked to end.
+   * Returns when there is nothing left to wait for, or when the process is asked to stop.
    *
-   * @param say receives what is awaited, one line each
+   * @param say receives a line for each awaited condition
    * @return whether the node may start
    */
   public boolean await(Condition awaited, Consumer<String> say)
@@ -94,8 +94,9 @@ public final class StartWait {
   }
 
   /**
-   * What a member waits for while one of its own names does not resolve. It has run with them, so
-   * DNS is at fault. For a node without data such a name is a mistake of the configuration.
+   * Returns the wait of a member while one of its own names does not resolve. The member has run
+   * with these names before, so DNS is at fault. For a node without data, such a name is a
+   * configuration error.
    */
   public static Optional<Awaited> ownName(ConfigurationChecker.Checked node) {
     return Files.exists(node.files().database())
@@ -119,17 +120,20 @@ public final class StartWait {
         .map(this::waiting);
   }
 
-  /** Whether a code is that of one of these waits. */
+  /** Whether the code belongs to one of these waits. */
   static boolean isCode(String code) {
     return CAUSES.containsKey(code);
   }
 
-  /** What ends the wait with this code. */
+  /** The action that resolves the wait with this code. */
   public static String action(String code) {
     return CAUSES.get(code).action();
   }
 
-  /** Triage would take the unread data for missing, and cannot know of the other members. */
+  /**
+   * Assesses a waiting node without Triage, which would treat the unread data as missing and knows
+   * nothing about the other members.
+   */
   static Assessment assess(boolean etcdRuns, String code) {
     return new Assessment(
         etcdRuns ? Triage.POSSIBLY_UNAVAILABLE : Triage.UNAVAILABLE,

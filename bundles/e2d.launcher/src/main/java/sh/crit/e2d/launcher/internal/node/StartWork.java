@@ -10,15 +10,15 @@ import sh.crit.e2d.common.process.ProcessWork;
  * etcd loads or receives it. For one start and one thread.
  */
 final class StartWork {
-  /** An etcd that ends again and again while it loads makes no progress. */
+  /** An etcd that exits repeatedly while it loads makes no progress. */
   private static final int MAX_ETCDS = 3;
 
   private static final long WINDOW = Duration.ofSeconds(2).toNanos();
 
-  /** An etcd that waits reads and writes too, but less than this in a window. */
+  /** An idle etcd also reads and writes, but fewer bytes than this per window. */
   private static final long MIN_BYTES = 256 * 1024;
 
-  /** It also uses less than a tenth of a CPU. */
+  /** An idle etcd also uses less than a tenth of a CPU. */
   private static final long MIN_SHARE = 10;
 
   private final ProcessHandle e2d;
@@ -32,9 +32,9 @@ final class StartWork {
   }
 
   /**
-   * Whether the process has worked lately. The answer is yes at most once in two seconds.
+   * Whether the process has done work recently. Returns true at most once in two seconds.
    *
-   * @param now from a monotonic clock, in nanoseconds
+   * @param now the time of a monotonic clock, in nanoseconds
    */
   boolean advances(Readiness status, long now) {
     if (!status.readsData() && !status.mayLoad()) {
@@ -43,7 +43,8 @@ final class StartWork {
     boolean etcd = status.mayLoad();
     long pid = etcd ? status.etcdPid() : e2d.pid();
     if (watched.isEmpty() || watchedPid != pid) {
-      // An etcd that ran before e2d may be busy with its clients.
+      // Only an etcd that this e2d started is watched. An etcd that was already running may be busy
+      // with its clients.
       Optional<ProcessHandle> process =
           ProcessHandle.of(pid).filter(p -> !etcd || p.parent().equals(Optional.of(e2d)));
       watched = process.map(p -> new ProcessWork(p, ProcessInfo::bytesMoved));

@@ -29,8 +29,8 @@ public final class Starter {
   /**
    * Starts nothing yet.
    *
-   * @param layout of e2d
-   * @param say receives what the start waits for, one line each
+   * @param layout the installation of e2d
+   * @param say receives a line for each condition that the start waits for
    */
   public Starter(InstallLayout layout, ConfigurationChecker.Checked node, Consumer<String> say) {
     this.location = node.location();
@@ -86,12 +86,15 @@ public final class Starter {
     throw ended(process.exitValue());
   }
 
-  /** The output of the process before it had a log, and why it exited if it did not start. */
+  /**
+   * The file with the output of the process before it had a log, including why it exited if it did
+   * not start.
+   */
   private Path boot() {
     return files.logs().resolve("boot.log");
   }
 
-  /** Starts e2d in its own session, so that closing the terminal does not end it. */
+  /** Starts e2d in its own session, so that closing the terminal does not stop it. */
   private Process launch(ConfigurationChoice choice, boolean late) throws E2dException {
     List<String> command = new ArrayList<>();
     sessionLeader(System.getenv()).ifPresent(program -> command.add(program.toString()));

@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** Ends the processes of a node: its etcd and its e2d process, or only e2d. */
+/** Stops the processes of a node: its etcd and its e2d process, or only e2d. */
 public final class Stopper {
   /** Longer than the 80 seconds after which e2d itself gives up. */
   private static final Duration E2D_TIMEOUT = Duration.ofSeconds(90);
@@ -35,9 +35,9 @@ public final class Stopper {
   }
 
   /**
-   * Stops etcd, then e2d, whichever of them runs. Returns when both have ended.
+   * Stops etcd, then e2d, whichever of them is running. Returns when both have exited.
    *
-   * @throws E2dException if one of them does not end
+   * @throws E2dException if one of them does not exit
    */
   public Stopped stop() throws E2dException, InterruptedException {
     List<ProcessHandle> e2dProcesses = e2dProcesses();
@@ -57,12 +57,13 @@ public final class Stopper {
   }
 
   /**
-   * Ends e2d but not its etcd, so that another version of e2d can take over. It uses a signal
-   * instead of the control socket, because that works with every version: one that does not know
-   * the signal ends as well, and leaves etcd running.
+   * Stops e2d but not its etcd, so that another version of e2d can take over. A signal is used
+   * instead of the control socket, because it works with every version: a version that does not
+   * handle the signal exits as well, and leaves etcd running.
    *
-   * @return the e2d process that has ended, empty if none ran, and the etcd that keeps serving
-   * @throws E2dException if it does not end
+   * @return the e2d process that has exited, empty if none was running, and the etcd that keeps
+   *     serving
+   * @throws E2dException if e2d does not exit
    */
   public Stopped detach() throws E2dException, InterruptedException {
     List<ProcessHandle> e2dProcesses = e2dProcesses();
@@ -75,8 +76,8 @@ public final class Stopper {
   }
 
   /**
-   * There is at most one e2d process, unless files were lost. Finds the recorded process and those
-   * that the record does not know, because their files may be gone or their disk not mounted yet.
+   * Finds the recorded e2d process and any unrecorded ones, whose files may be gone or whose disk
+   * may not be mounted yet. There is at most one, unless files were lost.
    *
    * @throws E2dException if the record cannot be read
    */
@@ -95,10 +96,10 @@ public final class Stopper {
   }
 
   /**
-   * Refuses a suspended process, which would never end.
+   * Refuses a suspended process, which would never exit.
    *
-   * @param verb what it should do
-   * @throws E2dException if it is suspended, with the way to resume it
+   * @param verb the requested action, for the message
+   * @throws E2dException if the process is suspended, with the command to resume it
    */
   private static void requireAwake(ProcessHandle e2d, String verb) throws E2dException {
     if (NodeProcesses.suspended(e2d)) {
@@ -153,7 +154,10 @@ public final class Stopper {
     e2d.destroy();
   }
 
-  /** Java itself can send only SIGTERM, which would stop etcd, and SIGKILL. */
+  /**
+   * Runs kill, because Java itself can send only SIGKILL and SIGTERM, and SIGTERM would stop etcd
+   * too.
+   */
   private static void signal(long pid) throws E2dException, InterruptedException {
     try {
       Process kill =
@@ -184,8 +188,8 @@ public final class Stopper {
   /**
    * The stopped processes.
    *
-   * @param appliance its process ID; empty if it did not run
-   * @param etcd its process ID; empty if it did not run
+   * @param appliance the process ID of e2d; empty if it was not running
+   * @param etcd the process ID of etcd; empty if it was not running
    */
   public record Stopped(OptionalLong appliance, OptionalLong etcd) {}
 }

@@ -19,13 +19,13 @@ record NodeCommandLine(List<String> words) {
   private static final List<String> TOOLS = List.of("etcdctl", "etcdutl");
   private static final List<String> CONFIG = List.of("-c", "--config");
 
-  /** Whether it is an e2d process and not one of e2d's commands. */
+  /** Whether the process is a running node, and not one of e2d's CLI commands. */
   boolean isE2d() {
     int main = words.indexOf(MAIN);
     return main > 0 && words.subList(main, words.size()).contains("run");
   }
 
-  /** The directory of the unpacked e2d process. */
+  /** The installation directory of the e2d process. */
   Optional<Path> home() {
     return property(HOME);
   }

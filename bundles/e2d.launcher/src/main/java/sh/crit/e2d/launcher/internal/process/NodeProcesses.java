@@ -29,8 +29,8 @@ public final class NodeProcesses {
   private NodeProcesses() {}
 
   /**
-   * The e2d process that the node's record names. A copy of a data directory has the record of its
-   * original.
+   * The e2d process in the node's process record. The process of another data directory is ignored,
+   * because a copy of a data directory contains the record of the original.
    *
    * @throws IOException if the record cannot be read
    */
@@ -39,7 +39,8 @@ public final class NodeProcesses {
   }
 
   /**
-   * The etcd that the node's record names, unless it is that of the original.
+   * The etcd in the node's process record, unless the data directory is a copy and this etcd runs
+   * on the original.
    *
    * @throws IOException if the record cannot be read
    */
@@ -55,8 +56,8 @@ public final class NodeProcesses {
   }
 
   /**
-   * Root believes a record only if each user who could have written it could also signal the
-   * process. The owners of its directories count too, because they can replace it with a link.
+   * Root trusts a record only if each user who could have written it could also signal the process.
+   * This includes the owners of its directories, because they can replace the record with a link.
    */
   private static boolean isOfAuthor(ProcessHandle process, Path record) {
     if (!SystemService.isRoot()) {
@@ -87,8 +88,8 @@ public final class NodeProcesses {
   }
 
   /**
-   * The name of a thread by which an e2d process shows that it waits for the disk of a data
-   * directory, where it cannot leave a file. The kernel keeps 15 characters.
+   * The thread name by which an e2d process shows that it waits for the disk of a data directory,
+   * where it cannot write a file. The kernel keeps only 15 characters.
    */
   public static String waitingThread(NodeFiles files) {
     return "disk-" + Integer.toHexString(files.dataDir().toString().hashCode());
@@ -104,8 +105,8 @@ public final class NodeProcesses {
   }
 
   /**
-   * The etcd servers on a data directory that e2d has used. The default directory is also that of
-   * kubeadm's etcd, which a command without a configuration must not take for its own.
+   * The etcd servers on a data directory that e2d has used. kubeadm's etcd uses the same default
+   * directory, and a command without a configuration must not mistake that etcd for its own.
    */
   public static List<ProcessHandle> etcds(NodeFiles files) {
     Path dataDir = files.dataDir();
@@ -128,11 +129,11 @@ public final class NodeProcesses {
   }
 
   /**
-   * The data directory of the e2d process that was started from an installation with a
+   * The data directory of the e2d process that was started from this installation with this
    * configuration.
    *
-   * @param configuration absolute; empty for the built-in one
-   * @return empty if there is none, or several
+   * @param configuration an absolute path; empty for the built-in configuration
+   * @return empty if there is no such process, or more than one
    */
   public static Optional<Path> dataDir(Path home, Optional<Path> configuration) {
     List<Path> found =
@@ -188,7 +189,10 @@ public final class NodeProcesses {
             .isPresent();
   }
 
-  /** The path in the kernel's list of open files, also if the directory was deleted. */
+  /**
+   * Returns the path as it appears in the kernel's list of open files, even if the directory was
+   * deleted.
+   */
   private static Path real(Path path) {
     try {
       return path.toRealPath();
@@ -198,7 +202,7 @@ public final class NodeProcesses {
     }
   }
 
-  /** The error for a record of a process that cannot be read. */
+  /** The error for an unreadable process record. */
   public static E2dException unreadable(String operation, Path record, IOException cause) {
     String message = record + " cannot be read: " + cause.getMessage();
     return new E2dException(

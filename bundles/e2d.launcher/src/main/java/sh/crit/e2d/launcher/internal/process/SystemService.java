@@ -167,8 +167,8 @@ public final class SystemService {
   }
 
   /**
-   * The prefixes with which root can run a command with the service's rights, the most exact one
-   * first.
+   * The command prefixes with which root can run a command with the service's permissions, the
+   * closest match first.
    */
   public List<List<String>> wrappers() {
     List<String> sandbox =

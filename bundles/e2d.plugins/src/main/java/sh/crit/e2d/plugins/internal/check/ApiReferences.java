@@ -50,7 +50,7 @@ final class ApiReferences {
     }
   }
 
-  /** Returns the names of all that is missing. */
+  /** Returns the names of all missing types and members. */
   Set<String> missing() {
     return missing;
   }

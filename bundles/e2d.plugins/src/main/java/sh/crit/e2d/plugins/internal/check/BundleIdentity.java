@@ -14,10 +14,10 @@ import sh.crit.e2d.common.text.Clauses;
 /**
  * The properties of a bundle according to its manifest.
  *
- * @param symbolicName its name among bundles
- * @param version its version
- * @param provides what the configuration may refer to, such as {@code discovery dns/a}
- * @param promises what other bundles may rely on
+ * @param symbolicName the bundle's symbolic name
+ * @param version the bundle's version
+ * @param provides the values that the configuration may refer to, such as {@code discovery dns/a}
+ * @param promises the services, components and packages that other bundles may rely on
  */
 public record BundleIdentity(
     String symbolicName, Version version, List<String> provides, Set<String> promises) {

@@ -16,11 +16,11 @@ public sealed interface CheckResult {
   record Accepted(BundleIdentity identity, Path copy, String digest) implements CheckResult {}
 
   /**
-   * The jar may not be installed.
+   * The jar must not be installed.
    *
    * @param state INCOMPLETE or REFUSED
-   * @param reason one line that continues after the name of the file
-   * @param identity what its manifest says, if that can be read
+   * @param reason one line that follows the file name in a message
+   * @param identity the identity from the manifest, if that can be read
    * @param digest SHA-256 of the whole file, if it can be read
    */
   record Refused(

@@ -25,7 +25,10 @@ public final class JarCheck {
   /** Copies are on etcd's disk, which a large file must not fill. */
   private static final long MAX_BYTES = 256L << 20;
 
-  /** So many bytes must be free for each byte of a copy: etcd stops if it cannot write its log. */
+  /**
+   * The free bytes that are required for each byte of a copy, because etcd stops if it cannot write
+   * its log.
+   */
   private static final int FREE_FACTOR = 10;
 
   private final Path copies;
@@ -49,7 +52,7 @@ public final class JarCheck {
   /**
    * Copies and checks a jar.
    *
-   * @param signers whose signature it needs; empty if it needs none
+   * @param signers the signers whose signature the jar needs; empty if no signature is needed
    */
   public CheckResult check(Path file, Optional<Signers> signers) {
     Path copy = copies.resolve(number + ".jar");
@@ -85,7 +88,7 @@ public final class JarCheck {
     }
   }
 
-  /** Removes all other copies. */
+  /** Removes all copies except the needed ones. */
   public void keepOnly(Set<Path> needed) throws IOException {
     if (!Files.isDirectory(copies)) {
       return;
@@ -101,7 +104,7 @@ public final class JarCheck {
     }
   }
 
-  /** All of it or nothing: half a copy would keep a full disk full. */
+  /** Copies the whole file or nothing, because a partial copy would keep a full disk full. */
   private static String copy(Path from, Path to) throws IOException {
     try {
       return digested(from, to);

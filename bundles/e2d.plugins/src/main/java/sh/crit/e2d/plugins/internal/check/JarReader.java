@@ -24,8 +24,8 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipException;
 
 /**
- * Reads a jar from its first entry to its last and checks it. The classes that use it later check
- * few checksums and no signatures.
+ * Reads and checks every entry of a jar, because the code that uses the jar later verifies few
+ * checksums and no signatures.
  */
 final class JarReader {
   private static final byte[] BEGINNING = {'P', 'K', 3, 4};
@@ -38,7 +38,10 @@ final class JarReader {
   private static final int MAX_ENTRIES = 50_000;
   private static final long MAX_INDEX_BYTES = 8L << 20;
 
-  /** The record at the end of a zip file, by PKWARE's application note, 4.3.16. */
+  /**
+   * The size of the record at the end of a zip file; see section 4.3.16 of PKWARE's application
+   * note.
+   */
   private static final int END_RECORD_BYTES = 22;
 
   private static final int END_SIGNATURE = 0x06054b50;
@@ -57,7 +60,7 @@ final class JarReader {
     this.file = file;
   }
 
-  /** The jar is invalid; the message continues after the name of the file. */
+  /** The jar is invalid. The message is worded to follow the file name. */
   static final class Broken extends Exception {
     private static final long serialVersionUID = 1L;
     private final boolean incomplete;
@@ -67,14 +70,14 @@ final class JarReader {
       this.incomplete = incomplete;
     }
 
-    /** Whether its end is missing, as it is while the file is being copied. */
+    /** Whether the end of the jar is missing, as it is while the file is being copied. */
     boolean incomplete() {
       return incomplete;
     }
   }
 
   /**
-   * Reads all of it.
+   * Reads the whole jar.
    *
    * @throws Broken if it is incomplete or invalid
    */
@@ -97,7 +100,10 @@ final class JarReader {
     }
   }
 
-  /** The whole manifest is read into memory. */
+  /**
+   * Limits the number of entries and the size of the manifest, which is read into memory as a
+   * whole.
+   */
   private static void requireBounds(JarFile jar) throws Broken {
     JarEntry manifest = jar.getJarEntry(JarFile.MANIFEST_NAME);
     if (manifest != null && manifest.getSize() > MAX_MANIFEST_BYTES) {
@@ -136,9 +142,9 @@ final class JarReader {
   }
 
   /**
-   * The length of the index according to the record at the end of the file; 0 without such a
-   * record, if the file is not a jar. An index that is too long for the record has the largest
-   * value there, which is more than is allowed.
+   * Returns the length of the index according to the record at the end of the file, or 0 if there
+   * is no such record because the file is not a jar. If the length does not fit into the record,
+   * the record holds its maximum value, which exceeds the limit.
    */
   private long indexBytes() throws IOException {
     try (FileChannel channel = FileChannel.open(file)) {

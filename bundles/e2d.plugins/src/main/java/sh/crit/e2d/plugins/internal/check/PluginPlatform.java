@@ -84,7 +84,10 @@ public record PluginPlatform(
                 + UPDATE);
   }
 
-  /** Other bundles would use the plugin's classes instead of e2d's own. */
+  /**
+   * Refuses exports of packages that e2d exports, because other bundles would use the plugin's
+   * classes instead of e2d's own.
+   */
   private Optional<String> exports(JarContent jar) {
     List<String> taken =
         Clauses.of(jar.header(Constants.EXPORT_PACKAGE)).stream()

@@ -30,8 +30,9 @@ import sh.crit.e2d.transport.tls.PemFile;
  * The signers whose plugins are accepted.
  *
  * <p>After the signer's certificate has expired, a signature is accepted only if it has a timestamp
- * from before the expiry. The plugins that come with e2d need no signature, but one whose file was
- * modified is not loaded. A plugin in plugins/ with the same type or scheme is preferred to them.
+ * from before the expiry. The plugins that come with e2d need no signature, but are not loaded if
+ * their file was modified. A plugin in plugins/ with the same type or scheme takes precedence over
+ * them.
  */
 public final class Signers {
   private final List<X509Certificate> trusted;

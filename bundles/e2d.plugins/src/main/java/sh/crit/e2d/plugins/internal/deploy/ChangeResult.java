@@ -8,14 +8,14 @@ public sealed interface ChangeResult {
   /**
    * The bundle needs something that another plugin may provide.
    *
-   * @param reason one line that continues after the name of the file
+   * @param reason one line that follows the file name in a message
    */
   record Waiting(String reason) implements ChangeResult {}
 
   /**
    * The bundle does not work.
    *
-   * @param reason one line that continues after the name of the file
+   * @param reason one line that follows the file name in a message
    */
   record Failed(String reason) implements ChangeResult {}
 }

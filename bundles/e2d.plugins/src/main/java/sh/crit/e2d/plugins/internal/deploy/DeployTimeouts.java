@@ -5,8 +5,9 @@ import java.time.Duration;
 /**
  * Timeouts for changes of bundles.
  *
- * @param call for a start or a stop
- * @param offer until a replacement has to provide the services of the previous version
+ * @param call the time for a start or a stop
+ * @param offer the time within which a replacement has to provide the services of the previous
+ *     version
  */
 public record DeployTimeouts(Duration call, Duration offer) {
   /** The timeouts of e2d; tests use shorter ones. */

@@ -18,7 +18,7 @@ import sh.crit.e2d.plugins.internal.check.BundleIdentity;
  * restored. Used by one thread at a time.
  */
 public final class Deployer {
-  /** The location of a plugin's bundle is this and its symbolic name. */
+  /** The prefix of the location of a plugin's bundle. The symbolic name follows it. */
   public static final String LOCATION = "plugin:";
 
   private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
@@ -29,10 +29,10 @@ public final class Deployer {
   private final ExitRecord exitRecord;
 
   /**
-   * @param context of a bundle that may change others
-   * @param trials the file that tells the next process which plugin was being started when this one
-   *     ended
-   * @param exitRecord plugins that have ended the process
+   * @param context the context of a bundle that may change other bundles
+   * @param trials the file that records for the next process which plugin was starting when this
+   *     process exited
+   * @param exitRecord the plugins that have terminated the process
    */
   public Deployer(
       BundleContext context, DeployTimeouts timeout, Path trials, ExitRecord exitRecord) {
@@ -107,7 +107,7 @@ public final class Deployer {
     return new Result(Optional.empty(), new ChangeResult.Failed(reason));
   }
 
-  /** Starts a bundle again that was waiting, and removes it if it does not work. */
+  /** Tries again to start a waiting bundle, and removes it if it does not work. */
   public Result retry(Deployment deployment) {
     ChangeResult outcome = start(deployment.bundle(), deployment.content());
     if (outcome instanceof ChangeResult.Failed) {
@@ -150,7 +150,9 @@ public final class Deployer {
     return restore(before, ran, users, outcome);
   }
 
-  /** Also starts the bundles again that were stopped for the replacement. */
+  /**
+   * Restores the previous content, and restarts the bundles that were stopped for the replacement.
+   */
   private Result restore(Deployment before, boolean ran, Set<Bundle> users, ChangeResult why) {
     Bundle bundle = before.bundle();
     String version = before.content().version();

@@ -9,11 +9,12 @@ import org.osgi.framework.Bundle;
  * @param bundle the bundle
  * @param content its current content
  * @param shipped the original content if e2d has this bundle itself
- * @param touched when this class changed the bundle last, which shows changes by others
+ * @param touched the bundle's modification time after this deployment, which reveals changes by
+ *     other code
  */
 public record Deployment(
     Bundle bundle, BundleContent content, Optional<BundleContent> shipped, long touched) {
-  /** Whether anybody else has changed the bundle since. */
+  /** Whether other code has changed the bundle since this deployment. */
   public boolean isModified() {
     return isUninstalled() || bundle.getLastModified() != touched;
   }

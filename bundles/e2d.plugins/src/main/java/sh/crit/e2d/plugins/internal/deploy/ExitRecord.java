@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in a file which plugin has ended the process with {@code System.exit}, so that it does
- * not end the next one too. This may happen long after the plugin's start. The thread that calls
- * {@code System.exit} waits for the shutdown hooks, so that its stack shows the plugin.
+ * Records in a file which plugin has terminated the process with {@code System.exit}, so that it
+ * does not terminate the next process too. The call may come long after the plugin's start. The
+ * calling thread waits for the shutdown hooks, so a hook can find the plugin in that thread's
+ * stack.
  */
 public final class ExitRecord {
   private static final Logger LOG = LoggerFactory.getLogger(ExitRecord.class);
@@ -27,7 +28,7 @@ public final class ExitRecord {
   private final Path file;
 
   /**
-   * @param file has a line for each such plugin; its directory may be missing
+   * @param file the file with a line for each such plugin; its directory may be missing
    */
   public ExitRecord(Path file) {
     this.file = file;
@@ -42,9 +43,9 @@ public final class ExitRecord {
   }
 
   /**
-   * Looks for a plugin that ends the process.
+   * Installs a shutdown hook that detects a plugin that terminates the process.
    *
-   * @param plugins the active plugins; called by any thread
+   * @param plugins supplies the active plugins; may be called from any thread
    */
   public Watch watch(Supplier<Collection<Deployment>> plugins) {
     Thread hook = new Thread(() -> noteExitingPlugin(plugins.get()), "e2d-plugins-exit");

@@ -20,7 +20,10 @@ import org.osgi.framework.wiring.FrameworkWiring;
 final class MissingRequirements {
   private MissingRequirements() {}
 
-  /** One line; empty if no requirement is missing, so that there is another problem. */
+  /**
+   * Describes the missing requirements in one line. Empty if none is missing, in which case the
+   * problem is something else.
+   */
   static Optional<String> of(Bundle bundle, FrameworkWiring framework) {
     String missing =
         bundle.adapt(BundleRevision.class).getDeclaredRequirements(null).stream()

@@ -18,7 +18,10 @@ public final class ShippedBundles {
   private static final String OURS = "e2d.";
   private static final String BY_REFERENCE = "reference:";
 
-  /** On the class path of e2d, or the bundle that does the replacing. */
+  /**
+   * The bundles that cannot be replaced: those on the class path of e2d, and the bundle that does
+   * the replacing.
+   */
   private static final Set<String> FIXED =
       Set.of("e2d.api", "e2d.spi", "e2d.internal", "e2d.launcher", "e2d.plugins");
 
@@ -37,7 +40,7 @@ public final class ShippedBundles {
     return all().stream().filter(b -> symbolicName.equals(b.getSymbolicName())).findFirst();
   }
 
-  /** All of them, without the framework. */
+  /** All bundles of e2d, without the framework. */
   public List<Bundle> all() {
     return Arrays.stream(context.getBundles())
         .filter(b -> b.getBundleId() != Constants.SYSTEM_BUNDLE_ID)
@@ -45,7 +48,7 @@ public final class ShippedBundles {
         .toList();
   }
 
-  /** Whether the launcher starts this bundle when it is needed, and has had no need so far. */
+  /** Whether the launcher starts this bundle on demand, and it has not been needed so far. */
   public boolean awaitsDemand(Bundle bundle) {
     String names = String.valueOf(context.getProperty("e2d.available.bundles"));
     return bundle.getState() == Bundle.INSTALLED

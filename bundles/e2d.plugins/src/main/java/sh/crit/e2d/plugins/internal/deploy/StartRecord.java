@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in a file which plugin is being started: one that ends the process would prevent the node
- * from ever starting. A power failure at that moment looks the same, so a plugin is skipped only
- * after two such ends in a row. Used by one thread.
+ * Records in a file which plugin is being started, because a plugin that terminates the process
+ * would prevent the node from ever starting. A power failure at that moment looks the same, so a
+ * plugin is skipped only after two such exits in a row. Used by one thread.
  */
 final class StartRecord {
   private static final Logger LOG = LoggerFactory.getLogger(StartRecord.class);
@@ -21,7 +21,7 @@ final class StartRecord {
   private final Path file;
 
   /**
-   * @param file its directory may be missing
+   * @param file the file of the record; its directory may be missing
    */
   StartRecord(Path file) {
     this.file = file;
@@ -39,7 +39,10 @@ final class StartRecord {
                 + " to try it again");
   }
 
-  /** Records that a plugin is being started, which happens even if this fails. */
+  /**
+   * Records that a plugin is being started. The plugin is started even if the record cannot be
+   * written.
+   */
   void begin(String name, BundleContent content) {
     if (content.digest().isEmpty()) {
       return;

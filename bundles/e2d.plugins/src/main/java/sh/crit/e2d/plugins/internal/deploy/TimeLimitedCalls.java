@@ -14,8 +14,8 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * Calls into bundles that may never return. A bundle that does not return is not called again: the
- * framework holds its lock, so that further calls would hang as well.
+ * Makes calls into bundles that may never return. A bundle that hangs is not called again, because
+ * the framework holds its lock and further calls would hang as well.
  */
 final class TimeLimitedCalls {
   private static final String REMEDY = "; remove its file and restart the node";
@@ -36,7 +36,7 @@ final class TimeLimitedCalls {
   /**
    * Calls a bundle on another thread, and stops waiting after the timeout.
    *
-   * @throws BundleException of the call, or if this or an earlier call does not return
+   * @throws BundleException if the call fails, or if this or an earlier call does not return
    */
   void run(Bundle bundle, Call call) throws BundleException {
     check(bundle);
@@ -53,10 +53,11 @@ final class TimeLimitedCalls {
   }
 
   /**
-   * Has the framework make a change that it notifies listeners of, one after the other.
+   * Makes a framework change during which the framework notifies its listeners, one after the
+   * other.
    *
-   * @param what the change, to continue a message after "has not"
-   * @throws BundleException of the call, or if a listener does not return
+   * @param what the change, worded to follow "has not" in a message
+   * @throws BundleException if the call fails, or if a listener does not return
    */
   void change(String what, Call call) throws BundleException {
     try {

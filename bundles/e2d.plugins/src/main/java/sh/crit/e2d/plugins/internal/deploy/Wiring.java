@@ -110,8 +110,8 @@ final class Wiring {
   }
 
   /**
-   * Checks that neither the bundle nor one that uses its classes hangs: the framework would wait
-   * for that one and block everything else.
+   * Checks that neither the bundle nor any bundle that uses its classes hangs. The framework would
+   * wait for the hanging bundle and block everything else.
    */
   void checkHanging(Bundle bundle) throws BundleException {
     for (Bundle each : framework.getDependencyClosure(Set.of(bundle))) {
@@ -132,14 +132,17 @@ final class Wiring {
     }
   }
 
-  /** The active bundles that use its classes and are stopped with every change of it. */
+  /**
+   * The active bundles that use this bundle's classes, and are therefore stopped whenever it
+   * changes.
+   */
   Set<Bundle> activeUsers(Bundle bundle) {
     return framework.getDependencyClosure(Set.of(bundle)).stream()
         .filter(each -> !each.equals(bundle) && each.getState() == Bundle.ACTIVE)
         .collect(Collectors.toSet());
   }
 
-  /** Gives the new classes to the bundles that use them. */
+  /** Rewires the bundles that use this bundle to its new classes. */
   void refresh(Bundle bundle) {
     CountDownLatch done = new CountDownLatch(1);
     FrameworkListener listener =
@@ -205,7 +208,10 @@ final class Wiring {
     return missing;
   }
 
-  /** The innermost message: those of the resolver have many lines. */
+  /**
+   * Returns the first line of the innermost message, because the resolver's messages have many
+   * lines.
+   */
   static String cause(Throwable thrown) {
     Throwable cause = thrown;
     while (cause.getCause() != null) {

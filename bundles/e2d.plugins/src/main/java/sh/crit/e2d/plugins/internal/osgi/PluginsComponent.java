@@ -51,7 +51,10 @@ public final class PluginsComponent implements Plugins, WarningSource {
     service.start(INTERVAL);
   }
 
-  /** The launcher names it. Other hosts of the framework, such as tests, may not. */
+  /**
+   * The launcher specifies the directory in a property. Other hosts of the framework, such as
+   * tests, might not.
+   */
   private static Path directory(BundleContext context) {
     String named = context.getProperty("e2d.plugins");
     return named == null

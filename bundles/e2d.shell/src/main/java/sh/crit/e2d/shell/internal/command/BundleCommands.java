@@ -29,8 +29,8 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
 /**
- * The commands that the installed bundles declare, and their components. Those of e2d's other
- * bundles are known too, so that the user learns why they are not there.
+ * The commands that the installed bundles declare, and their components. The commands of e2d's
+ * other bundles are known too, so that the user can be told why they are unavailable.
  */
 @Component
 public final class BundleCommands implements CommandSource {
@@ -104,12 +104,12 @@ public final class BundleCommands implements CommandSource {
 
   @Override
   public Optional<NodeService> nodeService() {
-    // It is an immediate component, so the framework need not be told when its use ends.
+    // The service is an immediate component, so it need not be released after use.
     return Optional.ofNullable(context.getServiceReference(NodeService.class))
         .map(context::getService);
   }
 
-  /** {@inheritDoc} Waits for one that is being replaced. */
+  /** {@inheritDoc} Waits for a component that is being replaced. */
   @Override
   public <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException {
     do {

@@ -16,15 +16,15 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** Runs a parsed command for the command line or the shell, or tells why that is not possible. */
+/** Runs a parsed command for the command line or the shell, or reports why that is not possible. */
 public record CommandRunner(CommandSource source) {
 
   /**
    * Runs the command.
    *
    * @param progress receives the progress of long work, one line at a time, on a thread that may
-   *     wait for the reader. It receives all lines before this returns, unless this thread is
-   *     interrupted
+   *     wait for the reader. It receives all lines before this method returns, unless the calling
+   *     thread is interrupted
    * @param download as in {@link Call}
    */
   public CommandResult<?> run(Call call, Consumer<String> progress, Optional<OutputStream> download)
@@ -73,7 +73,7 @@ public record CommandRunner(CommandSource source) {
         : command.unavailable();
   }
 
-  /** The arguments that a command offers to Tab; none if it is not there. */
+  /** The Tab completions for a command's arguments; none if the command is unavailable. */
   public List<String> complete(Call call) {
     try {
       Optional<Declaration> command = source.catalog().ofNode(call.name());

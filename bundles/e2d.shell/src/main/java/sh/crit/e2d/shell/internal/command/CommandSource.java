@@ -7,19 +7,19 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
-/** Where the shell finds commands. They come and go at any time. Safe for use by any thread. */
+/** The source of the shell's commands, which may come and go at any time. Thread-safe. */
 public interface CommandSource {
 
   /** The commands that are declared now, whether or not they can be carried out. */
   CommandCatalog catalog();
 
-  /** e2d, while its core is active. */
+  /** The node's service, while the core bundle is active. */
   Optional<NodeService> nodeService();
 
-  /** Applies something to the component of a command; empty if that is not there. */
+  /** Applies an action to the component of a command; empty if the component is unavailable. */
   <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException;
 
-  /** What is done with a component. */
+  /** An action on a command's component. */
   @FunctionalInterface
   interface Use<T> {
     T of(Command component) throws E2dException;

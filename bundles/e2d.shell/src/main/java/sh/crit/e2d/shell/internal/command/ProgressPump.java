@@ -55,7 +55,7 @@ final class ProgressPump implements Consumer<String>, AutoCloseable {
   }
 
   /**
-   * Waits until everything was read, so that the answer comes last. Does not wait if interrupted.
+   * Waits until all lines were read, so that the answer comes last. Does not wait if interrupted.
    */
   @Override
   public void close() {

@@ -71,7 +71,7 @@ public final class CommandConversation implements Conversation {
             .withConfig(call.value("--config"))
             .at(Instant.now());
     boolean json = request.json() || call.json();
-    // It ends when the client disconnects, which interrupts this thread or fails the write.
+    // The loop ends when the client disconnects, which interrupts this thread or fails the write.
     while (answer.value() instanceof EndlessAnswer feed) {
       print(feed.next(), json, screen);
     }
@@ -83,7 +83,10 @@ public final class CommandConversation implements Conversation {
     write(Frame.OUTPUT, json ? Json.of(answer.value()) : answer.text(screen));
   }
 
-  /** The thread that reads from the client detects that it has disconnected, and ends the work. */
+  /**
+   * A failed write is only logged: the thread that reads from the client detects the disconnect,
+   * and cancels the work.
+   */
   private void progress(String line) {
     try {
       write(Frame.ERROR, HumanText.withoutFractions(TextLayout.clean(line)));

@@ -81,7 +81,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Whether a command is running, which ends by itself. */
+  /** Whether a command is running. Unlike an interactive shell, a command finishes on its own. */
   boolean answering() {
     return answering;
   }

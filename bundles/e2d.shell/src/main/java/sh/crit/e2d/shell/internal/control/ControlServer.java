@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Serves the node's control socket until it is closed. All its threads are daemons, because a
- * client must never keep e2d from ending.
+ * client must never keep e2d from exiting.
  */
 public final class ControlServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
@@ -140,14 +140,14 @@ public final class ControlServer implements AutoCloseable {
     }
   }
 
-  /** Needs no memory. An interrupt at the close ends it. */
+  /** Pauses without allocating memory. The interrupt on close cuts the pause short. */
   private static void pause() {
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(PAUSE_SECONDS));
   }
 
   /**
-   * Stops listening, gives running commands a moment to end (the one that ordered the shutdown
-   * needs its exit code), then closes all connections.
+   * Stops listening, gives running commands a moment to finish (the command that requested the
+   * shutdown needs its exit code), then closes all connections.
    */
   @Override
   public void close() {

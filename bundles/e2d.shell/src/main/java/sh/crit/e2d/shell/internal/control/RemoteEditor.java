@@ -23,7 +23,10 @@ public final class RemoteEditor implements Call.Editor {
 
   private final FrameWriter frames;
 
-  /** The client answers in the order of the requests, also those that nobody waits for any more. */
+  /**
+   * The pending requests. The client answers them in order, including those that nobody waits for
+   * any more.
+   */
   private final Queue<CompletableFuture<List<String>>> open = new ConcurrentLinkedQueue<>();
 
   RemoteEditor(FrameWriter frames) {

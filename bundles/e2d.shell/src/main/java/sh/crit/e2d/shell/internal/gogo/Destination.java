@@ -4,14 +4,14 @@ import java.util.List;
 import org.apache.felix.gogo.runtime.Parser;
 import org.apache.felix.service.command.Process;
 
-/** Where the answer of the statement goes that this thread runs. */
+/** The destination of the output of the statement that this thread runs. */
 public enum Destination {
   SCREEN,
   /** To the next command of a pipe. */
   PIPE,
   /** The statement has {@code > FILE} or {@code >> FILE}. */
   FILE,
-  /** The statement is in parentheses, and gives a value. */
+  /** The statement is in parentheses, and yields a value. */
   SCRIPT;
 
   public static Destination current() {
@@ -23,7 +23,8 @@ public enum Destination {
     if (!pipe.get(pipe.size() - 1).equals(process)) {
       return PIPE;
     }
-    // At the end of a pipe, Gogo tells only the text of the whole pipe.
+    // At the end of a pipe, Gogo exposes only the text of the whole pipe, and not the statement's
+    // redirections.
     boolean file =
         process.job().command() instanceof Parser.Statement statement
             ? statement.redirections().stream().anyMatch(r -> r.toString().matches("[1&]?>>?"))

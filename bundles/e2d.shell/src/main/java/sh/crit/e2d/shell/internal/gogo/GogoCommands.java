@@ -47,7 +47,7 @@ public final class GogoCommands {
   /** The scope of the commands. */
   public static final String SCOPE = "e2d";
 
-  /** A command of Gogo that is easily taken for {@code e2d:log}. */
+  /** A Gogo command that is easily mistaken for {@code e2d:log}. */
   public static final String FRAMEWORK_LOG = "felix:log";
 
   public static final String ABOUT_FRAMEWORK_LOG =
@@ -65,7 +65,7 @@ public final class GogoCommands {
   private final Map<String, ServiceRegistration<Function>> registrations = new HashMap<>();
   private boolean closed;
 
-  /** Registers the commands, and follows the bundles that come and go. */
+  /** Registers the commands, and tracks the bundles that come and go. */
   @Activate
   public GogoCommands(BundleContext context, @Reference CommandSource source) {
     this.context = context;
@@ -88,7 +88,7 @@ public final class GogoCommands {
   /**
    * The commands by their names.
    *
-   * @param plain gives the other commands that the help lists, with their descriptions
+   * @param plain supplies the other commands that the help lists, with their descriptions
    */
   public static Map<String, Function> functions(
       CommandSource source, Supplier<Map<String, String>> plain) {
@@ -99,7 +99,7 @@ public final class GogoCommands {
     for (String alias : source.catalog().aliases().keySet()) {
       functions.put(alias, alias(source, plain, alias));
     }
-    // Gogo has a command of this name too, which lists what was typed and takes no key.
+    // Gogo has a history command too, which lists the typed lines and takes no key.
     functions.computeIfPresent(
         "history",
         (name, ofKeys) ->
@@ -114,7 +114,8 @@ public final class GogoCommands {
   }
 
   /**
-   * Gogo searches e2d's scope first, so an alias would hide a plugin's plain command of its name.
+   * Runs a plugin's plain command instead of the alias if both have the same name. Gogo searches
+   * e2d's scope first, so the alias would otherwise hide that command.
    */
   private static Function alias(
       CommandSource source, Supplier<Map<String, String>> plain, String alias) {
@@ -140,7 +141,10 @@ public final class GogoCommands {
     };
   }
 
-  /** Whether these are arguments of Gogo's history: a flag that only it has, or line numbers. */
+  /**
+   * Whether the arguments are meant for Gogo's history command: a flag that only that command has,
+   * or line numbers.
+   */
   private static boolean meansTypedLines(List<Object> arguments) {
     List<String> words = arguments.stream().map(String::valueOf).toList();
     return words.stream().allMatch(word -> word.matches("-n|-?\\d+"))
@@ -181,7 +185,8 @@ public final class GogoCommands {
     } catch (E2dException e) {
       CommandFailure failure = new CommandFailure(e);
       if (Destination.current() == Destination.PIPE) {
-        // Gogo only prints what fails before the end of a pipe.
+        // Record the exit code here, because Gogo only prints a failure before the end of a pipe,
+        // and does not throw it.
         SessionResults.of(session).ended(failure.exitCode());
       }
       throw failure;
@@ -214,7 +219,10 @@ public final class GogoCommands {
     return process == null ? session.getConsole() : process.err();
   }
 
-  /** The commands that are registered with Gogo directly, except for those of Felix and these. */
+  /**
+   * The commands that are registered with Gogo directly, except for those of Felix and of this
+   * bundle.
+   */
   private Map<String, String> plainCommands() {
     Map<String, String> found = new HashMap<>();
     for (Bundle bundle : context.getBundles()) {

@@ -13,9 +13,8 @@ import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.CommandResult;
 
 /**
- * The results that the commands of a session have given. Gogo only gets their values, which scripts
- * can process, so this finds out again how a value is formatted and judged. Safe for several
- * threads.
+ * The results of the commands of a session. Gogo gets only their values, which scripts can process,
+ * so this class maps a value back to its format and exit code. Thread-safe.
  */
 public final class SessionResults {
   private static final String VARIABLE = ".e2d.results";
@@ -27,7 +26,7 @@ public final class SessionResults {
   private volatile Given last;
   private volatile boolean json;
 
-  /** A result, and what Gogo got for it. */
+  /** A result, and the value that Gogo received for it. */
   private record Given(Object value, CommandResult<?> result) {}
 
   public static synchronized SessionResults of(CommandSession session) {
@@ -39,7 +38,7 @@ public final class SessionResults {
     return results;
   }
 
-  /** Makes {@link #text} give JSON for the answers of all commands. */
+  /** Makes {@link #text} return JSON for the answers of all commands. */
   public void preferJson() {
     json = true;
   }
@@ -48,7 +47,7 @@ public final class SessionResults {
     return json;
   }
 
-  /** What is printed for a value. */
+  /** Returns the text that is printed for a value. */
   public CharSequence text(CommandSession session, Object value) {
     return find(value)
         .filter(any -> json)
@@ -56,7 +55,7 @@ public final class SessionResults {
         .orElseGet(() -> session.format(value, Converter.INSPECT));
   }
 
-  /** Notes the exit code of a command or a line. */
+  /** Records the exit code of a command or a line. */
   public void ended(int exitCode) {
     if (exitCode != 0) {
       failure.set(exitCode);
@@ -79,10 +78,10 @@ public final class SessionResults {
   }
 
   /**
-   * The result for the value that a command has just given, or for one of its records or a list
-   * that a script has built from some. Empty for values of other commands.
+   * Finds the result for the value that a command has just returned, for one of its records, or for
+   * a list that a script has built from such records. Empty for values of other commands.
    */
-  @SuppressWarnings("ReferenceEquality") // The shell passes on the very object.
+  @SuppressWarnings("ReferenceEquality") // The shell passes on the same object.
   public Optional<CommandResult<?>> find(Object value) {
     Given given = last;
     if (given != null && value != null && given.value() == value) {
@@ -92,7 +91,7 @@ public final class SessionResults {
   }
 
   /** Whether the value is the JSON of the last result, which needs no more formatting. */
-  @SuppressWarnings("ReferenceEquality") // The shell passes on the very object.
+  @SuppressWarnings("ReferenceEquality") // The shell passes on the same object.
   boolean isJson(Object value) {
     Given given = last;
     return given != null

@@ -22,9 +22,9 @@ import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * The shell's {@code help}, for declared commands and for plain ones of Gogo.
+ * The shell's {@code help}, for declared commands and for plain Gogo commands.
  *
- * @param plain gives the plain commands of e2db and of plugins, with their descriptions
+ * @param plain supplies the plain commands of e2db and of plugins, with their descriptions
  */
 record ShellHelp(CommandSource source, Supplier<Map<String, String>> plain) implements Function {
   private static final String OF_GOGO =
@@ -39,7 +39,7 @@ record ShellHelp(CommandSource source, Supplier<Map<String, String>> plain) impl
       help COMMAND explains a command. gogo:help also lists Gogo's commands, such as grep and each.\
       """;
 
-  /** These commands of Gogo would take {@code --help} for an argument. */
+  /** These Gogo commands would treat {@code --help} as an argument. */
   private static final Set<String> WITHOUT_FLAGS =
       Set.of("gogo:format", "gogo:getopt", "gogo:new", "gogo:help", "gogo:source");
 
@@ -87,7 +87,10 @@ record ShellHelp(CommandSource source, Supplier<Map<String, String>> plain) impl
         .findFirst();
   }
 
-  /** Never runs the command of a plugin, which might do its work instead of explaining it. */
+  /**
+   * Never runs a plugin's command with --help, because it might do its work instead of printing
+   * help.
+   */
   private Object about(CommandSession session, String name) throws Exception {
     if (name.matches("(gogo|e2db):.*") && !WITHOUT_FLAGS.contains(name)) {
       try {

@@ -74,7 +74,10 @@ public final class LogCommand implements Command {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Reads at the pace of its user, and tells how many entries were gone before it came to them. */
+  /**
+   * Reads at the pace of its user, and reports how many entries were dropped before it could read
+   * them.
+   */
   private static final class Follower implements EndlessAnswer {
     private final NodeLog log;
     private final Predicate<LogLine> wanted;

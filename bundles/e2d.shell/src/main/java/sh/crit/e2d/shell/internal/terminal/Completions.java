@@ -40,7 +40,10 @@ final class Completions {
                     .equals(name.get(0).toString()));
   }
 
-  /** JLine asks for offers only where no flag is begun, so it gets the flags beforehand. */
+  /**
+   * JLine asks for completions only when the word is not a flag, so the flags are given to it up
+   * front.
+   */
   private static Map<String, List<CompletionData>> all(CommandCatalog catalog) {
     Map<String, List<CompletionData>> all = new HashMap<>();
     for (Declaration command : catalog.listed()) {
@@ -78,7 +81,7 @@ final class Completions {
     return new Completer(commands.catalog(), new CommandRunner(commands)::complete);
   }
 
-  /** The words before that at the cursor, without the scope. */
+  /** The words before the word at the cursor, without the scope. */
   private static List<String> before(ParsedLine line) {
     List<String> before = new ArrayList<>(line.words().subList(0, line.wordIndex()));
     before.set(0, before.get(0).substring(before.get(0).indexOf(':') + 1));

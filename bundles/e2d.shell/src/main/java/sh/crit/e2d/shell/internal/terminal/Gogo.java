@@ -11,7 +11,8 @@ import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 /**
  * Gogo, which installs its own commands when the first session needs them.
  *
- * @param processor runs the sessions; Gogo's own class, because only that has sessions to extend
+ * @param processor runs the sessions; Gogo's implementation class, because only its sessions can be
+ *     extended
  * @param threadIo directs a command's output to its session
  * @param builtins registers Gogo's own commands, such as {@code grep} and {@code each}, unless they
  *     are registered already

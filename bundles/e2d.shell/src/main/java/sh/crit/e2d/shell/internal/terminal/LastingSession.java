@@ -38,7 +38,7 @@ final class LastingSession extends CommandSessionImpl {
         };
   }
 
-  /** ISO 8859-1 keeps every byte, also of a character that is split between two writes. */
+  /** ISO 8859-1 preserves every byte, even of a character that is split between two writes. */
   private static byte[] reworded(byte[] error) {
     return ShellErrors.reworded(new String(error, StandardCharsets.ISO_8859_1))
         .getBytes(StandardCharsets.ISO_8859_1);
@@ -73,7 +73,10 @@ final class LastingSession extends CommandSessionImpl {
     return target instanceof Collection<?> items ? new ArrayList<>(items) : target;
   }
 
-  /** Gogo's interactive shell prints what a line throws, which should not be a Java class. */
+  /**
+   * Rewords exceptions, because Gogo's interactive shell prints them, and should not show Java
+   * class names.
+   */
   @Override
   public Object execute(CharSequence line) throws Exception {
     try {

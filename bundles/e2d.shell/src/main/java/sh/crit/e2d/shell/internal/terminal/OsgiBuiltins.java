@@ -28,7 +28,10 @@ public final class OsgiBuiltins implements AutoCloseable {
     this.processor = processor;
   }
 
-  /** Does nothing if Gogo's JLine bundle was started after all and has registered them. */
+  /**
+   * Registers the commands, unless Gogo's JLine bundle was started after all and has registered
+   * them.
+   */
   public synchronized void install() {
     if (!registrations.isEmpty() || context.getServiceReference(Shell.class) != null) {
       return;

@@ -62,7 +62,7 @@ final class OutputPump extends OutputStream {
     }
   }
 
-  /** Ends the pump after it has sent everything; does not wait for that. */
+  /** Stops the pump after it has sent everything; does not wait for that. */
   @Override
   public synchronized void close() throws IOException {
     if (!closed) {

@@ -25,16 +25,19 @@ final class PromptText {
   private String last = "e2d";
 
   /**
-   * A prompt without a state yet.
+   * Creates a prompt that has no state yet.
    *
-   * @param executor asks for the state, one question at a time
+   * @param executor queries the state, one request at a time
    */
   PromptText(Supplier<Optional<NodeService>> nodeService, Executor executor) {
     this.nodeService = nodeService;
     this.executor = executor;
   }
 
-  /** The newest prompt that is available in a moment, with dots if that is an older one. */
+  /**
+   * Returns the current prompt if it is available within the timeout, and otherwise the previous
+   * prompt with dots.
+   */
   String next() throws InterruptedException {
     if (asked == null || asked.isDone()) {
       asked = CompletableFuture.supplyAsync(this::ask, executor);

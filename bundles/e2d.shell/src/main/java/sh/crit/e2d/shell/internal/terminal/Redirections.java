@@ -20,14 +20,20 @@ final class Redirections {
 
   private Redirections() {}
 
-  /** The command that the current statement is to run. */
+  /**
+   * Wraps a command so that its value is written to the file if the current statement is
+   * redirected.
+   */
   static Function of(Function command) {
     return applies()
         ? (session, arguments) -> write(session, () -> command.execute(session, arguments))
         : command;
   }
 
-  /** Calls a method. In a chain such as {@code $a . b . c}, the next one needs its value. */
+  /**
+   * Calls a method. In a chain such as {@code $a . b . c} the value is not redirected, because the
+   * next method needs it.
+   */
   static Object ofMethod(CommandSession session, Callable<Object> method) throws Exception {
     return applies()
             && Process.Utils.current().job().command() instanceof Parser.Statement statement

@@ -8,8 +8,8 @@ import org.jline.terminal.impl.LineDisciplineTerminal;
 import sh.crit.e2d.commands.TerminalInfo;
 
 /**
- * The terminal at the client's end: keys arrive in frames, and output leaves in frames. It provides
- * the functions of a kernel's terminal, above all Ctrl-C, so no pseudo-terminal is needed.
+ * The terminal at the client's end: keys arrive in frames, and output leaves in frames. It emulates
+ * the line discipline of a kernel terminal, especially Ctrl-C, so no pseudo-terminal is needed.
  */
 final class RemoteTerminal extends LineDisciplineTerminal {
   private static final int COLUMNS = 80;

@@ -110,7 +110,8 @@ public final class ShellConversation implements Conversation {
         "#" + Shell.VAR_PROMPT,
         (Function)
             (s, arguments) -> {
-              // Gogo makes the reader itself, and asks for the prompt before it reads a line.
+              // Gogo creates the reader itself, so the history is set here: Gogo asks for the
+              // prompt before it reads a line.
               ((LineReaderImpl) s.get(Shell.VAR_READER)).setHistory(history);
               return prompt.next();
             });

@@ -64,7 +64,10 @@ final class ShellErrors {
     return JavaInstallation.explain(thrown).orElse(reworded(message));
   }
 
-  /** What a declared command throws is no typo, and a bug report needs its class. */
+  /**
+   * An exception from a declared command is a defect and not a typo, and a bug report needs its
+   * class.
+   */
   private static boolean isDefect(Exception thrown) {
     return !(thrown instanceof IllegalArgumentException)
         && Stream.of(thrown.getStackTrace())

@@ -13,17 +13,26 @@ import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.spi.command.Call;
 
-/** The typed lines. One that may set a value is kept only if that is known to be no secret. */
+/**
+ * The history of typed lines. A line that may set a value is kept only if that value is known not
+ * to be a secret.
+ */
 final class ShellHistory extends DefaultHistory {
   /** Also matches if one of the two words of {@code config set} is misspelt. */
   private static final Pattern MAY_SET =
       Pattern.compile(
           "(?i)(?<![\\w./-])((?<!log )set|put|config\\s+(?!get\\s|unset\\s)\\S+\\s+[^\\s|>-]\\S*)\\s");
 
-  /** With these, Gogo may run other words than those that were typed, or further commands. */
+  /**
+   * With these characters, Gogo may run other words than those that were typed, or further
+   * commands.
+   */
   private static final Pattern SYNTAX = Pattern.compile("[;|&(){}\\[\\]$<>#\\\\\\n]");
 
-  /** The names within {@code etcd.flags} and {@code discovery.matches} are free. */
+  /**
+   * Names within {@code etcd.flags} and {@code discovery.matches} are arbitrary, so secrets are
+   * also detected by name.
+   */
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
 
   private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|[^\\s\"']++)++");
@@ -63,7 +72,10 @@ final class ShellHistory extends DefaultHistory {
     }
   }
 
-  /** Only the configuration's bundle knows the keys. It refuses an unknown one. */
+  /**
+   * Whether a key is not secret. Asks the configuration bundle, which alone knows the keys and
+   * refuses unknown ones.
+   */
   private boolean isOpen(String key) throws E2dException {
     Call get = new Call("config get", List.of(key), Map.of());
     return new CommandRunner(commands).run(get, any -> {}, Optional.empty()).value()

@@ -121,7 +121,7 @@ public final class BackupNode implements CodedWarnings {
     return store.traffic;
   }
 
-  /** Creates what nodes without data restore from. */
+  /** Returns the backups from which nodes without data restore. */
   public Backups backups() {
     return store.source.map(offers::orThoseOf).orElse(offers);
   }
@@ -172,8 +172,9 @@ public final class BackupNode implements CodedWarnings {
   }
 
   /**
-   * Lets a node that leads already make its first backup at once. Its store may have just been
-   * swapped, and until then a total loss would find no backup there, or an old one.
+   * Lets a node that is already the leader make its first backup at once. Its store may have just
+   * been changed, and until that backup a total loss would find no backup there, or only an old
+   * one.
    */
   public void catchUp() {
     store.timing.once(

@@ -83,6 +83,6 @@ enum BackupRole {
 
   abstract BackupDuty duty(StoreParts store);
 
-  /** Starts the loops that only this role has, and returns what stops them. */
+  /** Starts the loops that only this role has, and returns an action that stops them. */
   abstract Runnable start(StoreParts store, WritingParts writing);
 }

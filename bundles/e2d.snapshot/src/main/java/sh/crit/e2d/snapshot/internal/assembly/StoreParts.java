@@ -89,7 +89,10 @@ final class StoreParts {
         new Fetcher(reader, parts, new Replayer(chunks, chains.copies()), disks, pruner.inUse());
   }
 
-  /** Whether core takes the turns, and so tells on which machines the cluster runs. */
+  /**
+   * Whether this is a running node with its own etcd. Its core then reads the owner's record
+   * regularly, and reports on which machines the cluster runs.
+   */
   boolean hasCore() {
     return role == BackupRole.NODE && parts.takesTurns();
   }
@@ -98,13 +101,19 @@ final class StoreParts {
     return new Recorder.Sources(store, chains, chunks, parts.changes(), member);
   }
 
-  /** For marks on backups, because a clone's members have the IDs of the original's. */
+  /**
+   * Opens the store for marking backups. This requires the cluster's history to be known, because
+   * the members of a clone have the same IDs as those of the original.
+   */
   Catalog openIdentified() throws E2dException {
     history.requireKnown(known.url());
     return known.open();
   }
 
-  /** The last writes of a lost cluster may use the space that is kept for etcd. */
+  /**
+   * Opens the store without the disk reserve, because the last writes of a lost cluster may use the
+   * space that is kept for etcd.
+   */
   Catalog openUnreserved() throws E2dException {
     Stores stores = parts.stores().countedBy(traffic.own());
     return new Catalog(stores.open(known.url()), known.cache(), known.viewpoint());

@@ -42,8 +42,8 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * The parts that write backups, changes, leases and the owner's record. Each needs only earlier
- * ones.
+ * The parts that write backups, changes, leases and the owner's record. Each part depends only on
+ * those created before it.
  */
 final class WritingParts {
   final AtomicReference<DataComparison> comparison = new AtomicReference<>();
@@ -103,7 +103,7 @@ final class WritingParts {
   }
 
   private UsersCheck users() {
-    // Only the elected companion checks, because its question adds an entry to etcd's log.
+    // Only the elected companion checks, because the query adds an entry to etcd's log.
     BooleanSupplier isOnDuty = () -> store.role == BackupRole.NODE || duty.leads();
     return new UsersCheck(
         settings, known::open, member, store.parts.restore(), duty, isOnDuty, queue, timing);
@@ -146,12 +146,18 @@ final class WritingParts {
     return made;
   }
 
-  /** The changes of a member that differs may be as wrong as its backups. */
+  /**
+   * Whether this node records changes. A member whose data differs from the majority does not,
+   * because its changes may be as wrong as its backups.
+   */
   private boolean records() {
     return duty.leads() && !majority.isContradicted() && !store.history.isUnknown();
   }
 
-  /** There is one record for each cluster ID, and it belongs to the history that restores use. */
+  /**
+   * The store has one lease record per cluster ID, and that record belongs to the history that
+   * restores use.
+   */
   private LeaseRounds leases() {
     LeaseStore records = new LeaseStore(store.chunks);
     return new LeaseRounds(

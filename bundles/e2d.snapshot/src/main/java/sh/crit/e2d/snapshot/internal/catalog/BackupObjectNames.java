@@ -19,7 +19,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * @param newest the name of the newest object in the store
  */
 public record BackupObjectNames(String newest) {
-  /** The id of another program's object at the published name, for people. */
+  /** The user-facing id of another program's object at the published name. */
   public static final String FOREIGN_ID = "newest";
 
   private static final String UNREAD = ".unread";
@@ -44,8 +44,8 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The id of another program's object, by its content: nodes that agree on an id must not restore
-   * different objects.
+   * The id of another program's object, derived from its content, because nodes that agree on an id
+   * must not restore different objects.
    */
   public static String foreignId(String sha256) {
     return FOREIGN_ID + "-" + sha256.substring(0, CONTENT_DIGITS);
@@ -84,7 +84,7 @@ public record BackupObjectNames(String newest) {
     return folder() + id + ".json";
   }
 
-  /** The name of the {@link UsersNote} beside a backup. */
+  /** The name of the {@link UsersNote} that accompanies a backup. */
   String usersNote(String id) {
     return folder() + id + ".users";
   }
@@ -116,7 +116,10 @@ public record BackupObjectNames(String newest) {
     return name.startsWith(folder()) && (name.endsWith(UNREAD) || name.endsWith(".damaged"));
   }
 
-  /** Whether the object speaks only of running processes, or of this store's own versions. */
+  /**
+   * Whether the object only describes running processes, or object versions that are specific to
+   * this store.
+   */
   public boolean isTransient(String name) {
     return name.equals(pointer())
         || name.startsWith(folder() + "hold.")
@@ -169,7 +172,7 @@ public record BackupObjectNames(String newest) {
       return last > number;
     }
 
-    /** Whether this chunk holds the other one of its chain, and more. */
+    /** Whether this chunk covers the other chunk of the same chain, and more. */
     public boolean contains(Place other) {
       return number <= other.number
           && other.last <= last

@@ -39,9 +39,11 @@ public final class Catalog implements AutoCloseable {
   private final Sidecar sidecar;
   private volatile CheckListener checks = (base, chunks) -> chunk -> {};
 
-  /** Follows the reading of changes through this catalog. */
+  /** Is notified when changes are checked through this catalog. */
   public interface CheckListener {
-    /** Learns which chunks are to be checked, and returns what is told of each that is done. */
+    /**
+     * Receives the chunks that will be checked, and returns a callback for each chunk that is done.
+     */
     Consumer<StoredObject> checking(Entry base, List<StoredObject> chunks);
   }
 
@@ -51,7 +53,7 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * @param cache of this store; may be reused when the store is opened again
+   * @param cache the cache of this store; may be reused when the store is opened again
    */
   public Catalog(Store store, CatalogCache cache) {
     this(store, cache, () -> Viewpoint.NONE);
@@ -86,7 +88,7 @@ public final class Catalog implements AutoCloseable {
     return store;
   }
 
-  /** The URL of the published name, for people. */
+  /** The URL of the published name, for messages. */
   public String url() {
     return store.url(names.newest());
   }
@@ -97,7 +99,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Reads the whole catalog. It also returns the other backups if one has a problem.
+   * Reads the whole catalog. A problem with one backup does not prevent the others from being
+   * returned.
    *
    * @throws E2dException when the store cannot be reached
    */
@@ -167,12 +170,12 @@ public final class Catalog implements AutoCloseable {
     return object.isEmpty() ? Optional.empty() : description(object.get(), id);
   }
 
-  /** Returns what a sidecar says, also if its backup is missing. */
+  /** Returns the content of a sidecar, even if its backup is missing. */
   Optional<Entry> description(StoredObject object, String id) throws E2dException {
     return read(object, id).entry();
   }
 
-  /** The published backup only matters if no sidecar names a timeline. */
+  /** The published backup only matters if no sidecar specifies a timeline. */
   private Optional<Entry> head(Optional<StoredObject> there, List<Entry> entries)
       throws E2dException {
     boolean counts = entries.stream().noneMatch(e -> e.origin().timeline().isWritten());
@@ -207,7 +210,8 @@ public final class Catalog implements AutoCloseable {
   /**
    * Finds a backup.
    *
-   * @param id may also name another program's object at the published name; empty for the newest
+   * @param id may also identify another program's object at the published name; empty for the
+   *     newest
    * @throws E2dException NOT_FOUND
    */
   public Entry find(Listing listing, String id) throws E2dException {
@@ -226,7 +230,7 @@ public final class Catalog implements AutoCloseable {
         return found;
       }
     }
-    // It was added to the history after it got this ID.
+    // The object may have been added to the history after it got this ID.
     return listing.entries().stream()
         .filter(e -> e.isDescribed() && BackupObjectNames.foreignId(e.stored().sha256()).equals(id))
         .findFirst()
@@ -268,7 +272,7 @@ public final class Catalog implements AutoCloseable {
       read = new CatalogCache.Read(Optional.empty(), Optional.of(e.getMessage()));
       if (!Failures.isDamage(e)) {
         Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE, ErrorCode.NOT_FOUND);
-        // Only this sidecar cannot be read now.
+        // Only this sidecar is unreadable, perhaps temporarily, so the result is not cached.
         return read;
       }
     }
@@ -277,7 +281,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Returns the entry; if its object is missing or has another size, one for the published copy.
+   * Returns the entry. If its object is missing or has the wrong size, returns an entry for the
+   * published copy, if there is one.
    */
   private Optional<Entry> complete(
       Entry entry,
@@ -310,10 +315,10 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Records that a backup was read and is intact, unless another program made it. If the store
-   * cannot be written to, that is not the backup's fault.
+   * Records that a backup was read and is intact, unless another program made it. A failure to
+   * write to the store does not count against the backup.
    *
-   * @param proof what the check adds to the entry
+   * @param proof adds the result of the check to the entry
    * @param progress is notified when the result cannot be recorded
    * @return the updated entry
    */
@@ -358,7 +363,7 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Changes a sidecar, also while others change it.
+   * Changes a sidecar, and retries if it is changed concurrently.
    *
    * @throws E2dException NOT_FOUND when the backup was deleted meanwhile
    */
@@ -416,8 +421,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Deletes the remains of an incomplete backup, also after an interrupt. The sidecar goes first:
-   * it may exist although writing it failed.
+   * Deletes the remains of an incomplete backup, even after an interrupt. The sidecar is deleted
+   * first; it may exist although writing it failed.
    */
   public void giveUp(String id, String object) {
     boolean interrupted = Thread.interrupted();

@@ -44,10 +44,11 @@ public record Entry(
   public record LastGood(long revision, Instant time) {}
 
   /**
-   * How the member from which a backup was taken compared with the others afterwards.
+   * The result of comparing the member from which a backup was taken with the other members, after
+   * the backup.
    *
-   * @param member its ID; 0 if unknown
-   * @param agreed the majority that had the same data; empty if they were not compared
+   * @param member the member's ID; 0 if unknown
+   * @param agreed the majority that had the same data; empty if the members were not compared
    * @param suspect the name of a member that differed later and may have recorded the changes after
    *     the backup; or empty
    */
@@ -58,12 +59,12 @@ public record Entry(
   /**
    * The result of a restore test.
    *
-   * @param revision of the restored etcd
-   * @param keys their number
+   * @param revision the revision of the restored etcd
+   * @param keys the number of keys
    * @param hash etcd's own hash of the keys
    * @param compared whether keys and hash were compared with those of the member, rather than the
    *     revision alone
-   * @param failure why it failed, one line; or empty
+   * @param failure why the test failed, one line; or empty
    */
   public record RestoreTest(
       Instant time,
@@ -82,7 +83,9 @@ public record Entry(
     }
   }
 
-  /** Why something is of no use here although it is not damaged, to be put after its URL. */
+  /**
+   * The reason why an intact object cannot be used here. It follows the object's URL in messages.
+   */
   public static final String NEWER_VERSION =
       "was written by a newer version of e2d: upgrade this node";
 
@@ -110,7 +113,7 @@ public record Entry(
   /**
    * A backup whose sidecar cannot be read, so that only its name is known.
    *
-   * @param like the backup next to it, whose cluster and timeline it most likely has
+   * @param like the neighbouring backup, whose cluster and timeline this backup most likely shares
    */
   static Entry undescribed(String id, StoredObject object, Optional<Entry> like) {
     Origin from = like.map(Entry::origin).orElse(Origin.UNKNOWN);
@@ -159,17 +162,17 @@ public record Entry(
   }
 
   /**
-   * Whether it is encrypted with another key than new backups are.
+   * Whether the backup is encrypted with a different key than new backups are.
    *
-   * @param keyId of the key for new ones; empty if they are not encrypted
+   * @param keyId the ID of the key for new backups; empty if they are not encrypted
    */
   public boolean hasOtherKey(Optional<String> keyId) {
     return keyId.isPresent() && report.keyId().filter(id -> !id.equals(keyId.get())).isPresent();
   }
 
   /**
-   * Returns why this program cannot read it although it is not damaged; follows the URL in
-   * messages.
+   * Returns why this version of e2d cannot read the backup although it is not damaged. The text
+   * follows the URL in messages.
    */
   public Optional<String> newerVersion() {
     return report.isOfNewerVersion() ? Optional.of(NEWER_VERSION) : Optional.empty();
@@ -182,8 +185,8 @@ public record Entry(
   }
 
   /**
-   * Returns when the cluster had this content, from the ID alone, so that every node can tell.
-   * Empty for a backup by another program.
+   * Returns when the cluster had this content. The time comes from the ID alone, so that every node
+   * can determine it. Empty for a backup by another program.
    */
   public Optional<Instant> asOf() {
     return isForeign() || BackupObjectNames.revision(id) == 0
@@ -196,7 +199,7 @@ public record Entry(
     return !stored().sha256().isEmpty();
   }
 
-  /** Adds what the first chunk of changes after it says about it. */
+  /** Adds the facts about this backup that the first chunk of changes after it records. */
   public Entry describedBy(long clusterId, String sha256) {
     Origin known =
         new Origin(
@@ -247,12 +250,18 @@ public record Entry(
         id, object, time, origin, report, proof, verified, problem, testRestored, agreement, end);
   }
 
-  /** Whether it may hold data that the majority contradicts. Reading it cannot disprove that. */
+  /**
+   * Whether the backup may hold data that the majority contradicts. Reading the backup cannot
+   * disprove that.
+   */
   public boolean isContradicted() {
     return problem.startsWith(BackupProblems.WRONG_DATA);
   }
 
-  /** The mark is a problem, so that every reader avoids the backup. */
+  /**
+   * Marks the backup as contradicted. The mark is stored as a problem, so that every reader avoids
+   * the backup.
+   */
   public Entry contradicted(String member) {
     return failed(
         BackupProblems.WRONG_DATA
@@ -261,7 +270,7 @@ public record Entry(
             + ", whose data differed from that of the other members");
   }
 
-  /** Whether the changes after it may be wrong. That is no problem of the backup itself. */
+  /** Whether the changes after the backup may be wrong. The backup itself is not affected. */
   public boolean hasSuspectChanges() {
     return !agreement.suspect().isEmpty();
   }
@@ -279,7 +288,7 @@ public record Entry(
     return isContradicted() ? this : withChecks(Optional.empty(), why, testRestored);
   }
 
-  /** Adds a restore test. One that passed also verifies the backup. */
+  /** Adds a restore test. A passed test also verifies the backup. */
   public Entry testRestoredAs(RestoreTest trial) {
     Entry tested = withChecks(verified, problem, Optional.of(trial));
     return trial.passed() ? tested.verifiedAt(trial.time()) : tested;
@@ -316,8 +325,8 @@ public record Entry(
   }
 
   /**
-   * Whether one of them continues the other. The jump of a recovery ends a timeline, also if a
-   * build before 1.0.0 went on with its number.
+   * Whether one of the two backups continues the other. The revision jump of a recovery ends a
+   * timeline, even if a build before 1.0.0 kept the timeline's number.
    */
   public boolean sameTimeline(Entry other) {
     return sameTimelineNumber(other)

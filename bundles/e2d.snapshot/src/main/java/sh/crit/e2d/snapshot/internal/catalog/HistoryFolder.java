@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 /** Finds the objects in the folder of the backups, by name. */
 record HistoryFolder(Store store, BackupObjectNames names) {
 
-  /** Returns those that the store lists. */
+  /** Returns the objects that the store lists. */
   Map<String, StoredObject> listed() throws E2dException {
     Map<String, StoredObject> history = new TreeMap<>();
     store.list(names.folder()).forEach(object -> history.put(object.name(), object));
@@ -20,8 +20,9 @@ record HistoryFolder(Store store, BackupObjectNames names) {
   }
 
   /**
-   * Also asks for what a listing that lags may lack: the other half of a backup of which it shows
-   * only the object or the sidecar, and the backup that was published last.
+   * Returns the listed objects, and looks up those that a lagging listing may lack: the other half
+   * of a backup of which only the object or the sidecar is listed, and the backup that was
+   * published last.
    */
   Map<String, StoredObject> confirmed(Published published) throws E2dException {
     Map<String, StoredObject> history = listed();

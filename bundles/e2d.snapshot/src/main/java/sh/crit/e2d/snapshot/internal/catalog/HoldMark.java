@@ -10,11 +10,11 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The empty object that tells all who share a store to keep a backup. Its name says everything,
- * because a node cannot read a file that a command of root has written.
+ * An empty object that asks all users of a store to keep a backup. All its information is in its
+ * name, because a node cannot read a file that a command has written as root.
  *
  * @param id a backup, or {@link #ALL}
- * @param holder hexadecimal digits that no other holder has
+ * @param holder hexadecimal digits that are unique to the holder
  */
 public record HoldMark(String id, Instant until, String holder) {
   public static final String ALL = "all";
@@ -22,7 +22,7 @@ public record HoldMark(String id, Instant until, String holder) {
   private static final String PREFIX = "hold.";
   private static final Pattern NAME = Pattern.compile("([\\w-]+)\\.(\\d{1,12})\\.([0-9a-f]+)");
 
-  /** Returns those in the store, also the ones that have ended. */
+  /** Returns the holds in the store, including expired ones. */
   public static List<HoldMark> list(Catalog catalog) throws E2dException {
     String prefix = catalog.names().folder() + PREFIX;
     List<HoldMark> marks = new ArrayList<>();

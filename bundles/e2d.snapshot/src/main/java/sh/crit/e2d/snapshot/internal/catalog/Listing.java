@@ -16,13 +16,13 @@ import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The content of a store when it was read. The history is the truth; the object at the published
- * name is a copy of its newest backup, or another program's.
+ * The content of a store at the time it was read. The history is authoritative; the object at the
+ * published name is a copy of its newest backup, or another program's backup.
  *
  * @param entries all backups of the history, latest first
- * @param broken problems with others, one line each
+ * @param broken problems with other backups, one line each
  * @param orphans objects without a sidecar: incomplete, or left by a failure
- * @param viewpoint of the cluster that reads the store
+ * @param viewpoint the viewpoint of the cluster that reads the store
  */
 public record Listing(
     Optional<StoredObject> published,
@@ -39,7 +39,8 @@ public record Listing(
           .thenComparing(e -> e.problem().isEmpty())
           .thenComparingLong(e -> e.origin().timeline().number())
           .thenComparingLong(e -> e.origin().revision())
-          // A change of users has no revision, and the clocks of the nodes may differ.
+          // The raft index comes before the time: a change of users has no revision, and the clocks
+          // of the nodes may differ.
           .thenComparingLong(e -> e.origin().index())
           .thenComparing(Entry::time);
 
@@ -76,9 +77,10 @@ public record Listing(
   }
 
   /**
-   * Returns the last backup that tells which etcd the present cluster ran. One from a member's
-   * files has only the cluster's version, such as 3.5.0, which lags behind. So a cluster that is
-   * lost in the middle of an upgrade returns in the version of the member that was backed up last.
+   * Returns the last backup that records which etcd version the current cluster ran. A backup made
+   * from a member's files has only the cluster version, such as 3.5.0, which lags behind. A cluster
+   * that is lost in the middle of an upgrade is therefore restored with the version of the member
+   * that was backed up last.
    */
   public Optional<Entry> lastOfRunningEtcd() {
     return best()
@@ -110,7 +112,9 @@ public record Listing(
         .filter(e -> e.origin().clusterId() != 0);
   }
 
-  /** Returns whose history restores use, with the clusters from which that one was restored. */
+  /**
+   * Returns the cluster whose history restores use, with the clusters from which it was restored.
+   */
   public Optional<OwnerRecord.History> history() {
     return head()
         .map(Entry::origin)
@@ -127,7 +131,10 @@ public record Listing(
         });
   }
 
-  /** Returns the last diverged backup with the head's cluster ID that the reader may have made. */
+  /**
+   * Returns the last diverged backup that has the head's cluster ID and that the reading cluster
+   * may have made.
+   */
   public Optional<Entry> divergedHead() {
     return head().flatMap(head -> divergedHeadOf(head.origin().clusterId()));
   }
@@ -139,7 +146,10 @@ public record Listing(
         .max(BY_TIMELINE);
   }
 
-  /** Returns the backups of a cluster, without those that only have the ID of the reader's. */
+  /**
+   * Returns the backups of a cluster, without those that share the reading cluster's ID but belong
+   * to another cluster.
+   */
   public Stream<Entry> of(long clusterId) {
     return entries.stream()
         .filter(e -> e.origin().clusterId() == clusterId && !viewpoint.disowns(e));
@@ -152,7 +162,7 @@ public record Listing(
         .max(BY_TIMELINE);
   }
 
-  /** Whether a backup was kept apart from a history with its own cluster ID. */
+  /** Whether a backup has diverged from a history with the same cluster ID. */
   public boolean isDivergedFromOwnId(Entry backup) {
     Timeline own = backup.origin().timeline();
     return own.diverged()
@@ -200,7 +210,7 @@ public record Listing(
   }
 
   /**
-   * Returns the backups that were taken from a member after the last one at which it agreed with
+   * Returns the backups that were taken from a member after the last backup at which it agreed with
    * the majority. Builds before 1.0.0 recorded only the name of the node.
    */
   public List<Entry> sinceLastAgreement(Contradiction member) {
@@ -216,7 +226,7 @@ public record Listing(
 
   /**
    * Returns the backups of any member, back to the last one at which this member agreed with the
-   * majority. The changes after them may be its own.
+   * majority. This member may have recorded the changes after them.
    */
   List<Entry> fromLastAgreement(Contradiction member) {
     List<Entry> all = latestFirst(member.clusterId());
@@ -225,7 +235,10 @@ public record Listing(
     return all.stream().limit(later + 1).filter(Entry::isDescribed).toList();
   }
 
-  /** The clocks of the nodes may differ, but their log does not. */
+  /**
+   * Sorts by raft term and index, because the clocks of the nodes may differ, but their log does
+   * not.
+   */
   private List<Entry> latestFirst(long clusterId) {
     return of(clusterId)
         .sorted(

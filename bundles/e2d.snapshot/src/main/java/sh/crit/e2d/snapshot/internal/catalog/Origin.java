@@ -8,13 +8,13 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 /**
  * Where a backup comes from. Unknown numbers are 0 and unknown texts empty.
  *
- * @param revision of the member right before the snapshot, which contains at least everything up to
- *     it
- * @param term the raft term right before
- * @param index the raft index right before
- * @param etcdVersion of the member
- * @param node the name of the node that made it
- * @param authVersion of the users and roles right before; see {@link
+ * @param revision the member's revision right before the snapshot, which contains at least
+ *     everything up to it
+ * @param term the raft term right before the snapshot
+ * @param index the raft index right before the snapshot
+ * @param etcdVersion the member's etcd version
+ * @param node the name of the node that made the backup
+ * @param authVersion the version of the users and roles right before the snapshot; see {@link
  *     sh.crit.e2d.internal.etcd.client.EtcdContent#authVersion}
  */
 public record Origin(
@@ -35,17 +35,22 @@ public record Origin(
         clusterId, revision, term, index, etcdVersion, node, timeline, version, source);
   }
 
-  /** Whether users or roles may have changed since. Without a version, any that exist may have. */
+  /**
+   * Whether users or roles may have changed since the backup. If the backup has no auth version,
+   * any existing users or roles may have changed.
+   */
   public boolean lacksAuth(long current) {
     return current != 0 && current != Math.max(1, authVersion);
   }
 
-  /** Whether etcd has changed its minor version since. */
+  /** Whether etcd's minor version has changed since the backup. */
   public boolean hasOtherEtcd(String current) {
     return !etcdVersion.isEmpty() && !Lineage.isSameLine(etcdVersion, current);
   }
 
-  /** Whether a recovery that may have lost writes lies between a previous state and this one. */
+  /**
+   * Whether a recovery that may have lost writes happened between a previous state and this one.
+   */
   public boolean hasJumpedSince(Origin previous) {
     return RestoreTime.hasJumped(previous.term, previous.revision, term, revision);
   }
@@ -55,7 +60,7 @@ public record Origin(
         clusterId, revision, term, index, etcdVersion, node, other, authVersion, source);
   }
 
-  /** Names the node, if the backup is diverged. */
+  /** Records the node that made the backup, if the backup is diverged. */
   public Origin madeBy(DivergedSource maker) {
     return timeline.diverged()
         ? new Origin(
@@ -63,7 +68,7 @@ public record Origin(
         : this;
   }
 
-  /** Returns its cluster as the record of the store's owner names it. */
+  /** Returns the backup's cluster in the form that the store's owner record uses. */
   public Party party() {
     return Party.of(clusterId, term, Objects.requireNonNullElse(node, ""));
   }

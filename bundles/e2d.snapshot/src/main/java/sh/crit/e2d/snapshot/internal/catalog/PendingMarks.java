@@ -20,15 +20,14 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 
 /**
  * The members whose backups still have to be marked as contradicted. They are kept in a file,
- * because the store may be down until the member is gone or this node has crashed. Safe for several
- * threads.
+ * because the store may be down until the member is gone or this node has crashed. Thread-safe.
  *
- * <p>When a member turns out to differ, the backups taken from it since the last one at which it
- * agreed are marked. So are the backups of a version without a majority when its last member
- * leaves. A marked backup no longer counts as verified, also for retention, and neither verifying
- * nor testing it removes the mark. The newest good backup is published again, and the next leader's
- * node makes a backup at once, or the other nodes do after 30 seconds. A known difference begins no
- * timeline.
+ * <p>When a member's data turns out to differ, the backups taken from it since the last one at
+ * which it agreed are marked. So are the backups of a version of the data without a majority, when
+ * its last member leaves. A marked backup does not count as verified, not even for retention, and
+ * neither verifying nor testing it removes the mark. The newest good backup is published again, and
+ * the next leader's node makes a backup at once, or the other nodes do after 30 seconds. A known
+ * difference does not start a new timeline.
  *
  * <p>Until that backup, a total loss would lose the writes that only the marked backups and their
  * changes hold. With auto, those can be the writes of a day.
@@ -120,7 +119,10 @@ public final class PendingMarks {
     }
   }
 
-  /** A chunk does not name its recorder, but only the leader's node records. */
+  /**
+   * Marks the changes that the member may have recorded. A chunk does not identify its recorder,
+   * but only the leader's node records.
+   */
   private void markChanges(Catalog catalog, Contradiction member) throws E2dException {
     Listing listing = catalog.listing();
     List<Place> chunks =
@@ -139,7 +141,10 @@ public final class PendingMarks {
     }
   }
 
-  /** The first changes after a backup are stored with the previous one. */
+  /**
+   * Whether a chunk has changes after the backup. It may be in another chain, because the first
+   * changes after a backup are stored with the previous backup.
+   */
   private static boolean follows(Listing listing, Place chunk, Entry backup) {
     return chunk.from() > backup.origin().revision()
         && listing.entry(chunk.base()).filter(backup::sameTimeline).isPresent();

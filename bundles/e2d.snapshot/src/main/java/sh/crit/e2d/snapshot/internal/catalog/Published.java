@@ -20,8 +20,8 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Finds the backup of which the object at the published name is a copy: by a pointer beside the
- * history if that names the object's version, else by content.
+ * Finds the backup of which the object at the published name is a copy. A pointer object in the
+ * history folder is used if it matches the object's version; otherwise the content is compared.
  */
 record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   private static final Logger LOG = LoggerFactory.getLogger(Published.class);
@@ -29,7 +29,7 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
 
   private record Pointer(String id, String version) {}
 
-  /** Returns the backup of which the object is a copy; empty if it is none of these. */
+  /** Returns the backup of which the object is a copy; empty if it is none of the given entries. */
   Optional<Entry> entry(StoredObject object, List<Entry> entries) throws E2dException {
     List<Entry> alike =
         entries.stream()
@@ -48,8 +48,8 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   }
 
   /**
-   * Whether the object is none of ours. While there are backups, the copy of one that was deleted
-   * since is ours too.
+   * Whether the object is not a copy of one of our backups. As long as there are backups, the copy
+   * of a deleted backup also counts as ours.
    */
   boolean isForeign(StoredObject object, List<Entry> entries) throws E2dException {
     return entry(object, entries).isEmpty() && (entries.isEmpty() || pointer(object).isEmpty());

@@ -7,14 +7,14 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The object by which one companion tells the others of its cluster that it records. It writes the
- * object again and again, each time with other content.
+ * The object by which a companion announces to the other companions of its cluster that it is the
+ * recorder. The companion rewrites the object repeatedly, each time with different content.
  */
 public record RecorderClaim(Catalog catalog, long clusterId) {
 
   /** Returns the name of the object. */
   public String name() {
-    // A cluster that has left the history of its ID needs a recorder of its own.
+    // A cluster that has diverged from the history of its ID needs its own recorder.
     String suffix = catalog.viewpoint().diverged() ? "-apart" : "";
     return catalog.names().folder() + "recorder-" + HexId.format(clusterId) + suffix + ".txt";
   }
@@ -23,16 +23,16 @@ public record RecorderClaim(Catalog catalog, long clusterId) {
     return catalog.store().find(name());
   }
 
-  /** Returns the name of the node that has written it last. */
+  /** Returns the name of the node that last wrote the object. */
   public String node() throws E2dException {
     String first = SmallObjects.read(catalog.store(), name()).lines().findFirst().orElse("");
     return first.matches("[\\w.-]{1,255}") ? first : "another node";
   }
 
   /**
-   * Writes it in place of what was seen.
+   * Writes the object, provided that it is still as it was last seen.
    *
-   * @throws E2dException PRECONDITION_FAILED if another node has been faster
+   * @throws E2dException PRECONDITION_FAILED if another node was faster
    */
   public StoredObject write(String node, long chance, Optional<StoredObject> seen)
       throws E2dException {

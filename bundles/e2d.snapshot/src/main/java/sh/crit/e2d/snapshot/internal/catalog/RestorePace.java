@@ -15,22 +15,26 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * What the last restore test took without its pauses. It is an object of its own in the store,
- * because retention may delete the tested backup within an hour. The components are the fields of
- * its JSON.
+ * The durations of the last restore test, without its pauses. They are a separate object in the
+ * store, because retention may delete the tested backup within an hour. The components are the
+ * fields of its JSON.
  *
- * <p>It is the pace of one node. A restore takes longer if the nodes share a disk or a link to the
- * store, or get the database from each other. A test with few changes says little about many.
+ * <p>This is the pace of one node. A restore takes longer if the nodes share a disk or a link to
+ * the store, or get the database from each other. A test with few changes says little about a
+ * restore with many.
  *
  * @param time when the test ended, ISO-8601 in UTC
- * @param changesMillis for reading and applying the changes
- * @param startMillis for making the data directory and starting etcd
+ * @param changesMillis the time for reading and applying the changes
+ * @param startMillis the time for creating the data directory and starting etcd
  */
 public record RestorePace(
     String time, RestoreSize size, long downloadMillis, long changesMillis, long startMillis) {
   private static final Logger LOG = LoggerFactory.getLogger(RestorePace.class);
 
-  /** Shorter work shows mostly chance, and little about the speed of longer work. */
+  /**
+   * A measurement shorter than this is mostly noise, and says little about the speed of longer
+   * work.
+   */
   private static final double TELLING_MILLIS = 1000;
 
   public RestorePace {
@@ -48,7 +52,7 @@ public record RestorePace(
     }
   }
 
-  /** Returns the stored one; empty if it cannot be read, because nothing depends on it. */
+  /** Returns the stored pace. Empty if it cannot be read, because nothing depends on it. */
   public static Optional<RestorePace> read(Catalog catalog) {
     try {
       String text = SmallObjects.read(catalog.store(), catalog.names().pace());
@@ -59,7 +63,7 @@ public record RestorePace(
     }
   }
 
-  /** Replaces the stored one. A failure is only logged. */
+  /** Replaces the stored pace. A failure is only logged. */
   public void write(Catalog catalog) {
     try {
       SmallObjects.write(
@@ -77,7 +81,7 @@ public record RestorePace(
             + now.usualStartMillis() * slowness(Phase.CREATING, now));
   }
 
-  /** Returns how long each phase takes; without a test, on an ordinary machine. */
+  /** Returns how long each phase takes. Without a test, an ordinary machine is assumed. */
   public static Map<Phase, Duration> forecast(Optional<RestorePace> test, RestoreSize now) {
     Map<Phase, Duration> times = new EnumMap<>(Phase.class);
     for (Phase phase : Phase.values()) {
@@ -93,7 +97,7 @@ public record RestorePace(
     return Duration.ofMillis(Math.min(Integer.MAX_VALUE, Math.round(millis)));
   }
 
-  /** Returns how many times the usual time a phase takes here. */
+  /** Returns the factor by which a phase takes longer here than on an ordinary machine. */
   private double slowness(Phase phase, RestoreSize now) {
     return switch (phase) {
       case DOWNLOADING -> ratio(downloadMillis, size.usualMillis(phase), now.usualMillis(phase));
@@ -103,7 +107,10 @@ public record RestorePace(
     };
   }
 
-  /** What goes beyond the test is scaled by it the more, the longer the test was. */
+  /**
+   * Work beyond the size of the test is scaled by the measured ratio, which gets more weight the
+   * longer the test was.
+   */
   private static double ratio(long measured, long usualThen, long usualNow) {
     if (usualNow <= usualThen) {
       return (double) measured / Math.max(1, usualThen);

@@ -6,12 +6,12 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * How much a restore has to do, and how long an ordinary machine takes for that. The rates only
+ * How much work a restore has to do, and how long an ordinary machine takes for it. The rates only
  * have to be right in relation to each other, because a {@link RestorePace} scales them.
  *
- * @param databaseBytes of the backup
+ * @param databaseBytes the size of the backup's database
  * @param chunks the number of objects with changes
- * @param changeBytes their stored size
+ * @param changeBytes the stored size of those objects
  */
 public record RestoreSize(long databaseBytes, long chunks, long changeBytes, long revisions) {
   /** Returns the size of a backup with these chunks, which lead to that revision. */
@@ -23,7 +23,7 @@ public record RestoreSize(long databaseBytes, long chunks, long changeBytes, lon
         Math.max(0, revision - base.origin().revision()));
   }
 
-  /** Returns the size with only the first of its revisions. */
+  /** Returns the size of a restore that applies only this many of the revisions. */
   public RestoreSize first(long count) {
     double share = revisions == 0 ? 0 : (double) Math.max(0, count) / revisions;
     return new RestoreSize(
@@ -33,7 +33,7 @@ public record RestoreSize(long databaseBytes, long chunks, long changeBytes, lon
         Math.max(0, count));
   }
 
-  /** Whether it is over too soon to be worth a request for a better forecast. */
+  /** Whether the restore is too short to be worth a store request for a better forecast. */
   public boolean isSmall() {
     return databaseBytes + changeBytes < 16 << 20 && chunks < 100;
   }

@@ -12,16 +12,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which backups are kept. Each period ends now; of an hour or a day the last backup is kept.
+ * Decides which backups are kept. Each period ends now. The last backup of an hour or a day is the
+ * one that is kept.
  *
- * <p>keep.changes keeps the last good backup before its period, and each later one that changes
- * follow. Backups from the future are kept as recent ones, and do not count among the latest
- * verified ones.
+ * <p>keep.changes keeps the last good backup before its period, and each later backup that is
+ * followed by changes. Backups dated in the future are kept as recent ones, and do not count among
+ * the latest verified ones.
  *
  * @param all how long every backup is kept
- * @param hourly how long one an hour is kept
- * @param daily how long one a day is kept
- * @param atLeast how many of the latest verified ones are kept, however old
+ * @param hourly how long one backup per hour is kept
+ * @param daily how long one backup per day is kept
+ * @param atLeast how many of the latest verified backups are kept, however old
  */
 public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int atLeast) {
   private static final Duration ORPHAN_AGE = Duration.ofDays(1);
@@ -41,7 +42,7 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
    */
   public List<Entry> superfluous(Listing listing, Instant now) {
     Optional<Entry> newest = listing.best();
-    // Those from a clock that was ahead are kept as recent, but take the place of no other.
+    // Backups from a clock that was ahead are kept as recent, but displace no other backup.
     List<Entry> past =
         listing.entries().stream().filter(e -> !WrongTimes.isAhead(e.time(), now)).toList();
     if (newest.flatMap(Entry::verified).isEmpty()
@@ -51,7 +52,8 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
     }
     Set<String> kept = new HashSet<>();
     kept.add(newest.get().id());
-    // All later ones may yet turn out to be of a member that differs.
+    // Keep the newest backup that a majority agreed with. All later ones may yet turn out to come
+    // from a member whose data differs.
     listing.bestFirst().stream()
         .filter(e -> e.sameTimeline(newest.get()) && !e.agreement().agreed().isEmpty())
         .findFirst()
@@ -69,7 +71,9 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
         .toList();
   }
 
-  /** The same without the time in which every backup is kept, for a store that is full. */
+  /**
+   * Returns this policy without the period in which every backup is kept, for a store that is full.
+   */
   public RetentionPolicy thinned() {
     return new RetentionPolicy(Duration.ZERO, hourly, daily, atLeast);
   }

@@ -10,13 +10,16 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The highest revision that a restore has begun with or has replaced. A restored cluster can be
- * lost before its first backup, and backups can be deleted.
+ * Stores the highest revision that a restore has started with or has replaced. This is needed
+ * because a restored cluster can be lost before its first backup, and backups can be deleted.
  */
 public final class RevisionMark {
   private static final Pattern CONTENT = Pattern.compile("\\{\"revision\":(\\d{1,17})}\\s*");
 
-  /** A stray name must not use up all revisions. */
+  /**
+   * Revisions from this value up are ignored, so that a stray object name cannot use up all
+   * revisions.
+   */
   private static final long IMPLAUSIBLE = 100_000_000_000_000_000L;
 
   private RevisionMark() {}
@@ -26,7 +29,7 @@ public final class RevisionMark {
   }
 
   /**
-   * Returns the highest revision that the mark or the name of any backup or chunk tells, of any
+   * Returns the highest revision in the stored mark or in the name of any backup or chunk, of any
    * timeline. Damaged objects count too, because clients have seen their revisions.
    */
   public static long highest(Catalog catalog) throws E2dException {
@@ -44,7 +47,7 @@ public final class RevisionMark {
         .reduce(read(catalog), Math::max);
   }
 
-  /** Returns 0 if there is none, or if it is damaged. */
+  /** Returns the stored revision, or 0 if it is missing or damaged. */
   private static long read(Catalog catalog) throws E2dException {
     try {
       return Optional.of(CONTENT.matcher(SmallObjects.read(catalog.store(), name(catalog))))

@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Stores an {@link Entry} as JSON beside its backup, and reads it. */
+/** Stores an {@link Entry} as JSON next to its backup, and reads it. */
 record Sidecar(Store store, BackupObjectNames names) {
   private static final int SCHEMA = 1;
   private static final int ATTEMPTS = 3;
@@ -77,7 +77,7 @@ record Sidecar(Store store, BackupObjectNames names) {
   private record TestRestore(
       String time, long revision, long keys, String hash, boolean compared, long millis) {}
 
-  /** A field of its own, because every stored {@link TestRestore} is a success. */
+  /** A failed test has its own field, because every stored {@link TestRestore} is a success. */
   private record FailedTestRestore(String time, String problem) {}
 
   /** The version of the schema, which is read first. */
@@ -109,7 +109,7 @@ record Sidecar(Store store, BackupObjectNames names) {
         ErrorCode.SNAPSHOT_DAMAGED, SmallObjects.OPERATION, url, url + ": " + what, cause);
   }
 
-  /** Appends the SHA-256 of all fields as the last one. */
+  /** Appends the SHA-256 of all fields as the last field. */
   static String checked(String json) {
     String proven = json.substring(0, json.lastIndexOf('}')).stripTrailing();
     return proven + ",\n  \"check\": \"" + sha256(proven) + "\"\n}";
@@ -170,10 +170,10 @@ record Sidecar(Store store, BackupObjectNames names) {
   }
 
   /**
-   * Parses a sidecar. Gson reports wrong content by several unchecked exceptions.
+   * Parses a sidecar. Gson reports invalid content with several unchecked exceptions.
    *
-   * @param id of the backup that it should describe
-   * @param url for messages
+   * @param id the ID of the backup that the sidecar should describe
+   * @param url the sidecar's URL, for messages
    */
   private Entry parse(String json, String id, String url) throws E2dException {
     try {

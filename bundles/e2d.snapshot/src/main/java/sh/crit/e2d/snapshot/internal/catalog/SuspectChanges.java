@@ -5,16 +5,17 @@ import java.util.Optional;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /**
- * Warns of changes that a member may have recorded while its data differed. The operator may choose
- * them all the same, because most of them are right, and they may be the only copy of those writes.
+ * Warns about changes that a member may have recorded while its data differed. The operator may
+ * still choose to restore them, because most of them are right, and they may be the only copy of
+ * those writes.
  *
  * <p>A plain put takes its value from the request, so it is right even on a damaged leader. A
  * change can be wrong or missing where etcd consults its own data: in a transaction that compares a
  * damaged key, in a put with ignore_value or ignore_lease, in a delete or the end of a lease when
  * the member lacks a key or has one too many, and when the recording catches up from the damaged
- * file. These cannot be told from the others, so all changes from the last backup at which the
- * member agreed to the next good one are marked. That leaves out the changes after a backup since
- * which another member has led without an election.
+ * file. Such changes cannot be distinguished from the others, so all changes from the last backup
+ * at which the member agreed to the next good backup are marked. The changes after a backup are not
+ * marked if another member has been the leader since that backup, without an election.
  */
 public final class SuspectChanges {
   private SuspectChanges() {}

@@ -6,18 +6,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The history that a backup belongs to. Backups of one cluster and timeline continue each other by
- * their revisions. A new timeline begins when a cluster replaces another, continues from older data
+ * The history that a backup belongs to. Backups of one cluster and timeline continue each other in
+ * revision order. A new timeline begins when a cluster replaces another, continues from older data
  * of its own, or jumps in a recovery. A restore uses the highest number, so that no clocks or
  * contents have to be compared.
  *
  * @param number grows with each new timeline of the store
- * @param diverged whether the cluster does not continue the history of the owner; no restore uses
- *     it by itself
- * @param follows the cluster from whose backup this one was restored; 0 for none
+ * @param diverged whether the cluster does not continue the history of the store's owner; no
+ *     restore uses such a timeline automatically
+ * @param follows the cluster from whose backup this cluster was restored; 0 for none
  */
 public record Timeline(long number, boolean diverged, long follows) {
-  /** The highest number of backups that were written without a timeline. */
+  /**
+   * The highest timeline number that is assigned to backups that were written without a timeline.
+   */
   private static final long BEFORE = 1;
 
   /** The first timeline of a store. */
@@ -44,14 +46,14 @@ public record Timeline(long number, boolean diverged, long follows) {
     return new Timeline(number, true, 0);
   }
 
-  /** Whether the sidecar contains it; otherwise it is inferred. */
+  /** Whether this timeline was stored in the sidecar, and not inferred. */
   public boolean isWritten() {
     return number > BEFORE;
   }
 
   /**
-   * Assigns timelines to backups without one. When they were made, restores used the published
-   * backup, or a later one of its cluster.
+   * Assigns timelines to backups that have none. When those backups were made, restores used the
+   * published backup, or a later backup of its cluster.
    *
    * @param latestFirst all backups, by time
    * @param published the backup at the published name, if it is one of these
@@ -67,7 +69,7 @@ public record Timeline(long number, boolean diverged, long follows) {
         continue;
       }
       if (later == null && published.isPresent() && !goesOnFrom(entry, published.get())) {
-        // It was copied there, or was never published.
+        // This backup was copied into the store, or was never published.
         numbered.add(entry.on(new Timeline(BEFORE, true, 0)));
         continue;
       }
@@ -89,8 +91,8 @@ public record Timeline(long number, boolean diverged, long follows) {
   }
 
   /**
-   * Returns its own timeline, or that of the backup before it if a build without timelines
-   * continued that.
+   * Returns the backup's own timeline. If a build without timelines made the backup, returns the
+   * timeline of the earlier backup that it continues.
    */
   private static Optional<Timeline> written(Entry entry, List<Entry> latestFirst) {
     return Stream.concat(Stream.of(entry), latestFirst.stream())

@@ -11,12 +11,15 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Finds out whether users, roles or authentication were changed after a backup. It goes by the
- * descriptions of later backups, whether those can be restored or not, and by {@link UsersNote}s.
- * Within a timeline the version of the users only grows. A version that is unknown proves nothing.
+ * Determines whether users, roles or authentication were changed after a backup. It uses the
+ * descriptions of later backups, whether or not those can be restored, and {@link UsersNote}s.
+ * Within a timeline, the auth version only grows. An unknown version proves nothing.
  */
 public final class UserChanges {
-  /** A recorder has long left the chain of an older backup than these. */
+  /**
+   * How many earlier backups have their notes read. A recorder has long since left the chain of any
+   * older backup.
+   */
   private static final int EARLIER_NOTES = 3;
 
   private final Entry base;
@@ -24,9 +27,12 @@ public final class UserChanges {
   private final List<Sighting> later = new ArrayList<>();
   private boolean noted;
 
-  /** The version of the users that a timeline had, at that revision or after it. */
+  /** The auth version that a timeline had at that revision or after it. */
   private record Sighting(long timeline, long term, long version, long revision) {
-    /** A jump ends a timeline even if its number goes on, as in {@link Entry#sameTimeline}. */
+    /**
+     * A revision jump ends a timeline even if its number stays the same, as in {@link
+     * Entry#sameTimeline}.
+     */
     boolean hasJumpedSince(Sighting previous) {
       return RestoreTime.hasJumped(previous.term, previous.revision, term, revision);
     }
@@ -38,11 +44,11 @@ public final class UserChanges {
   }
 
   /**
-   * A change.
+   * A change of users or roles.
    *
    * @param until the last revision that is known to have had the users of the backup; the highest
-   *     number if only a later timeline has others
-   * @param version the latest one; 0 if unknown
+   *     possible number if only a later timeline has different users
+   * @param version the latest auth version; 0 if unknown
    */
   public record Found(long until, long version) {}
 
@@ -51,9 +57,9 @@ public final class UserChanges {
   }
 
   /**
-   * Returns the change after a backup, if one is known.
+   * Returns the change of users after a backup, if one is known.
    *
-   * @param chains the other backups after which its changes were recorded
+   * @param chains the other backups in whose chains this backup's changes were recorded
    * @param running the state of a member that still runs, if any
    */
   public static Optional<Found> after(
@@ -67,7 +73,7 @@ public final class UserChanges {
     running
         .flatMap(now -> listing.headOf(now.clusterId()).map(e -> now.on(e.origin().timeline())))
         .ifPresent(changes::add);
-    // These are asked for by name, because the listing may lag.
+    // These notes are read by name, because the listing may lag.
     Set<String> notes = new HashSet<>(chains);
     notes.add(base.id());
     Set<String> certain = new HashSet<>(notes);
@@ -93,8 +99,8 @@ public final class UserChanges {
   }
 
   /**
-   * Returns the version of the users that a backup or its note shows; 0 if unknown. A note that
-   * cannot be read tells of a version after the backup's.
+   * Returns the auth version that a backup or its note shows; 0 if unknown. An unreadable note is
+   * taken to mean a later version than the backup's.
    */
   public static long latest(Catalog catalog, Entry backup) throws E2dException {
     Origin origin = backup.origin();
@@ -134,10 +140,11 @@ public final class UserChanges {
   }
 
   /**
-   * Adds the note beside a backup.
+   * Adds the users note of a backup.
    *
-   * @param term of that backup; 0 if unknown
-   * @param certain whether it would tell of a change after this backup, if it could be read
+   * @param term the raft term of that backup; 0 if unknown
+   * @param certain whether the note, even if it is unreadable, implies a change after the base
+   *     backup
    */
   private void add(UsersNote note, String backup, long term, boolean certain) {
     boolean here =
@@ -155,7 +162,8 @@ public final class UserChanges {
     }
     if (sameCluster && seen.timeline() == timeline.number()) {
       Sighting backup = Sighting.of(base.origin());
-      // Without the version of the backup, only the revision tells what came after it.
+      // If the backup's auth version is unknown, only the revision shows which sightings came after
+      // it.
       boolean tells = backup.version() != 0 || seen.revision() > backup.revision();
       if (seen.hasJumpedSince(backup)) {
         later.add(seen);

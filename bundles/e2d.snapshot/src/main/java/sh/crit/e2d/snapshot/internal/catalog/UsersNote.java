@@ -12,13 +12,15 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A small object beside a backup, which says that users or roles were changed after it. Recorded
- * changes hold only keys, and the next backup may never be made, or be lost.
+ * A small object next to a backup, which records that users or roles were changed after that
+ * backup. It is needed because recorded changes hold only keys, and the next backup may never be
+ * made, or may be lost.
  *
- * @param clusterId of the cluster that has the other users
+ * @param clusterId the ID of the cluster that has the changed users
  * @param timeline the number of that cluster's timeline
- * @param authVersion the latest that was seen there; 0 if unknown
- * @param formerVersion that of the backup; 0 if unknown, or if the backup is of another timeline
+ * @param authVersion the latest auth version that was seen there; 0 if unknown
+ * @param previousVersion the auth version of the backup; 0 if unknown, or if the backup is of
+ *     another timeline
  * @param until the last revision that is known to have had the previous version
  */
 public record UsersNote(
@@ -31,7 +33,7 @@ public record UsersNote(
   private record Json(
       String clusterId, long timeline, long authVersion, long formerVersion, long until) {}
 
-  /** A note on the users of a backup's own timeline. */
+  /** Creates a note about a change of users in the backup's own timeline. */
   public static UsersNote after(Entry backup, long previousVersion, long until, long authVersion) {
     Origin origin = backup.origin();
     return new UsersNote(
@@ -39,8 +41,8 @@ public record UsersNote(
   }
 
   /**
-   * Notes beside the newest backup that the member has other users, before the backup with those is
-   * made.
+   * Writes a note for the newest backup if the member's users differ from it. Called before the
+   * backup with the new users is made.
    */
   public static void beforeBackup(Catalog catalog, Listing listing, Origin now)
       throws E2dException {
@@ -58,12 +60,12 @@ public record UsersNote(
     }
   }
 
-  /** Whether it tells of that cluster and timeline. */
+  /** Whether this note is about the given cluster and timeline. */
   boolean isOf(Origin origin) {
     return clusterId == origin.clusterId() && timeline == origin.timeline().number();
   }
 
-  /** Returns the note beside a backup; empty if there is none. */
+  /** Returns the note of a backup; empty if there is none. */
   static Optional<UsersNote> read(Catalog catalog, String backup) throws E2dException {
     String name = catalog.names().usersNote(backup);
     try {
@@ -91,7 +93,7 @@ public record UsersNote(
     }
   }
 
-  /** Stores it beside a backup, together with what is noted there already. */
+  /** Stores this note for a backup, merged with any existing note. */
   public void write(Catalog catalog, String backup) throws E2dException {
     Store store = catalog.store();
     String name = catalog.names().usersNote(backup);
@@ -113,7 +115,10 @@ public record UsersNote(
     }
   }
 
-  /** The earlier note stays if it is of another timeline, because it tells when the users ended. */
+  /**
+   * Merges this note with an earlier one. An earlier note of another timeline is kept, because it
+   * records when the backup's users stopped being current.
+   */
   private UsersNote with(UsersNote earlier) {
     if (earlier.clusterId != clusterId || earlier.timeline != timeline) {
       return earlier.equals(UNREADABLE) || previousVersion != 0 ? this : earlier;

@@ -3,12 +3,13 @@ package sh.crit.e2d.snapshot.internal.catalog;
 import java.util.Map;
 
 /**
- * Tells a listing which backups with the ID of this node's cluster are that cluster's own.
+ * Lets a listing determine which backups with this node's cluster ID really belong to this node's
+ * cluster.
  *
  * @param clusterId 0 if it is not known
- * @param members their fingerprints by address; empty if they are not known
- * @param diverged whether the cluster has only diverged backups of its own
- * @param ownsStore whether it may delete other backups than those
+ * @param members the members' fingerprints by address; empty if they are not known
+ * @param diverged whether all of the cluster's own backups are diverged
+ * @param ownsStore whether the cluster may also delete backups other than those
  */
 public record Viewpoint(
     long clusterId, Map<String, String> members, boolean diverged, boolean ownsStore) {
@@ -28,7 +29,10 @@ public record Viewpoint(
     return origin.timeline().diverged() ? !mayBeMember(origin.source()) : diverged;
   }
 
-  /** Whether a backup is a diverged one of another cluster, which protects nothing of this one. */
+  /**
+   * Whether a backup is a diverged backup of another cluster, and so protects none of this
+   * cluster's data.
+   */
   public boolean isOthersDiverged(Entry backup) {
     return backup.origin().timeline().diverged()
         && (backup.origin().clusterId() != clusterId || disowns(backup));

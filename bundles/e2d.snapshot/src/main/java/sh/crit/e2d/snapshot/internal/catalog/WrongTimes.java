@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Recognises times that come from a clock which was ahead. They lie in the future, or, once they
- * have passed, behind the time of a later backup.
+ * Recognises times that come from a clock which was ahead. Such a time is in the future or, once it
+ * has passed, after the time of a later backup.
  *
  * <p>When a clock that was more than 10 minutes ahead is corrected, a full backup is made, and the
- * restorable time begins again. A time between the jump and that backup is refused.
+ * recovery window starts again. A time between the clock jump and that backup is refused.
  */
 public record WrongTimes(Listing listing, Instant now) {
   /** How far the clocks of two machines may differ. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
 
   /**
-   * If two times are out of order by more than this and both have passed, the earlier one is taken
-   * for the wrong one: a machine without a clock of its own starts in the past.
+   * If two times are out of order by more than this and both have passed, the earlier one is
+   * assumed to be wrong, because a machine without a hardware clock starts in the past.
    */
   private static final Duration RESET = Duration.ofDays(7);
 
@@ -31,7 +31,7 @@ public record WrongTimes(Listing listing, Instant now) {
     return isWrong(begun, backup, backup.origin().revision() + 1) || isBehind(backup);
   }
 
-  /** Whether a backup claims to be much older than one before it. */
+  /** Whether a backup is dated much earlier than a backup that precedes it. */
   public boolean isBehind(Entry backup) {
     return listing.entries().stream()
         .filter(e -> e.time().isAfter(backup.time().plus(RESET)) && !isAhead(e.time(), now))
@@ -48,8 +48,8 @@ public record WrongTimes(Listing listing, Instant now) {
   }
 
   /**
-   * Whether a state in the timeline of that backup needs a new backup, because it has a time in the
-   * future and no backup with a right time.
+   * Whether a state in the timeline of that backup needs a new backup, because it is dated in the
+   * future and no backup with a correct time covers it.
    */
   public boolean needsBackup(Entry backup, Instant time, long revision) {
     return (isAhead(time, now) || isAhead(backup.time(), now))

@@ -13,8 +13,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /**
- * Finds the one backup in an archive. Other files, such as certificates, may be beside it; they are
- * read too, because only a complete archive proves its content.
+ * Finds the single backup in an archive. The archive may contain other files, such as certificates.
+ * They are read too, because only a complete archive proves that its content is intact.
  */
 abstract class Archive extends UnpackedInputStream {
   /** Enough bytes to recognise the type of a compressed file. */
@@ -25,7 +25,7 @@ abstract class Archive extends UnpackedInputStream {
   /** Every Velero archive has this file; it contains Kubernetes objects. */
   private static final String VELERO = "metadata/version";
 
-  /** Returns its name for messages. */
+  /** The name of the object, for messages. */
   final String object;
 
   private final String format;

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.zip.Deflater;
 
 /**
- * Compresses pieces of a stream. Their results together are one deflate stream without its end. One
- * thread at a time. {@link #close()} frees memory outside of the heap.
+ * Compresses pieces of a stream. Concatenated, the results form one deflate stream without its
+ * final block. Not thread-safe. {@link #close()} frees memory outside of the heap.
  */
 final class BlockDeflater implements AutoCloseable {
   private final Deflater deflater;

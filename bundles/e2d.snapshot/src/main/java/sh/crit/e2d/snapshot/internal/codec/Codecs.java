@@ -65,8 +65,8 @@ public final class Codecs {
   }
 
   /**
-   * Opens the backup in an object, whatever is around it: gzip, zstd, a zip or tar archive, or
-   * several of these. The stream ends with {@code -1} only if all of them are complete.
+   * Opens the backup in an object, whatever wraps it: gzip, zstd, a zip or tar archive, or several
+   * of these. The stream ends with {@code -1} only if all these layers are complete.
    *
    * @param object name for messages
    * @param from the object from its first byte; read to its end, and perhaps closed
@@ -82,8 +82,8 @@ public final class Codecs {
   }
 
   /**
-   * Whether a file with this beginning is a database with nothing around it. A compressed one may
-   * have the database's magic number at the same place.
+   * Whether a file with this beginning is a bare database. The wrapping is checked too, because a
+   * compressed file may have the database's magic number at the same offset.
    */
   public static boolean isDatabase(byte[] head) {
     return !UnpackedBackup.isWrapped(head) && FirstPage.begins(head);

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 
-/** The beginning of a database file: 16 bytes of a page, then what bbolt calls its meta. */
+/** The beginning of a database file: a page header of 16 bytes, then bbolt's meta structure. */
 public final class FirstPage {
   public static final int BYTES = 64;
 
@@ -24,7 +24,7 @@ public final class FirstPage {
     return page.add(file, 0, file.length) && page.isDatabase();
   }
 
-  /** Adds bytes until it is complete; returns whether it is. */
+  /** Adds bytes until the beginning is complete; returns whether it is. */
   public boolean add(byte[] bytes, int offset, int length) {
     int take = Math.min(length, head.length - filled);
     System.arraycopy(bytes, offset, head, filled, take);
@@ -43,7 +43,10 @@ public final class FirstPage {
     return pageSize() > 0 && pages() > bytes / pageSize();
   }
 
-  /** Cuts off the space that bbolt has set aside. Either of its two meta pages may be the newer. */
+  /**
+   * Truncates the space that bbolt has preallocated. Both meta pages are read, because either may
+   * be the newer one.
+   */
   public static void trim(FileChannel database) throws IOException {
     FirstPage first = at(database, 0);
     FirstPage second = at(database, first.pageSize());

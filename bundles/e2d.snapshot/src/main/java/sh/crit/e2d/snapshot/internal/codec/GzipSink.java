@@ -126,7 +126,8 @@ final class GzipSink extends FinishingOutputStream {
 
   private void submit() throws IOException {
     DeflateBlock full = current;
-    // Taken before the full one is submitted, so that the same one is not taken again.
+    // Take the next block before the full one is submitted, so that the same block is not taken
+    // again.
     DeflateBlock next = take();
     next.begin(full);
     hand(full);

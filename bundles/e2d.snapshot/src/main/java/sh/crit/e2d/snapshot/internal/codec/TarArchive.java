@@ -58,8 +58,8 @@ final class TarArchive extends Archive {
     headers = 0;
     try {
       TarArchiveEntry entry = tar.getNextEntry();
-      // The library misplaces the parts of a sparse file if its source gives fewer bytes than
-      // asked.
+      // Sparse files are refused, because the library misplaces their parts if its source returns
+      // fewer bytes than requested.
       if (entry != null && entry.isSparse()) {
         throw sparse();
       }
@@ -78,7 +78,10 @@ final class TarArchive extends Archive {
     }
   }
 
-  /** Tells damage from a failure of the store, which the source throws again when it is read. */
+  /**
+   * Distinguishes damage from a failure of the store, which the source throws again on the next
+   * read.
+   */
   private UnusableObjectException explained(Exception e) throws IOException {
     if (e instanceof UnusableObjectException known) {
       return known;
@@ -86,7 +89,10 @@ final class TarArchive extends Archive {
     return from.read() < 0 ? truncated() : damaged("damaged: it has an invalid tar header");
   }
 
-  /** By itself the library ignores checksums, and takes half a header for the end. */
+  /**
+   * Checks the headers. On its own, the library ignores checksums, and mistakes a partial header
+   * for the end.
+   */
   private final class CheckedHeaders extends TarArchiveInputStream {
     CheckedHeaders() {
       super(from, BLOCK, BLOCK, StandardCharsets.UTF_8.name(), /* lenient= */ true);

@@ -14,7 +14,10 @@ import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** A backup without the compression and archives around it. */
 final class UnpackedBackup extends FilterInputStream {
-  /** Enough for every real file, and a limit for one that unpacks to itself. */
+  /**
+   * The maximum number of layers. It is enough for every real file, and stops a file that unpacks
+   * to itself.
+   */
   static final int MAX = 4;
 
   private final Deque<InputStream> opened = new ArrayDeque<>();

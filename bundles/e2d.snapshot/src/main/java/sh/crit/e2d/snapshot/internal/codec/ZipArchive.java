@@ -9,10 +9,10 @@ import java.util.zip.CRC32;
 import java.util.zip.Inflater;
 
 /**
- * Reads a zip archive to its end, including its directory, so that a truncated one is noticed. The
- * JDK's stream stops before the directory, and refuses some archives that were written to a pipe.
- * That of commons-compress compares no checksums, takes a truncated header for the end, and holds
- * an uncompressed file from a pipe in memory.
+ * Reads a zip archive to its end, including its directory, so that a truncated archive is detected.
+ * The JDK's stream stops before the directory, and refuses some archives that were written to a
+ * pipe. The stream of commons-compress compares no checksums, mistakes a truncated header for the
+ * end, and holds an uncompressed file from a pipe in memory.
  */
 final class ZipArchive extends Archive {
   /** The signatures of a file, and of an archive without files. */

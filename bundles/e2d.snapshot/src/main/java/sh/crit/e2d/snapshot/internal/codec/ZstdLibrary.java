@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Loads the native code of zstd. It comes from e2d's files, or from where a framework unpacks that
- * of the bundle.
+ * Loads the native library of zstd, from e2d's installation or from where the framework unpacks the
+ * bundle's copy.
  */
 @SuppressWarnings("restricted")
 final class ZstdLibrary {
@@ -17,11 +17,11 @@ final class ZstdLibrary {
   private ZstdLibrary() {}
 
   /**
-   * The path of a library among e2d's own files. From there it can always be loaded; data and
-   * temporary directories may be mounted {@code noexec}.
+   * The path of a native library in e2d's installation. It can always be loaded from there, whereas
+   * data and temporary directories may be mounted {@code noexec}.
    *
-   * @param name without the system's prefix and suffix
-   * @return empty outside of e2d, and on machines without one
+   * @param name the name without the system's prefix and suffix
+   * @return empty outside of e2d, and if there is no library for this machine
    */
   static Optional<Path> library(String name) {
     return Optional.ofNullable(System.getProperty("e2d.home"))
@@ -40,16 +40,16 @@ final class ZstdLibrary {
       System.load(library.get().toString());
       return true;
     } catch (UnsatisfiedLinkError e) {
-      // This bundle had loaded it before an update, and now needs a copy.
+      // This bundle loaded the library before it was updated, and must now load a copy.
       return false;
     }
   }
 
   /**
-   * Loads zstd, once. Its own loader would unpack it to the directory for temporary files, which
+   * Loads zstd, once. The library's own loader would unpack it to the temporary directory, which
    * may be mounted {@code noexec}.
    *
-   * @throws LinkageError without one for this machine
+   * @throws LinkageError if there is no library for this machine
    */
   static void load() {
     if (!Native.isLoaded() && !loadByName()) {

@@ -42,7 +42,10 @@ final class ZstdSink extends FinishingOutputStream {
     }
   }
 
-  /** The library frees its memory only after it has written the end, which is discarded. */
+  /**
+   * The library frees its memory only after it has written the end of the frame, so that end is
+   * written and discarded.
+   */
   @Override
   public void close() throws IOException {
     finished = true;

@@ -185,7 +185,7 @@ public final class BackupText {
     return page.table(table(pruned.backups(), screen)).text();
   }
 
-  /** The new data directory and its use. */
+  /** The new data directory, and how to use it. */
   public static String unpacked(Unpacked unpacked, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.line(TextStyle.GOOD, "unpacked: a single etcd can be started on this data directory");
@@ -223,7 +223,7 @@ public final class BackupText {
     }
   }
 
-  /** What can be restored from the copy of a store's past. */
+  /** What can be restored from the copy of a store's earlier state. */
   public static String rescued(RescueView view, TextLayout screen) {
     String span = "any point in time from " + view.fromTime() + " to " + view.toTime();
     return new TextBuilder(screen)
@@ -277,7 +277,7 @@ public final class BackupText {
     return table;
   }
 
-  /** The ID of a backup already has its time. */
+  /** Shows the age instead of the time, which the ID of a backup already contains. */
   private static String age(BackupView backup, TextLayout screen) {
     if (backup.time().isEmpty() || screen.now().isEmpty()) {
       return "";

@@ -97,7 +97,8 @@ public final class RestoreCommand implements Command {
     Path to = call.path(call.value("--to")).orElseThrow();
     BackupView backup = snapshots.unpack(state(call), at, to, call.progress());
     try {
-      // Each node may keep its backups on its own disk.
+      // Report newer backups on other nodes, because each node may keep its backups on its own
+      // disk.
       nodeService.newerBackups(backup.id()).forEach(call.progress());
     } catch (E2dException e) {
       LOG.debug("the other nodes were not asked for newer backups", e);

@@ -172,7 +172,10 @@ public final class SnapshotCommand implements Command {
         state -> state.problem().isEmpty());
   }
 
-  /** The list has only full backups, of which even the newest may be a day old. */
+  /**
+   * Also reports the recovery window, because the list has only full backups, of which even the
+   * newest may be a day old.
+   */
   private List<BackupView> list(Consumer<String> progress) throws E2dException {
     List<BackupView> backups = snapshots.list();
     boolean several =
@@ -193,7 +196,10 @@ public final class SnapshotCommand implements Command {
     return backups;
   }
 
-  /** People ask for the status when the store hangs, so it is not waited for long. */
+  /**
+   * Waits only briefly for the store, because people ask for the status precisely when the store
+   * hangs.
+   */
   private BackupOutlook outlook() {
     return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));
   }

@@ -17,21 +17,23 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * How this node makes and keeps backups. An interval of zero disables its work.
+ * How this node makes and keeps backups. An interval of zero disables the corresponding work.
  *
  * @param url the configuration's {@code snapshot.file}
  * @param interval how often the backups are brought up to date
  * @param caKey PEM file of the CA's key
  * @param files the node's files, which include temporary files
- * @param clientUrl of the node's own etcd
- * @param testRestoreInterval between restore tests
- * @param deltaInterval between two writes of changes
- * @param auto whether stored changes bring the backups up to date, until a full backup pays
+ * @param clientUrl the client URL of the node's own etcd
+ * @param testRestoreInterval the time between restore tests
+ * @param deltaInterval the time between two writes of changes
+ * @param auto whether stored changes bring the backups up to date, until a full backup is
+ *     worthwhile
  * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
  *     as their backup
- * @param companion whether somebody else runs the cluster, so that the client URL does not count
- * @param database the file of the member, which need not exist
- * @param restoreFrom the store of the cluster that this one begins as a copy of
+ * @param companion whether the cluster is externally managed, in which case the client URL is
+ *     ignored
+ * @param database the member's database file, which need not exist
+ * @param restoreFrom the store of the cluster from which this cluster is initially copied
  */
 public record BackupSettings(
     String url,

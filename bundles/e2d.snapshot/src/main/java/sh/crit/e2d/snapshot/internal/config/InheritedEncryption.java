@@ -9,19 +9,21 @@ import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
  * Keeps data that was in an encrypted backup from being stored in the clear while {@code
- * snapshot.encryption} is not set. This bundle only records the fact. The configuration then turns
- * encryption on within seconds, and nothing is stored meanwhile. Any thread.
+ * snapshot.encryption} is not set. This bundle only records that the data was encrypted. The
+ * configuration then turns encryption on within seconds, and nothing is stored meanwhile.
+ * Thread-safe.
  *
- * @param fact empty if the key has a value, or if this process stores no backups
+ * @param fact the record; empty if {@code snapshot.encryption} is set, or if this process stores no
+ *     backups
  * @param hasKey whether {@code tls.caKey} is set
  */
 public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey) {
-  /** For a node that follows its setting. */
+  /** For a node that simply follows its encryption setting. */
   public static final InheritedEncryption DECIDED = new InheritedEncryption(Optional.empty(), true);
 
   private static final String OPERATION = "snapshot.encryption";
 
-  /** Records that the node's data is, or is about to be, that of an encrypted backup. */
+  /** Records that the node's data comes, or is about to come, from an encrypted backup. */
   public void inherit() throws E2dException {
     if (fact.isEmpty() || !hasKey) {
       return;

@@ -28,7 +28,9 @@ import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
-/** Saves, tests and exports the files that Kubernetes needs beside etcd's data. Any thread. */
+/**
+ * Saves, tests and exports the files that Kubernetes needs in addition to etcd's data. Thread-safe.
+ */
 public final class ControlPlaneBackups {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneBackups.class);
   private static final String KUBERNETES_KEY = "/registry/namespaces/kube-system";
@@ -79,7 +81,7 @@ public final class ControlPlaneBackups {
                 "the bundle e2d.keyspace is not active"));
   }
 
-  /** Starts a companion's loop, and returns what stops it. */
+  /** Starts a companion's loop, and returns an action that stops it. */
   public Runnable start(Timing timing) {
     Loop loop = new Loop("the check of the control plane files", Loop.UNLIMITED, LOG::error);
     loop.repeatOn(timing::after, SOON, settings.enabled() ? rounds::turn : this::detect, RETRY);
@@ -112,8 +114,8 @@ public final class ControlPlaneBackups {
   }
 
   /**
-   * Tests the files of a state, if this or another companion saves any. Versions that were replaced
-   * before that state do not count, because retention may delete them first.
+   * Tests the control plane files for a state, if this or another companion saves any. Versions
+   * that were replaced before that state are ignored, because retention may delete them first.
    */
   public Verification test(Catalog catalog, Point point, Path database) throws E2dException {
     if (settings.enabled()) {
@@ -177,7 +179,10 @@ public final class ControlPlaneBackups {
     return kubernetes ? List.of(HINT) : List.of();
   }
 
-  /** Exports the files of a time. The snapshot is useful without them, so failures are returned. */
+  /**
+   * Exports the files as of a given time. Failures are returned as problems, because the snapshot
+   * is useful without the files.
+   */
   public ControlPlaneView export(
       Catalog catalog, Entry base, Instant time, Path snapshot, Path directory)
       throws E2dException {

@@ -20,8 +20,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 /**
- * The plaintext of a version. It has neither links nor modes nor compression, and the reader checks
- * every name and length, because anybody who has had the key can forge it.
+ * The plaintext format of a version of the control plane files. It has no links, modes or
+ * compression, and the reader checks every name and length, because anybody who has ever had the
+ * key can forge it.
  */
 final class FileArchive {
   /** Exceeds the size of any valid object. */

@@ -14,7 +14,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * The first version that fits a state of etcd, or else the one that comes closest.
+ * The first version of the control plane files that matches a state of etcd, or else the closest
+ * one.
  *
  * @param rejected why other versions were not chosen, one line each
  */
@@ -58,7 +59,10 @@ record FileChoice(
         () -> new E2dException(ErrorCode.NOT_FOUND, SealedFiles.OPERATION, catalog.url(), problem));
   }
 
-  /** A version from a machine that was being wiped may have few failures, but is of little use. */
+  /**
+   * Prefers versions with many files, because a version from a machine that was being wiped may
+   * have few failures, but is of little use.
+   */
   private boolean isCloserThan(FileChoice other) {
     int count = files.files().size();
     int otherCount = other.files.files().size();

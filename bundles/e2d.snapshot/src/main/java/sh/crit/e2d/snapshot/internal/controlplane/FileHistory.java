@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Decides which of a cluster's versions belong to a time.
+ * Decides which versions of a cluster's control plane files apply at a given time.
  *
  * @param versions the oldest first
  */
 record FileHistory(List<FileVersion> versions) {
-  /** Unchanged files are saved again after this time, which shows that their machine exists. */
+  /** Unchanged files are saved again after this time, to show that their machine still exists. */
   static final Duration RENEWAL = Duration.ofDays(1);
 
   /** A machine counts as removed if its last version is this much older than another machine's. */
@@ -39,13 +39,19 @@ record FileHistory(List<FileVersion> versions) {
         .toList();
   }
 
-  /** Adds the later versions, because Kubernetes may use a new key before it is saved. */
+  /**
+   * Returns the versions at a time and all later ones, because Kubernetes may use a new key before
+   * it is saved.
+   */
   List<FileVersion> from(Instant time) {
     return Stream.concat(at(time).stream(), versions.stream().filter(v -> v.time().isAfter(time)))
         .toList();
   }
 
-  /** Adds the earlier versions as a last resort, the latest first. */
+  /**
+   * Returns the versions from a time on, followed by the earlier ones as a last resort, the latest
+   * first.
+   */
   List<FileVersion> around(Instant time) {
     return Stream.concat(from(time).stream(), upTo(time)).distinct().toList();
   }

@@ -20,7 +20,10 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Keeps and copies the versions that backups need. Neither takes the key or this node's clock. */
+/**
+ * Retains and copies the versions that backups need. Neither operation needs the key or this node's
+ * clock.
+ */
 public final class FileRetention {
   private static final Logger LOG = LoggerFactory.getLogger(FileRetention.class);
 

@@ -55,7 +55,7 @@ final class FileRounds {
     return state;
   }
 
-  /** Returns the time until the next turn. Any thread may call this. */
+  /** Saves the files, and returns the time until the next run. Any thread may call this. */
   Duration turn() {
     try {
       if (lock.tryLock(INTERVAL.toSeconds(), TimeUnit.SECONDS)) {

@@ -17,7 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Stores this machine's files unless the store has them. One thread at a time. */
+/** Stores this machine's control plane files unless the store already has them. Not thread-safe. */
 final class FileSaver {
   private static final Logger LOG = LoggerFactory.getLogger(FileSaver.class);
 
@@ -41,7 +41,7 @@ final class FileSaver {
   /** The elapsed time at which a whole burst is allowed again. */
   private Duration refilled;
 
-  /** All that makes a new version necessary when it changes. */
+  /** Everything whose change makes a new version necessary. */
   private record Summary(
       long clusterId,
       String keyId,
@@ -65,7 +65,7 @@ final class FileSaver {
     this.refilled = timing.elapsed();
   }
 
-  /** Returns the time of the version that has these files. */
+  /** Saves the files if necessary, and returns the time of the version that contains them. */
   Instant save(long clusterId, ControlPlaneFiles files) throws E2dException {
     Summary summary = Summary.of(clusterId, sealed.keyId(), files);
     boolean current = last.filter(saved -> isCurrent(saved, summary)).isPresent();
@@ -75,7 +75,8 @@ final class FileSaver {
     if (!current || timing.elapsed().minus(checked).compareTo(RECHECK) >= 0) {
       try (Catalog catalog = store.open()) {
         if (!current || !isStored(catalog, last.orElseThrow().object())) {
-          // A write that fails may still take effect, and then replaces the last version.
+          // Forget the last version first, because a failed write may still take effect and replace
+          // it.
           last = Optional.empty();
           last = Optional.of(findOrWrite(catalog, summary, files));
         }
