@@ -32,7 +32,10 @@ public record Call(
     Optional<OutputStream> download,
     Editor editor) {
 
-  /** Begins an argument that holds a file's content in Base64, because the node cannot read it. */
+  /**
+   * The prefix of an argument that holds a file's content in Base64, because the node cannot read
+   * the file.
+   */
   public static final String CONTENT = "data:;base64,";
 
   public Call {

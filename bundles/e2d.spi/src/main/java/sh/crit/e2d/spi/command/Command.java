@@ -13,14 +13,18 @@ import sh.crit.e2d.api.error.E2dException;
  *
  * <p>Threading: calls may overlap, and may block.
  *
- * <p>Errors: the user gets the message of an {@link E2dException} and the exit code of its code.
+ * <p>Errors: the user gets the message of an {@link E2dException}, and the exit code that belongs
+ * to its error code.
  *
  * <p>Cancellation: the thread is interrupted when the user presses Ctrl-C or disconnects.
  */
 @ConsumerType
 public interface Command {
 
-  /** Returns the answer, and prints nothing. The call has what its declaration requires. */
+  /**
+   * Returns the answer, and prints nothing. The call has already been validated against the
+   * command's declaration.
+   */
   CommandResult<?> run(Call call) throws E2dException;
 
   /** The words that Tab offers in the shell after the arguments that the call has so far. */

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
  *
  * @param value what a script in the shell gets, and what {@code --output json} prints: a record, a
  *     list, a map or a plain value
- * @param format makes text of it for people, without a line end after the last line. The shell also
- *     applies it to the records of a list that a script has picked
+ * @param format formats the value as human-readable text, without a line end after the last line.
+ *     The shell also applies it to the records that a script has picked from a list
  * @param good whether the exit code is 0 instead of 1
  */
 public record CommandResult<T>(

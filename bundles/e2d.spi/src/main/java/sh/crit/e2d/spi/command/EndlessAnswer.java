@@ -3,9 +3,9 @@ package sh.crit.e2d.spi.command;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An answer that goes on until the user presses Ctrl-C. Each part is printed when it comes, as text
- * or as one JSON value. e2d requests the next part only after the user has received the previous
- * one.
+ * An answer that continues until the user presses Ctrl-C. Each part is printed when it arrives, as
+ * text or as one JSON value. e2d requests the next part only after the user has received the
+ * previous one.
  */
 @ConsumerType
 @FunctionalInterface
@@ -14,7 +14,7 @@ public interface EndlessAnswer {
   /** Waits for the next part. */
   CommandResult<?> next() throws InterruptedException;
 
-  /** What the command returns. */
+  /** Returns the result that the command has to return for this answer. */
   default CommandResult<EndlessAnswer> result() {
     return new CommandResult<>(this, (feed, screen) -> "");
   }

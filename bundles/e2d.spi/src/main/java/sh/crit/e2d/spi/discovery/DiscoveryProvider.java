@@ -19,17 +19,17 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * <p>Its bundle lists its types in the manifest header {@code E2D-Discovery-Types}, which is used
  * to check the configuration before the framework starts: {@code
  * dns/a;needs=name;takes=port+server} lists the keys that {@code discovery.matches} must have and
- * may have. {@code needs=*} means at least one key of any name, {@code takes=*} any keys. Without
- * both, any keys are allowed.
+ * may have. {@code needs=*} means at least one key of any name, {@code takes=*} any keys. If
+ * neither is given, any keys are allowed.
  *
- * <p><b>Lifecycle.</b> May come and go at any time; holds no state that matters between calls.
- * <b>Threading.</b> Called on a worker thread, one call at a time. Only {@link #notice} may run
- * beside another method, though never beside itself. <b>Errors.</b> {@link E2dException}: retryable
- * if another attempt may help. The caller repeats it after increasing pauses, so a provider makes
- * no attempts of its own. An empty answer means that there are certainly no peers, so never return
- * an empty or partial answer for a failure; a failure may carry a {@link PartialAnswer}. Messages
- * contain no secrets. <b>Cancellation.</b> Must end by the deadline and when interrupted. After an
- * interrupt, it sets the flag again and throws CANCELLED.
+ * <p><b>Lifecycle.</b> May be registered and unregistered at any time; holds no state that matters
+ * between calls. <b>Threading.</b> Called on a worker thread, one call at a time. Only {@link
+ * #notice} may run concurrently with another method, though never with itself. <b>Errors.</b>
+ * {@link E2dException}: retryable if another attempt may help. The caller retries after increasing
+ * pauses, so a provider does not retry itself. An empty answer means that there are certainly no
+ * peers, so never return an empty or partial answer for a failure; a failure may carry a {@link
+ * PartialAnswer}. Messages contain no secrets. <b>Cancellation.</b> Must return by the deadline and
+ * when interrupted. After an interrupt, it restores the interrupt flag and throws CANCELLED.
  *
  * <p>The providers for clouds leave out machines that are stopped, suspended or shelved, even if
  * they hold a member's data. They report them in {@link #machines}, so that empty nodes wait for
@@ -37,7 +37,7 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  */
 @ConsumerType
 public interface DiscoveryProvider {
-  /** The service property that names the type. */
+  /** The service property that specifies the type. */
   String TYPE_PROPERTY = "e2d.discovery.type";
 
   /**
@@ -64,8 +64,9 @@ public interface DiscoveryProvider {
    *
    * @param query the query for {@link #discover}; it may be invalid
    * @param changed to be called when the answer may have changed, on any thread and at most about
-   *     once a second. Then {@link #discover} is called at once, also after a failure
-   * @return ends the watching; not null. Both methods must return at once
+   *     once a second. Then {@link #discover} is called immediately, even after a failure
+   * @return a handle that stops the watch; not null. This method and closing the handle must both
+   *     return immediately
    */
   default Watching watch(Query query, Runnable changed) {
     return () -> {};
@@ -74,18 +75,19 @@ public interface DiscoveryProvider {
   /**
    * Describes the machines that match the query, in whatever state, and those with the given IDs
    * that are proven to be gone. Optional: without it, nodes learn no zones from this provider, and
-   * wait for an operator when a majority of the machines never returns. A node that waits calls it
+   * wait for an operator when a majority of the machines never returns. A waiting node calls it
    * every five seconds, or after each {@link #waitingInterval}.
    *
-   * <p>A cluster is recovered without the machines that are called gone, so only a proof counts. A
-   * machine that is merely missing from a list is not gone. Never return a part of the matching
-   * machines, but leave out those in a warm pool.
+   * <p>A cluster is recovered without the machines that are reported as gone, so only proof counts.
+   * A machine that is merely missing from a list is not gone. Never return only some of the
+   * matching machines, but leave out those in a warm pool.
    *
-   * @param ids of machines whose nodes are silent or that the backup store names, from earlier
-   *     answers, also on other nodes. One that does not match the query and is not proven to be
-   *     gone is left out of the answer, and so is one of another provider, account or region
-   * @return empty if this provider never tells; then {@link #notice} and {@link #lifecycle} are not
-   *     called either
+   * @param ids the IDs of machines whose nodes are unreachable or that the backup store lists. They
+   *     come from earlier answers, possibly on other nodes. A machine that does not match the query
+   *     and is not proven to be gone is left out of the answer, and so is a machine of another
+   *     provider, account or region
+   * @return empty if this provider never describes machines; then {@link #notice} and {@link
+   *     #lifecycle} are not called either
    */
   default Optional<List<CloudMachine>> machines(Query query, Set<String> ids) throws E2dException {
     return Optional.empty();
@@ -93,42 +95,43 @@ public interface DiscoveryProvider {
 
   /**
    * Looks up one machine, whether or not it matches the query. An empty node calls this about twice
-   * a minute for the machines that its backup store names and {@link #machines} lacks, and restores
-   * nothing while one is stopped or starting. Optional: without it, nodes wait only for matching
-   * machines.
+   * a minute for the machines that its backup store lists and {@link #machines} lacks, and restores
+   * nothing while one of them is stopped or starting. Optional: without it, nodes wait only for
+   * matching machines.
    *
    * @param id read from the store, so check its form
    * @return empty if the machine is unknown, in a warm pool, or of another provider, account or
-   *     region. No answer counts as proof that it is gone
-   * @throws E2dException also if the platform cannot tell the state; the last answer then stands
+   *     region. Nothing that this method returns counts as proof that the machine is gone
+   * @throws E2dException also if the platform cannot report the state; the last answer then remains
+   *     valid
    */
   default Optional<CloudMachine.State> state(Query query, String id) throws E2dException {
     return Optional.empty();
   }
 
   /**
-   * Tells what the platform has announced to this machine. It is called every two seconds, also
-   * while another method runs, so it asks only a local service. After a failure the last answer
-   * stands.
+   * Returns what the platform has announced to this machine. It is called every two seconds, even
+   * while another method runs, so it queries only a local service. After a failure the last answer
+   * remains valid.
    */
   default MachineNotice notice(Query query) throws E2dException {
     return MachineNotice.NONE;
   }
 
   /**
-   * Lets a platform that waits for this machine go on, or asks it for more time.
+   * Lets a platform that is waiting for this machine proceed, or asks it for more time.
    *
-   * @param id of this machine; empty if no answer of {@link #machines} has its address
-   * @return whether the platform waits or is about to, so that the call is repeated within seconds.
-   *     Otherwise it is repeated when the readiness changes, and about once a minute
+   * @param id the ID of this machine; empty if no answer of {@link #machines} has its address
+   * @return whether the platform is waiting or is about to, so that the call is repeated within
+   *     seconds. Otherwise it is repeated when the readiness changes, and about once a minute
    */
   default boolean lifecycle(Query query, String id, Readiness readiness) throws E2dException {
     return false;
   }
 
   /**
-   * Precedes each call of {@link #lifecycle} while this node copies or restores data. It must not
-   * block.
+   * Called before each call of {@link #lifecycle} while this node copies or restores data. It must
+   * not block.
    */
   default void noteProgress() {}
 
@@ -150,7 +153,10 @@ public interface DiscoveryProvider {
    */
   record Advice(Result result, String detail, String remedy) {}
 
-  /** What a platform may do with this machine. Whatever else it waits for has to wait longer. */
+  /**
+   * What a platform may do with this machine. Any other step that the platform is waiting for must
+   * keep waiting.
+   */
   enum Readiness {
     /** Nothing yet. */
     BUSY,
@@ -187,7 +193,7 @@ public interface DiscoveryProvider {
    *
    * @param peers in the order in which they were found, each once; a host may be a name, which is
    *     resolved later
-   * @param leftOut what was found and is no peer, one line each with the reason, for operators;
+   * @param leftOut what was found but is not a peer, one line each with the reason, for operators;
    *     control characters are replaced by spaces
    */
   record Answer(List<HostPort> peers, List<String> leftOut) {
@@ -197,7 +203,7 @@ public interface DiscoveryProvider {
           leftOut.stream().map(line -> line.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ")).toList();
     }
 
-    /** Nothing was left out. */
+    /** Returns an answer in which nothing was left out. */
     public static Answer of(List<HostPort> peers) {
       return new Answer(peers, List.of());
     }

@@ -18,17 +18,20 @@ import sh.crit.e2d.api.model.CloudMachine;
 
 /**
  * Answers {@link DiscoveryProvider#machines} for a platform that forgets a deleted machine. Such a
- * platform also denies the machines of other accounts, and may deny a new one. So a machine is gone
- * only if the list lacks it, has another one of its scope, and the platform has denied it twice in
- * a row, ten seconds apart.
+ * platform also reports the machines of other accounts as nonexistent, and may do so for a new
+ * machine. So a machine is gone only if the list lacks it, the list has another machine of the same
+ * scope, and the platform has reported it as nonexistent twice in a row, ten seconds apart.
  *
- * <p>A provider keeps one, and calls it on one thread at a time.
+ * <p>A provider keeps one instance, and calls it on one thread at a time.
  */
 public final class MachineCensus {
   private static final Logger LOG = System.getLogger(MachineCensus.class.getName());
   private static final Duration CONFIRMATION = Duration.ofSeconds(10);
 
-  /** A machine that has only lost its tag may stay silent for days. */
+  /**
+   * The pause between lookups of an unlisted machine. A machine that has only lost its tag may stay
+   * unreachable for days.
+   */
   private static final Duration RECHECK = Duration.ofMinutes(1);
 
   private final Duration listLife;
@@ -52,18 +55,21 @@ public final class MachineCensus {
   @ConsumerType
   public interface Lookup {
     /**
-     * Whether the platform says in its own words that there is no such machine. A bare status 404
-     * may come from a proxy.
+     * Whether the platform's own error response says that there is no such machine. A bare status
+     * 404 may come from a proxy.
      *
-     * @param scope that of a listed machine
-     * @param key as another node has told it, so check its form
+     * @param scope the scope of a listed machine
+     * @param key as reported by another node, so check its form
      */
     boolean denies(PeerSearch search, String scope, String key) throws E2dException;
   }
 
   private record Listed(Map<String, String> matches, List<CloudMachine> machines, long endNanos) {}
 
-  /** The pause is the one that follows the next lookup that finds the machine. */
+  /**
+   * The lookup state of a machine. {@code pause} is the pause after the next lookup that finds the
+   * machine.
+   */
   private record Denials(int inRow, long nextNanos, Duration pause) {
     boolean prove() {
       return inRow >= 2;
@@ -71,16 +77,16 @@ public final class MachineCensus {
   }
 
   /**
-   * Creates one that knows nothing yet.
+   * Creates an empty census.
    *
-   * @param listLife for how long a list is used again, to stay within the platform's rate limit
+   * @param listLife how long a list is reused, to stay within the platform's rate limit
    */
   public MachineCensus(Duration listLife, LongSupplier nanos, Lister lister, Lookup lookup) {
     this(listLife, Duration.ZERO, nanos, lister, lookup);
   }
 
   /**
-   * Creates one for a platform with a low rate limit.
+   * Creates a census for a platform with a low rate limit.
    *
    * @param lookupInterval unlisted machines that still exist are looked up less and less often,
    *     until all of them together take one request in this time
@@ -99,11 +105,11 @@ public final class MachineCensus {
   }
 
   /**
-   * Makes the ID of a machine.
+   * Builds the ID of a machine.
    *
    * @param scope something that only machines of one account share, such as a project or a network.
-   *     If it is empty, the machine is never called gone
-   * @param key names the machine within the scope for ever; without {@code @}
+   *     If it is empty, the machine is never reported as gone
+   * @param key identifies the machine within the scope permanently; without {@code @}
    */
   public static String id(String scope, String key) {
     return scope.isEmpty() ? key : key + "@" + scope;
@@ -122,14 +128,14 @@ public final class MachineCensus {
     return search.complete();
   }
 
-  /** The machines that match, and those of the IDs that are gone. */
+  /** Returns the matching machines, plus the machines with the given IDs that are gone. */
   public List<CloudMachine> machines(PeerSearch search, Set<String> ids) throws E2dException {
     List<CloudMachine> all = new ArrayList<>(listed(search));
     gone(search, all, ids).forEach(id -> all.add(CloudMachine.gone(id)));
     return all;
   }
 
-  /** Those of the IDs that are gone, given the result of {@link #listed}. */
+  /** Returns the IDs whose machines are gone, given the result of {@link #listed}. */
   public Set<String> gone(PeerSearch search, List<CloudMachine> listed, Set<String> ids)
       throws E2dException {
     Set<String> missing = new HashSet<>(ids);
@@ -160,7 +166,7 @@ public final class MachineCensus {
     return last.machines();
   }
 
-  /** A failure proves nothing, and does not spoil the list. */
+  /** Looks up one machine. A failed lookup proves nothing, and does not invalidate the list. */
   private Denials ask(PeerSearch search, String id, Denials before, int missing)
       throws E2dException {
     Duration limit = Collections.max(List.of(RECHECK, lookupInterval.multipliedBy(missing)));

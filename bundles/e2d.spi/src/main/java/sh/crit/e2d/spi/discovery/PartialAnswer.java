@@ -5,9 +5,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 
 /**
- * The cause of a failure of {@link DiscoveryProvider#discover} that has found some peers all the
- * same, as when one zone does not answer. A node contacts them and may join their cluster. For all
- * else the search has failed, so that no cluster is bootstrapped or recovered on it.
+ * The cause of a failure of {@link DiscoveryProvider#discover} that has still found some peers, for
+ * example when one zone does not answer. A node contacts these peers and may join their cluster.
+ * For all other purposes the search has failed, so no cluster is bootstrapped or recovered based on
+ * it.
  */
 public final class PartialAnswer extends Exception {
   private static final long serialVersionUID = 1L;
@@ -22,7 +23,10 @@ public final class PartialAnswer extends Exception {
     this.found = found;
   }
 
-  /** What was found before or despite a failure; nobody if it has no such cause. */
+  /**
+   * Returns the peers that were found before or despite a failure; none if the failure's cause is
+   * not a partial answer.
+   */
   public static Answer of(E2dException failure) {
     return failure.getCause() instanceof PartialAnswer partial
         ? partial.found

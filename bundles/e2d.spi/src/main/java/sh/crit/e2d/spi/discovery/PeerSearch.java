@@ -58,9 +58,9 @@ public final class PeerSearch {
   }
 
   /**
-   * The time for the next request.
+   * Returns the time left for the next request.
    *
-   * @throws E2dException UNREACHABLE if none is left, which also ends pages that go in a circle
+   * @throws E2dException UNREACHABLE if none is left, which also stops endless pagination
    */
   public Duration left() throws E2dException {
     long nanos = endNanos - System.nanoTime();
@@ -74,7 +74,8 @@ public final class PeerSearch {
    * Parses an answer.
    *
    * @param reader parses the body; if it throws an exception or returns null, the answer is invalid
-   * @param reason finds the server's words in the body of a refusal; may fail in the same ways
+   * @param reason extracts the server's message from the body of an error response; may fail in the
+   *     same ways
    * @param remedy what helps if access is denied
    * @throws E2dException for any status but 200, retryable unless somebody must correct something
    */
@@ -100,7 +101,7 @@ public final class PeerSearch {
   /**
    * Adds a peer at the default port.
    *
-   * @throws E2dException UNREACHABLE if the platform has sent what is no host
+   * @throws E2dException UNREACHABLE if the platform has sent an invalid host
    */
   public void add(String host) throws E2dException {
     if (!host.matches("[A-Za-z0-9:][A-Za-z0-9:._-]*")) {
@@ -143,7 +144,7 @@ public final class PeerSearch {
     return gaps.isEmpty() && !lacksId;
   }
 
-  /** Records what matches but is no peer. */
+  /** Records something that matches but is not a peer. */
   public void leaveOut(String what, String why) {
     leftOut.add(what + ": " + why);
   }
@@ -161,7 +162,7 @@ public final class PeerSearch {
   }
 
   /**
-   * All that was found, if that is all there is.
+   * Returns everything that was found, if the search was complete.
    *
    * @throws E2dException the first failure of {@link #mayLack}, with a {@link PartialAnswer}
    */

@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import sh.crit.e2d.common.process.JavaInstallation;
 
-/** Words for failed connections. */
+/** Describes failed connections for error messages. */
 final class FailureWords {
   private FailureWords() {}
 

@@ -45,8 +45,8 @@ public final class HttpApi implements AutoCloseable {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
   private static final int ATTEMPTS = 5;
   private static final int PATIENT_ATTEMPTS = 10;
-  // The first pause between attempts is this part of the timeout, half a second; each further one
-  // is doubled, up to 60 times the first.
+  // The first pause between attempts is the timeout divided by this, half a second by default. Each
+  // further pause doubles, up to 60 times the first.
   private static final int PAUSES = 90;
 
   private final String operation;
@@ -65,7 +65,7 @@ public final class HttpApi implements AutoCloseable {
     HttpRequest request() throws E2dException;
   }
 
-  /** The same for a part of the object. */
+  /** Creates the request for a range of the object for each connection, with a valid token. */
   @ConsumerType
   public interface Ranges {
     /** The request with this value of the header {@code Range}; not null. */
@@ -112,18 +112,20 @@ public final class HttpApi implements AutoCloseable {
     this.client = client;
   }
 
-  /** Returns a client with the same connections and threads, which is closed on its own. */
+  /**
+   * Returns a client that shares this one's connections and threads, but is closed independently.
+   */
   public HttpApi share() {
     return new HttpApi(operation, timeout, proxies, client);
   }
 
-  /** Reports each request of this client from now on, also each repetition. */
+  /** Reports each request of this client from now on, including retries. */
   public void countRequests(Runnable each) {
     counter = each;
   }
 
   /**
-   * Trusts these CAs from now on, instead of Java's. Call it again to follow the file.
+   * Trusts these CAs from now on, instead of Java's. Call it again to pick up changes of the file.
    *
    * @param certificates a PEM file
    * @throws E2dException BAD_CONFIGURATION if it cannot be read or has no certificate
@@ -174,9 +176,9 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * Sends a request once. For discovery, where the caller makes further attempts. After a 429 or
-   * 503 with {@code Retry-After}, that answer is repeated for this address without a request until
-   * the time is over, but for at most ten minutes.
+   * Sends a request once. For discovery, where the caller retries. After a 429 or 503 with {@code
+   * Retry-After}, further calls for this address return the same answer without a request until
+   * that time is over, but for at most ten minutes.
    *
    * @param deadline for the request and the whole answer
    * @return an answer of any status
@@ -206,7 +208,10 @@ public final class HttpApi implements AutoCloseable {
     return call(request, status -> false);
   }
 
-  /** The same for a server that is away for a while with these statuses: waits two minutes. */
+  /**
+   * Sends a request with retries, for a server that answers with these statuses while it is
+   * temporarily unavailable. Waits up to two minutes.
+   */
   Reply call(HttpRequest request, IntPredicate away) throws E2dException {
     return attempts(request, away, Replies::whole);
   }
@@ -227,7 +232,7 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * The same for a server whose {@code If-Match} cannot be relied on.
+   * Reads immutable content from a server whose {@code If-Match} cannot be relied on.
    *
    * @param same whether an answer is of the wanted version; otherwise it counts as status 412
    */
@@ -293,7 +298,7 @@ public final class HttpApi implements AutoCloseable {
         if (!passing || attempt == last) {
           return use.of(response, unclear);
         }
-        // What was refused as too frequent has had no effect.
+        // A request that was rate-limited has had no effect.
         unclear |= status != 429;
         response.body().close();
         Duration asked = RetryAfter.of(response.headers(), MAX_PAUSE);
@@ -338,7 +343,8 @@ public final class HttpApi implements AutoCloseable {
         client.get().sendAsync(RequestBody.watched(withLogin(request), limit), info -> body);
     body.of(answer);
     try {
-      // Either close() has ended this request, or its effect is seen here.
+      // Either a concurrent close() has cancelled this request, or this check sees that the client
+      // is closed.
       if (isClosed()) {
         throw closed(request);
       }

@@ -92,7 +92,7 @@ record NoProxyHosts(List<String> entries) {
     return length <= mine.length * 8;
   }
 
-  /** Without the brackets of IPv6 and the dot at the end of a full name. */
+  /** Removes the brackets of an IPv6 address and the trailing dot of a fully qualified name. */
   private static String bare(String host) {
     return host.startsWith("[") && host.endsWith("]")
         ? host.substring(1, host.length() - 1)

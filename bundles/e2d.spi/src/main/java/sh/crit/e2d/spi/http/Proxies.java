@@ -82,7 +82,7 @@ public final class Proxies extends ProxySelector {
         server(text)
             .ifPresentOrElse(
                 server -> servers.put(variable, server),
-                // Not repeated: it may hold a password.
+                // The value is not logged, because it may contain a password.
                 () ->
                     LOG.log(
                         Level.WARNING,
@@ -106,7 +106,7 @@ public final class Proxies extends ProxySelector {
 
   private static Optional<Server> server(String text) {
     try {
-      // Unlike a URI, a URL also has a host with underscores, as containers are named.
+      // Unlike a URI, a URL accepts a host with underscores, which container names may have.
       URL url = new URI(text.contains("://") ? text : "http://" + text).toURL();
       if (!"http".equalsIgnoreCase(url.getProtocol()) || url.getHost().isEmpty()) {
         return Optional.empty();
@@ -179,7 +179,7 @@ public final class Proxies extends ProxySelector {
     connection.setReadTimeout(Math.toIntExact(read.toMillis()));
     Optional<PasswordAuthentication> login = server(uri).flatMap(Server::login);
     if (login.isPresent() && "https".equalsIgnoreCase(uri.getScheme())) {
-      // A header would be sent through the tunnel to the server.
+      // Use an authenticator, because a header would be sent through the tunnel to the server.
       connection.setAuthenticator(new OfProxy(login.get()));
     } else if (login.isPresent()) {
       connection.setRequestProperty("Proxy-Authorization", basic(login.get()));

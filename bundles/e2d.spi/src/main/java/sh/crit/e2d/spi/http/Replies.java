@@ -10,7 +10,7 @@ import java.net.http.HttpResponse;
 final class Replies {
   // Limits the memory that a server can use up here.
   private static final int LARGEST_BODY = 16 << 20;
-  // Shorter texts are no secrets and may appear in normal answers.
+  // Shorter texts are not secrets, and may appear in normal answers.
   private static final int MIN_TOKEN_LENGTH = 12;
 
   private Replies() {}

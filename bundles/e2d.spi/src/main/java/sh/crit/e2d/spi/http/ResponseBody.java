@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * JDK's own stream. Data is only requested from the connection as it is read.
  */
 final class ResponseBody extends InputStream implements BodySubscriber<ResponseBody> {
-  /** Some bytes, a failure, or (without both) the end. */
+  /** Some bytes, a failure, or the end of the stream if it has neither. */
   private record Arrival(List<ByteBuffer> bytes, Throwable failure) {
     boolean isEnd() {
       return bytes.isEmpty();
@@ -119,7 +119,7 @@ final class ResponseBody extends InputStream implements BodySubscriber<ResponseB
   }
 
   private Arrival next() throws IOException {
-    // Time without a reader does not count for the timeout.
+    // Time during which nobody reads does not count towards the timeout.
     limit.moved();
     try {
       while (limit.leftNanos() > 0) {
@@ -137,7 +137,9 @@ final class ResponseBody extends InputStream implements BodySubscriber<ResponseB
     throw new IOException("no more data arrived in time");
   }
 
-  /** Also ends the connection, unless everything was read, and a read by another thread. */
+  /**
+   * Also closes the connection, unless everything was read, and aborts a read by another thread.
+   */
   @Override
   public void close() {
     closed = true;

@@ -19,7 +19,7 @@ public final class ResumingStream extends InputStream {
   // After so many bytes the attempts are counted from zero again.
   private static final long PROGRESS = 16L << 20;
 
-  /** Opens a connection at a position, with its own attempts. */
+  /** Opens a connection at a position, and does its own retries. */
   @ConsumerType
   public interface Connections {
     /** The content from there on; closing it must not wait for the rest. */

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /** The pauses that servers have asked for, by address. Safe for several threads. */
 final class RetryAfter {
-  /** A server's mistake must not end discovery for good. */
+  /** Limits a pause, so that a server's mistake cannot stop discovery permanently. */
   private static final Duration MAX = Duration.ofMinutes(10);
 
   private final LongSupplier nanos;

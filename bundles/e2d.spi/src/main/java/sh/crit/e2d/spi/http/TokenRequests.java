@@ -53,7 +53,10 @@ public final class TokenRequests {
     this.away = away;
   }
 
-  /** For discovery: each is sent once, all within the deadline; refusals are BAD_CONFIGURATION. */
+  /**
+   * For discovery: each request is sent once, all within the deadline; refusals are
+   * BAD_CONFIGURATION.
+   */
   public static TokenRequests within(HttpApi http, Duration deadline) {
     long endNanos = System.nanoTime() + deadline.toNanos();
     return new TokenRequests(
@@ -61,14 +64,16 @@ public final class TokenRequests {
         ErrorCode.BAD_CONFIGURATION);
   }
 
-  /** For storage: each is repeated as by {@link HttpApi#call}; refusals are STORAGE_UNUSABLE. */
+  /**
+   * For storage: each request is retried as by {@link HttpApi#call}; refusals are STORAGE_UNUSABLE.
+   */
   public static TokenRequests repeated(HttpApi http) {
     return new TokenRequests(http::call, ErrorCode.STORAGE_UNUSABLE);
   }
 
   /**
-   * The same requests, for a server that answers with this status while it is away for a time.
-   * Requests that are repeated wait two minutes for its return.
+   * The same requests, for a server that answers with this status while it is temporarily
+   * unavailable. Requests with retries wait two minutes for it to return.
    */
   public TokenRequests withTemporary(int status) {
     return new TokenRequests(sender, lasting, away.or(other -> other == status));
@@ -79,7 +84,7 @@ public final class TokenRequests {
    *
    * @param url from a setting; may be null
    * @param headers names and values
-   * @throws E2dException if they are invalid; it repeats neither
+   * @throws E2dException if the URL or the headers are invalid; the message contains neither
    */
   public HttpRequest.Builder to(String url, Map<String, String> headers) throws E2dException {
     try {
@@ -102,7 +107,10 @@ public final class TokenRequests {
     return send(what, request.build(), List.of(), reader);
   }
 
-  /** The same for a form. Fields whose names end in secret, assertion or token are secret. */
+  /**
+   * Posts a form and parses the answer. Fields whose names end in secret, assertion or token are
+   * secret.
+   */
   public <T> T post(String what, String url, Map<String, String> form, Function<String, T> reader)
       throws E2dException {
     StringJoiner body = new StringJoiner("&");
@@ -134,7 +142,7 @@ public final class TokenRequests {
       try {
         return Objects.requireNonNull(reader.apply(reply.body()));
       } catch (RuntimeException e) {
-        // A parser's message may quote the token.
+        // The parser's message is omitted, because it may quote the token.
         throw failure(ErrorCode.UNREACHABLE, what + ": invalid answer");
       }
     }
@@ -158,8 +166,8 @@ public final class TokenRequests {
    * Reads a small file with a secret, without byte order mark and surrounding white space. Read it
    * for each token: platforms replace such files.
    *
-   * @param setting what names the file, for messages. The name itself is shown only if it looks
-   *     like a path, because settings are sometimes given the secret by mistake
+   * @param setting the setting that specifies the file, for messages. The file name itself is shown
+   *     only if it looks like a path, because settings are sometimes given the secret by mistake
    */
   public String file(String setting, String name) throws E2dException {
     // Unlike a channel, this stream does not fail on an interrupted thread.
@@ -172,11 +180,11 @@ public final class TokenRequests {
   }
 
   /**
-   * Makes a JSON Web Token.
+   * Creates a JSON Web Token.
    *
    * @param header JSON, with the algorithm RS256
    * @param claims JSON
-   * @throws GeneralSecurityException if the key is not one of RSA
+   * @throws GeneralSecurityException if the key is not an RSA key
    */
   public static String signed(String header, String claims, PrivateKey key)
       throws GeneralSecurityException {

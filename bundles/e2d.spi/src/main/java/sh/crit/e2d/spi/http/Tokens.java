@@ -9,8 +9,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Keeps a token until shortly before it expires. Safe for several threads; while one gets a new
- * token, the others wait for it or for their interrupt.
+ * Caches a token until shortly before it expires. Safe for several threads; while one thread gets a
+ * new token, the others wait interruptibly.
  */
 public final class Tokens {
   private static final Duration MARGIN = Duration.ofMinutes(2);
@@ -48,7 +48,7 @@ public final class Tokens {
     this.issuer = issuer;
   }
 
-  /** For callers that bring the issuer to {@link #valid(Issuer)}. */
+  /** For callers that pass the issuer to {@link #valid(Issuer)}. */
   public Tokens() {
     this(() -> {
       throw new IllegalStateException("no issuer");
@@ -60,7 +60,10 @@ public final class Tokens {
     return valid(issuer);
   }
 
-  /** The same with an issuer for this call, for example one that knows its deadline. */
+  /**
+   * Returns a valid token, using an issuer for this call only, for example one that knows the
+   * call's deadline.
+   */
   public String valid(Issuer now) throws E2dException {
     try {
       if (!issuing.tryLock()) {

@@ -16,7 +16,8 @@ import sh.crit.e2d.api.error.ErrorCode;
  * the data, remembers a failure, and removes an incomplete upload once.
  */
 public final class ChunkedUpload implements Upload {
-  // The SPI depends on Java only; these messages appear in the same log as all others.
+  // System.Logger, because the SPI depends only on Java. These messages appear in the same log as
+  // all others.
   private static final Logger LOG = System.getLogger(ChunkedUpload.class.getName());
   private static final int FIRST_BUFFER = 64 << 10;
 

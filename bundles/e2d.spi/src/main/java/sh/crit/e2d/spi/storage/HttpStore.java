@@ -69,9 +69,9 @@ public abstract class HttpStore implements Store {
   }
 
   /**
-   * A part of a list.
+   * One page of a listing.
    *
-   * @param next names the next page; null or empty for the last
+   * @param next identifies the next page; null or empty for the last
    */
   public record Page(List<StoredObject> objects, String next) {
     public Page {
@@ -190,7 +190,8 @@ public abstract class HttpStore implements Store {
   }
 
   /**
-   * Reads an object, for {@link #open}. One that was replaced meanwhile does not count as missing.
+   * Reads an object, for {@link #open}. An object that was replaced meanwhile does not count as
+   * missing.
    *
    * @param source makes requests for this version, which end with status 404 or 412 if it is gone
    */

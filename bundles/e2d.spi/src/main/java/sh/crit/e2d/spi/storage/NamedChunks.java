@@ -4,7 +4,7 @@ import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * A plugin's upload, which knows keys, in the terms of its store.
+ * Adapts a plugin's upload, which works with keys, to the names and errors of its store.
  *
  * @param errors converts the plugin's errors
  */

@@ -23,7 +23,7 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
   /** The name of the newest backup if a URL specifies only a folder. */
   public static final String DEFAULT_NAME = "etcd.snapshot";
 
-  /** What {@link #parse} refuses in a path, or reads as something else. */
+  /** The characters that {@link #parse} refuses in a path, or interprets as something else. */
   private static final Pattern ESCAPED = Pattern.compile("[\\p{Z}\\p{Cc}%?#@\"<>\\\\^`{|}\\[\\]]");
 
   /**

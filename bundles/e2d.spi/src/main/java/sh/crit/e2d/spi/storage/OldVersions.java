@@ -9,8 +9,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * What a store keeps of objects that were replaced or deleted. With that, e2d reads the store as it
- * was at some time.
+ * The old versions that a store keeps of replaced or deleted objects. e2d uses them to read the
+ * store as it was at a given time.
  *
  * <p>Lifecycle, threading, errors and cancellation are those of its {@link Store}.
  */
@@ -29,8 +29,8 @@ public interface OldVersions {
   /**
    * How long a store keeps old versions.
    *
-   * @param age for how long a version of a backup is kept at least after it was replaced; empty for
-   *     ever
+   * @param age the minimum time for which a version of a backup is kept after it was replaced;
+   *     empty if it is kept forever
    * @param removesMarkers whether the store removes a delete marker once no older version is left
    */
   record Retention(Optional<Duration> age, boolean removesMarkers) {}
@@ -41,7 +41,10 @@ public interface OldVersions {
     UNVERSIONED,
     ERASED,
     REFUSED,
-    /** It is refused, but the server is known to give a writer other ways to destroy versions. */
+    /**
+     * The deletion is refused, but the server is known to give a writer other ways to destroy
+     * versions.
+     */
     UNRELIABLE
   }
 

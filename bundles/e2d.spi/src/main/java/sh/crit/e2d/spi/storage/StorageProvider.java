@@ -8,15 +8,15 @@ import sh.crit.e2d.api.error.E2dException;
  * #SCHEMES_PROPERTY}; its bundle lists the same schemes in the manifest header {@code
  * E2D-Storage-Schemes}, which is used to check the configuration before the framework starts.
  *
- * <p><b>Lifecycle.</b> May come and go at any time; a store that it has opened can be used until it
- * is closed, or until the provider is unregistered. <b>Threading.</b> Called on any thread.
- * <b>Errors.</b> {@link E2dException} with BAD_CONFIGURATION for an invalid URL, with a correct
- * example. It names no configuration key, because e2d puts that in front. <b>Cancellation.</b>
- * {@link #open} sends no request and returns at once.
+ * <p><b>Lifecycle.</b> May be registered and unregistered at any time; a store that it has opened
+ * can be used until it is closed, or until the provider is unregistered. <b>Threading.</b> Called
+ * on any thread. <b>Errors.</b> {@link E2dException} with BAD_CONFIGURATION for an invalid URL,
+ * with a correct example. The message mentions no configuration key, because e2d prepends it.
+ * <b>Cancellation.</b> {@link #open} sends no request and returns immediately.
  */
 @ConsumerType
 public interface StorageProvider {
-  /** The service property that lists the URL schemes, an array of texts. */
+  /** The service property that lists the URL schemes, as an array of strings. */
   String SCHEMES_PROPERTY = "e2d.storage.schemes";
 
   /**
@@ -29,8 +29,8 @@ public interface StorageProvider {
    * Opens the store of a URL.
    *
    * @param url the configuration's {@code snapshot.file}: the URL of the object, not of its folder
-   * @throws E2dException BAD_CONFIGURATION; the message names no key, because the caller adds the
-   *     key or flag that the URL came from
+   * @throws E2dException BAD_CONFIGURATION; the message mentions no key, because the caller adds
+   *     the key or flag that the URL came from
    */
   Store open(String url) throws E2dException;
 }

@@ -76,8 +76,8 @@ public interface Store extends AutoCloseable {
   void delete(String name) throws E2dException;
 
   /**
-   * Whether an empty store was ever written to, as far as it can find out. If it has lost its
-   * backups or is not mounted, e2d does not bootstrap an empty cluster.
+   * Whether an empty store was ever written to, as far as the store can find out. If it has lost
+   * its backups or is not mounted, e2d does not bootstrap an empty cluster.
    */
   default boolean wasUsed() {
     return false;

@@ -58,7 +58,7 @@ record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
     }
   }
 
-  /** Throws a failure again unless it concerns only one version. */
+  /** Rethrows a failure unless it affects only one version. */
   static void rethrowIfTemporary(E2dException e) throws E2dException {
     if (e.code() == ErrorCode.CANCELLED || e.code() == ErrorCode.UNREACHABLE) {
       throw e;

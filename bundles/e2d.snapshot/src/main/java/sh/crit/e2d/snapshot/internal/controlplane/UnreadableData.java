@@ -8,7 +8,7 @@ import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 
-/** Replaces an inspection that failed, so that an export still writes the files. */
+/** Stands in for a failed inspection, so that an export still writes the files. */
 record UnreadableData(String reason) implements Inspection {
   @Override
   public boolean isKubernetes() {

@@ -112,15 +112,15 @@ public record Copier(
   }
 
   /**
-   * Notes beside the copy if users have changed since, because the later backups that show this are
-   * not copied.
+   * Writes a note next to the copy if etcd's users have changed since the backup, because the later
+   * backups that show the change are not copied.
    */
   private Doubts noteUsers(Point state, Catalog from, Entry copy, Catalog there)
       throws E2dException {
     Doubts doubts = Doubts.about(state, from, from.confirmedListing(), latest.users().running());
     if (doubts.users().isPresent()) {
       UserChanges.Found change = doubts.users().get();
-      // The version of another timeline would speak against later copies of this one.
+      // The auth version of another timeline would cast doubt on later copies of this timeline.
       long version = change.until() == Long.MAX_VALUE ? 0 : change.version();
       long until = Math.min(change.until(), state.revision());
       UsersNote.after(copy, copy.origin().authVersion(), until, version).write(there, copy.id());
@@ -129,8 +129,8 @@ public record Copier(
   }
 
   /**
-   * Returns the backup with a timeline of the other store. If that has backups of another cluster,
-   * restores must not use the copy.
+   * Returns the backup with its timeline adjusted to the target store. If that store has backups of
+   * another cluster, restores must not use the copy.
    */
   private static Entry placed(Listing from, Listing there, Entry entry) {
     Optional<Entry> newest = there.best();
@@ -232,8 +232,7 @@ public record Copier(
             ? entry.object().substring(folder.length())
             : entry.id() + ".db";
     Entry moved = entry.at(there.names().folder() + file);
-    // Checked now, because the final check of the copy only happens after everything is
-    // transferred.
+    // Check the key first, because the copy is only verified after the whole transfer.
     reader.requireKey(from.store(), entry.at(object));
     try {
       transfer(from.store(), object, there.store(), moved, progress);

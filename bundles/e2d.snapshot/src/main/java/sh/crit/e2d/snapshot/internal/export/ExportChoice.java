@@ -24,10 +24,11 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.incremental.replay.TimedPoints;
 
 /**
- * Finds the state that an operator wants as a file. No cluster has to answer for that.
+ * Finds the state that an operator wants to export as a file. This works without a reachable
+ * cluster.
  *
- * @param running the cluster of this node, if it has one that answers
- * @param unclaimed whether a build before 1.0.0 may have begun the highest timeline
+ * @param running the ID of this node's cluster, if that cluster is reachable
+ * @param unclaimed whether a build before 1.0.0 may have started the highest timeline
  */
 record ExportChoice(
     Points points,
@@ -37,10 +38,13 @@ record ExportChoice(
     boolean unclaimed,
     Instant now) {
 
-  /** For how long after a cluster has gone back its newest state is in doubt in any case. */
+  /** How long after a rollback of the cluster its newest state is always treated as doubtful. */
   private static final Duration DOUBT = Duration.ofDays(1);
 
-  /** Returns at least one way to the state. A later one serves if a backup is beyond the state. */
+  /**
+   * Returns at least one way to restore the state. A later entry is the fallback in case a backup
+   * turns out to be past the state.
+   */
   List<Point> find(String id, String at) throws E2dException {
     if (at.isEmpty()) {
       Point point = points.find(catalog, listing, id);
@@ -71,7 +75,7 @@ record ExportChoice(
         : points.byTime(catalog, listing, now).note(state, time(at));
   }
 
-  /** Returns the time that was asked for; empty if a backup or a revision was. */
+  /** Returns the requested time; empty if a backup or a revision was requested. */
   Optional<Instant> wantedTime(String id, String at) throws E2dException {
     if (at.isEmpty()) {
       return id.isEmpty() ? Optional.of(now) : Optional.empty();
@@ -88,8 +92,8 @@ record ExportChoice(
   }
 
   /**
-   * A time means the present cluster if that existed then, and otherwise the one that restores
-   * would have used.
+   * Returns the cluster that a time refers to: the current cluster if it existed then, and
+   * otherwise the cluster that restores would have used.
    */
   private Optional<Long> clusterAt(Instant time) {
     return history()
@@ -99,12 +103,17 @@ record ExportChoice(
         .map(e -> e.origin().clusterId());
   }
 
-  /** The good backups that restores use, the latest timeline first, and in that the latest. */
+  /**
+   * Returns the good backups that restores use, ordered by timeline and then by age, newest first.
+   */
   private Stream<Entry> history() {
     return listing.bestFirst().stream().filter(e -> e.problem().isEmpty());
   }
 
-  /** A revision may be in several timelines, and then means the latest that has reached it. */
+  /**
+   * A revision may occur in several timelines. It then refers to the latest timeline that has
+   * reached it.
+   */
   private List<Point> atRevision(long revision) throws E2dException {
     List<Point> ways = new ArrayList<>();
     Set<Long> tooShort = new HashSet<>();
@@ -142,8 +151,8 @@ record ExportChoice(
   }
 
   /**
-   * An etcd that has lost its data starts empty, and a build before 1.0.0 backed that up like any
-   * other state. So the newest state is no default after the revision has gone back.
+   * Refuses to default to the newest state after the revision has gone back. An etcd that has lost
+   * its data starts empty, and builds before 1.0.0 backed that up like any other state.
    */
   private void requireUndoubted(Point newest) throws E2dException {
     Entry base = newest.chain().base();

@@ -89,7 +89,10 @@ public record HistoryReader(
     private final ChunkIndex index;
     private final List<Entry> backups = new ArrayList<>();
 
-    /** The timeline of each backup, which differs also where two have one number in the store. */
+    /**
+     * The timeline number of each backup. Two timelines get different numbers here even if they
+     * share one in the store.
+     */
     private final Map<String, Long> numbers = new HashMap<>();
 
     private Runnable release = () -> {};
@@ -122,7 +125,7 @@ public record HistoryReader(
       }
     }
 
-    /** Returns a backup of the timeline that the one of this backup has replaced. */
+    /** Returns a backup of the timeline that was replaced by the given backup's timeline. */
     private Optional<Entry> previous(Entry later) {
       Timeline timeline = later.origin().timeline();
       return listing.entries().stream()

@@ -59,9 +59,10 @@ import sh.crit.e2d.snapshot.internal.restore.ReplayFailure;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 
 /**
- * Writes a state as a snapshot file for etcd's own tools. It is restored as for a cluster of one
- * member, and the database of that gets etcd's hash. So the file has all that a restore by e2d has:
- * a raised revision, aged leases and no alarms. Safe for several threads.
+ * Writes a state as a snapshot file for etcd's own tools. The state is restored as for a
+ * single-member cluster, and etcd's hash is appended to the resulting database. The file therefore
+ * has everything that a restore by e2d produces: a raised revision, aged leases and no alarms. Safe
+ * for several threads.
  *
  * @param encrypted whether backups have to be encrypted
  */
@@ -77,7 +78,7 @@ public record StateExporter(
 
   static final String OPERATION = "snapshot.export";
 
-  /** The ways to the wanted state, and what was known when they were chosen. */
+  /** The ways to restore the requested state, and what was known when they were chosen. */
   private record Found(
       Listing listing,
       Optional<Origin> running,
@@ -87,7 +88,9 @@ public record StateExporter(
       Optional<String> note,
       Optional<Instant> time) {}
 
-  /** A state, and what the time since then has made of it. */
+  /**
+   * A state, with the raised revision and the lease age that follow from the time elapsed since.
+   */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 
   /** See {@link sh.crit.e2d.internal.snapshot.Snapshots#export}. */
@@ -193,7 +196,10 @@ public record StateExporter(
     }
   }
 
-  /** Refuses a plain backup as a restore does. Returns a note if the operator has named it. */
+  /**
+   * Refuses an unencrypted backup, as a restore does. If the operator specified the backup
+   * explicitly, returns a note instead.
+   */
   private static String requireNamed(Found found, Point point) throws E2dException {
     String problem =
         "backup %s is not encrypted, so anybody who can write to the store may have created it"
@@ -222,7 +228,7 @@ public record StateExporter(
         basis.leases().strictly());
   }
 
-  /** The file gets its name only when it is whole and durable. */
+  /** Writes the file, and gives it its final name only when it is complete and durable. */
   private long write(
       Catalog catalog, Terms terms, Entry inspected, Path target, RestoreMeter progress)
       throws E2dException {
@@ -231,8 +237,8 @@ public record StateExporter(
     try {
       Files.createDirectory(work, Permissions.OWNER_DIRECTORY);
       Path fetched = work.resolve("fetched.db");
-      // With what was inspected, the reader notices if a plain object has replaced an encrypted
-      // one.
+      // Pass the inspected entry, so that the reader notices if an unencrypted object has replaced
+      // an encrypted one.
       Point point = inspected.isForeign() ? Point.of(inspected) : terms.point();
       fetcher.fetch(catalog.store(), point, fetched, Fetcher.Purpose.EXPORT, progress);
       progress.accept("raising the revision and revoking expired leases");
@@ -294,7 +300,8 @@ public record StateExporter(
       notes.add(
           "the stored changes end with this state, so the cluster's last writes may be missing");
     }
-    // A companion cannot ask etcd 3.4 for them, and the file that it reads may stall.
+    // A companion cannot ask etcd 3.4 for changes of users, and the file that it reads instead may
+    // be stale.
     boolean unwatched =
         base.origin().authVersion() == 0 || base.origin().etcdVersion().startsWith("3.4.");
     if (point.replays() && unwatched) {
@@ -307,9 +314,9 @@ public record StateExporter(
     return notes;
   }
 
-  /** Tells what is left to the operator where e2d does not start the restored etcd. */
+  /** Returns a note on what the operator must do when e2d does not start the restored etcd. */
   static Optional<String> clientsNote(Entry base) {
-    // An odd version has authentication disabled.
+    // An odd auth version means that authentication is disabled.
     return Optional.of(
             "after the restore, restart the clients that log in with a password, because etcd leaves requests with their old tokens unanswered; the passwords are those of the backup")
         .filter(any -> base.origin().authVersion() % 2 == 0);

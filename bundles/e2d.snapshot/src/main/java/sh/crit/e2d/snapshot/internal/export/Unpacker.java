@@ -61,7 +61,9 @@ public final class Unpacker {
   private final InstantSource clock;
   private final IntSupplier random;
 
-  /** Targets in use; other temporary files beside them are remains of killed processes. */
+  /**
+   * The targets in use. Other temporary files next to them were left behind by killed processes.
+   */
   private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
   public Unpacker(
@@ -208,13 +210,13 @@ public final class Unpacker {
   private void plan(Catalog catalog, Listing listing, Point point) {
     Set<String> ids = BackupsInUse.ids(point);
     if (point.chain().base().isForeign()) {
-      // The backup before the restore adds it to the history.
+      // The backup that is taken before the restore adds the foreign object to the history.
       listing.published().map(BackupObjectNames::foreignEntryId).ifPresent(ids::add);
     }
     fetcher.inUse().plan(catalog, ids);
   }
 
-  /** A state, and why it may not be that of the wanted time. */
+  /** A state, and the reason why it may differ from the state at the requested time. */
   private record NotedPoint(Point point, Optional<String> note) {}
 
   private NotedPoint point(Catalog catalog, Listing listing, String id, Instant at)

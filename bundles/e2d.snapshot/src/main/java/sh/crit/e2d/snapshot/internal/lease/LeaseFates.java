@@ -19,18 +19,18 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Tells from a cluster's record which of its leases a restored state still has. Times are
+ * Determines from a cluster's lease record which leases a restored state still has. Times are
  * milliseconds since 1970.
  *
- * <p>A lock must not return to a previous holder. So if a lease has gained or lost keys in the
- * writes that are lost, it does not keep those of the restored state.
+ * <p>A lock must not return to a previous holder. So a lease that gained or lost keys in the lost
+ * writes does not keep the keys that it has in the restored state.
  *
- * <p>A long lease that nobody renews yet may hold locks or data. If its keys differ, they move to a
- * lease that no client knows, so that both expire. With the old ID, a previous holder could renew
- * the lease while its lock runs out. When later states are given up on purpose, later renewals do
- * not count.
+ * <p>A long lease that has not been renewed yet may hold locks or data. If its keys differ, they
+ * move to a lease that no client knows, so that both leases expire. With the old ID, a previous
+ * holder could renew the lease while its lock runs out. When later states are given up on purpose,
+ * later renewals do not count.
  *
- * @param revision of the state
+ * @param revision the revision of the state
  * @param asOf the time of the state's last write, or of its backup
  * @param now the time of the restore
  * @param rewinds whether later states are given up on purpose
@@ -77,7 +77,10 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
         lease.id(), lease.ttlSeconds(), fate, keys.keys(), keys.unrenewedKeys());
   }
 
-  /** Returns the later keys if they are known. A session stays one in a restored cluster. */
+  /**
+   * Returns the later keys if they are known. A lease that was a session remains a session in a
+   * restored cluster.
+   */
   private static Lease latestKeys(Lease earlier, Lease later) {
     if (later.unrenewedKeys() == KnownLeases.ANY_KEYS) {
       return later.keys() == KnownLeases.ANY_KEYS ? earlier : later;
@@ -86,9 +89,10 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Returns the fates.
+   * Returns the fates of the leases.
    *
-   * @param successor the record of a cluster that was restored since, and where sessions went on
+   * @param successor the record of a cluster that has been restored since, in which sessions
+   *     continued
    */
   Basis of(LeaseRecord record, Optional<LeaseRecord> successor, long backupMillis) {
     Moment last = record.last();
@@ -116,8 +120,9 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * A lease that had ended before the state is another one with the same ID. One that had run out
-   * by then was renewed unseen, and so may any other have been if the recording had stopped.
+   * Whether a recorded lease says anything about the state. A lease that ended before the state is
+   * a different lease with the same ID. A lease whose deadline had passed by then was renewed
+   * unobserved, and if recording had stopped, any other lease may have been too.
    */
   private boolean tellsOfTheState(LeaseRecord record, Lease lease) {
     long current =
@@ -130,8 +135,9 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Renewals after the state do not count if the cluster goes back on purpose. A client that has
-   * released a lock since then would get it back, and keep it for as long as its lease lives.
+   * Returns the time of the latest renewal that counts. Renewals after the state do not count if
+   * the cluster is rolled back on purpose. Otherwise a client that has since released a lock would
+   * get it back, and keep it for as long as its lease lives.
    */
   private long latestRenewal(LeaseRecord record) {
     if (!rewinds || revision >= record.last().revision()) {
@@ -143,7 +149,9 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
         .reduce(asOf, Math::max);
   }
 
-  /** A lease that is younger than the state is not granted, so that its client notices the loss. */
+  /**
+   * A lease that was granted after the state is not restored, so that its client notices the loss.
+   */
   private Fate fate(Lease lease, long latestRenewal) {
     if (Math.min(lease.deadline(), latestRenewal + lease.ttlMillis()) <= now) {
       return Fate.EXPIRED;

@@ -11,23 +11,26 @@ import java.util.List;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
- * The leases of a cluster at one time. Neither backups nor changes tell when a lease was renewed or
+ * The leases of a cluster at one time. Neither backups nor changes show when a lease was renewed or
  * revoked. All times are milliseconds since 1970.
  *
  * @param moments the last times at which the cluster was seen at its latest revisions, oldest
- *     first; the last one is that of this record
- * @param period until the next look at the leases
- * @param leases those that are alive, and those that have ended but may be in a state to restore
+ *     first; the last entry is the moment of this record
+ * @param period the time until the next poll of the leases
+ * @param leases the live leases, and those that have ended but may be in a state to restore
  */
 record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<Lease> leases) {
-  /** Keeps a record, and the asking for it, small beside the heap. */
+  /**
+   * Limits the leases in a record, so that the record and the requests for it use little of the
+   * heap.
+   */
   static final int MAX_LEASES = 100_000;
 
   static final int MAX_MOMENTS = 60;
 
   /**
-   * Marks an entry that holds only the unrenewed keys of the next one. It is stored as a lease that
-   * ended before any state.
+   * Marks an entry that holds only the unrenewed keys of the next entry. It is stored as a lease
+   * that ended before any state.
    */
   private static final long PREFIX = -1;
 
@@ -39,7 +42,7 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   /**
    * One lease.
    *
-   * @param deadline by when it runs out, unless it is renewed after the next look
+   * @param deadline when it expires at the latest, unless it is renewed after the next poll
    * @param since a revision at which it was first seen
    * @param until a revision at which it had ended; 0 while it is alive
    * @param keys see {@link sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease}

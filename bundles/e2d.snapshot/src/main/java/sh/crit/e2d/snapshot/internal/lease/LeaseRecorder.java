@@ -22,15 +22,15 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * Stores what becomes of the leases. The leader's node does this, in regular turns, and uploads
- * only news. Safe for several threads.
+ * Records the state of the leases in the store. The leader's node does this, in regular turns, and
+ * uploads only when something has changed. Safe for several threads.
  *
- * <p>It looks every second at up to 50 short or renewed leases, and otherwise every 10 seconds. A
- * lock that changes hands after the last look can return to its previous holder. The locks and
- * elections of etcd are recognised if etcd chose the ID of their lease and a look saw them.
+ * <p>It polls every second if there are at most 50 short or renewed leases, and otherwise every 10
+ * seconds. A lock that changes hands after the last poll can return to its previous holder. etcd's
+ * locks and elections are recognised if etcd chose the ID of their lease and a poll saw them.
  *
- * <p>The record lies beside the chunks. The remaining time is not written into a restored lease,
- * because without etcd's checkpoints the lease would stay that short after each renewal.
+ * <p>The record is stored next to the chunks. The remaining time is not written into a restored
+ * lease, because without etcd's checkpoints the lease would stay that short after each renewal.
  */
 public final class LeaseRecorder {
   /**
@@ -41,12 +41,18 @@ public final class LeaseRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRecorder.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** Listing so many leases is work for etcd. */
+  /**
+   * The pause while etcd is behind the stored history. Polls are spaced out because listing many
+   * leases is costly for etcd.
+   */
   private static final Duration WHILE_BEHIND = Duration.ofSeconds(10);
 
   private static final Duration WHILE_TOO_MANY = Duration.ofMinutes(10);
 
-  /** Between two looks, the keys of so few leases are checked this often while keys are written. */
+  /**
+   * Between two full polls, the keys of up to {@code MAX_POLLED} leases are checked this often
+   * while keys are written.
+   */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final int MAX_POLLED = 50;
@@ -68,7 +74,10 @@ public final class LeaseRecorder {
 
   private long unrenewedRevision;
 
-  /** A backup may hold a lock that no look sees, so the record must get later than the backup. */
+  /**
+   * Whether the last upload was for a backup. A backup may hold a lock that no poll sees, so the
+   * record must advance past the backup.
+   */
   private boolean followsBackup;
 
   private record Term(long clusterId, long number, LeaseTracker tracker) {}
@@ -86,12 +95,15 @@ public final class LeaseRecorder {
     this.clock = clock;
   }
 
-  /** Makes the next turn upload a record even without news, so that it is later than a backup. */
+  /**
+   * Makes the next turn upload a record even if nothing has changed, so that the record is newer
+   * than a backup.
+   */
   public void want() {
     wanted = true;
   }
 
-  /** Looks at the leases, and returns the pause before the next turn. */
+  /** Polls the leases, and returns the pause before the next turn. */
   public synchronized Duration turn() throws E2dException {
     if (pollsLeft-- <= 0 || wanted) {
       pollsLeft = 0;
@@ -138,7 +150,10 @@ public final class LeaseRecorder {
     return polls ? POLL_INTERVAL : record.period();
   }
 
-  /** An emptied etcd may have the former ID, and must not end the leases of the stored history. */
+  /**
+   * Whether etcd is behind the stored history. An emptied etcd may have the previous cluster ID,
+   * and must not mark the leases of that history as ended.
+   */
   private boolean hasGoneBack(MemberStatus status) throws E2dException {
     Optional<Moment> later =
         stored.map(LeaseRecord::last).filter(last -> last.revision() > status.revision());
@@ -156,7 +171,10 @@ public final class LeaseRecorder {
     }
   }
 
-  /** Adds the keys of the long leases that nobody renews yet. A lock of etcd shows a session. */
+  /**
+   * Adds the keys of the long leases that have not been renewed yet. A lease that holds an etcd
+   * lock counts as a session.
+   */
   private LeaseRecord withUnrenewedKeys(LeaseRecord record) throws E2dException {
     LeaseTracker tracker = term.orElseThrow().tracker();
     Map<Long, Long> keys = new HashMap<>();
@@ -209,7 +227,10 @@ public final class LeaseRecorder {
         .isPresent();
   }
 
-  /** Another node may have written records since this one last led. */
+  /**
+   * Returns the tracker of the current term. In a new term the record is read again, because
+   * another node may have written it since this node was last the leader.
+   */
   private LeaseTracker tracker(MemberStatus status) throws E2dException {
     if (!isOfTerm(status)) {
       keysOf = List.of();

@@ -26,7 +26,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Keeps the latest {@link LeaseRecord} of each cluster beside its backups, encrypted if they are.
+ * Stores the latest {@link LeaseRecord} of each cluster next to its backups, encrypted if they are.
  * Safe for several threads.
  */
 public record LeaseStore(ChunkStore chunks) {
@@ -69,7 +69,10 @@ public record LeaseStore(ChunkStore chunks) {
     SmallObjects.write(OPERATION, store, name(store, clusterId), bytes, Condition.NONE);
   }
 
-  /** Returns empty also if it may not be read, because backups are of use without it. */
+  /**
+   * Downloads the record. Returns empty if it is missing or access is denied, because backups are
+   * useful without it.
+   */
   private static Optional<byte[]> download(Store store, long clusterId) throws E2dException {
     String name = name(store, clusterId);
     try (InputStream in = store.read(name, 0)) {

@@ -14,14 +14,14 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 
 /**
- * Makes records from the looks at the leases during one term of a leader. One thread at a time.
+ * Builds records from the polls of the leases during one term of a leader. One thread at a time.
  *
- * <p>The cluster is lost between two looks. If a client is due to renew its lease by then, the
- * record assumes that it does: a lock that comes back for a few seconds too long harms less than
- * one that its holder loses.
+ * <p>A cluster is always lost between two polls. If a client is due to renew its lease by the next
+ * poll, the record assumes that it does: a lock that is restored for a few seconds too long does
+ * less harm than a lock that its holder loses.
  */
 final class LeaseTracker {
-  /** etcd tells whole seconds, and its answer takes time. */
+  /** etcd reports whole seconds, and its response takes time. */
   static final long TOLERANCE_MILLIS = 2000;
 
   private static final Duration MIN_PERIOD = Duration.ofSeconds(10);
@@ -29,7 +29,7 @@ final class LeaseTracker {
   /** Each lease takes one or two requests, so this limits them to 100 a second. */
   private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
 
-  /** Leases up to this length are taken for locks before any renewal is seen. */
+  /** Leases with a TTL up to this are treated as locks before any renewal is seen. */
   private static final long LOCK_SECONDS = 60;
 
   private final long clusterId;
@@ -37,14 +37,17 @@ final class LeaseTracker {
   private Map<Long, Tracked> tracked = new HashMap<>();
 
   /**
-   * A lease with the deadline that etcd has told.
+   * A lease with the deadline that etcd has reported.
    *
-   * @param pace the time between its last two renewals that were seen; 0 if there were none, and
-   *     {@link #PREVIOUS} for a lease of the record of an earlier term
-   * @param seen when it was last alive, at the latest
+   * @param pace the time between its last two observed renewals; 0 if there were none, and {@link
+   *     #PREVIOUS} for a lease from the record of an earlier term
+   * @param seen the latest time at which it may have been alive
    */
   private record Tracked(Lease lease, long pace, long seen) {
-    /** An election renews all leases, which says nothing of their clients. */
+    /**
+     * The pace of a lease from an earlier term. A leader election renews all leases, which says
+     * nothing about their clients.
+     */
     static final long PREVIOUS = -1;
 
     /** Whether a client keeps it alive, or has taken a lock with it. */
@@ -68,24 +71,25 @@ final class LeaseTracker {
   }
 
   /**
-   * By how much a period exceeds the usual one. Renewals in that time are never held against a
-   * lease.
+   * Returns by how much a period exceeds the usual one. A lease is assumed to have been renewed
+   * during that extra time.
    */
   static long excessMillis(Duration period) {
     return Math.max(0, period.minus(MIN_PERIOD).toMillis());
   }
 
   /**
-   * Takes a look.
+   * Processes one poll of the leases.
    *
-   * @param now read after the leases
+   * @param now the moment, read after the leases
    */
   LeaseRecord look(List<LiveLease> living, Moment now) {
     Map<Long, Tracked> next = new HashMap<>();
     living.forEach(lease -> next.put(lease.id(), alive(lease, tracked.remove(lease.id()), now)));
     tracked.values().stream()
         .map(gone -> gone.lease().hasEnded() ? gone : ended(gone, now))
-        // After that time, it is gone by the age of any state that has it.
+        // Forget an ended lease after its TTL, because by then the age of any state that has it
+        // makes it expire.
         .filter(gone -> gone.seen() + gone.lease().ttlMillis() > now.millis())
         .sorted(Comparator.comparingLong(gone -> -gone.seen()))
         .limit(Math.min(LeaseRecord.MAX_LEASES - living.size(), 1000 + living.size()))
@@ -102,7 +106,10 @@ final class LeaseTracker {
     return new LeaseRecord(clusterId, moments, period, leases);
   }
 
-  /** Returns the living leases whose keys matter, because their clients may keep them for ever. */
+  /**
+   * Returns the live leases whose keys matter, because their clients may keep them alive
+   * indefinitely.
+   */
   List<Long> locks(long now) {
     return tracked.values().stream()
         .filter(each -> !each.lease().hasEnded())

@@ -45,7 +45,7 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 public final class BackupMaker {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMaker.class);
 
-  /** Words of the incident that a cluster has gone back. */
+  /** The phrase in the incident message for a cluster that was rolled back. */
   public static final String OLDER_DATA = "continues from older data than was backed up";
 
   private final BackupSettings settings;
@@ -65,7 +65,7 @@ public final class BackupMaker {
 
   /**
    * @param random random numbers, for IDs
-   * @param begins is told the revision of each backup that begins
+   * @param begins receives the revision of each backup that begins
    */
   public BackupMaker(
       BackupSettings settings,
@@ -98,10 +98,10 @@ public final class BackupMaker {
    * The result.
    *
    * @param entry the backup that has the current state, or whose changes lead to it
-   * @param fresh whether it was made now, because something had changed
+   * @param fresh whether it was just made, because something had changed
    * @param unpublished why the newest backup is not at the published name, one line; or empty
    * @param incident a message for the operator about the cluster, one line; or empty
-   * @param storedUntil the time of the last stored change, if later ones are still on their way
+   * @param storedUntil the time of the last stored change, if later changes are not stored yet
    */
   public record Made(
       Entry entry,
@@ -112,8 +112,8 @@ public final class BackupMaker {
 
   /**
    * Makes a backup, unless the newest one of this cluster has the current state and this node can
-   * read it. An ordered one is also made after changes that leave the revision as it is, such as
-   * those of leases.
+   * read it. A backup that an operator requests is also made after changes that do not raise the
+   * revision, such as changes of leases.
    *
    * @param before the content of the store, read before the member is asked
    */
@@ -201,7 +201,10 @@ public final class BackupMaker {
         && !majority.isUnconfirmable(last.backup(), task.source().memberId());
   }
 
-  /** Only an operation or a recovery puts older data in place of what is stored. */
+  /**
+   * Chooses the timeline of the backup. Only an operator's command or a recovery lets older data
+   * replace the stored history.
+   */
   private Timeline timeline(Listing before, Task task, Origin now, boolean rolledBack)
       throws E2dException {
     if (now.clusterId() != task.source().clusterId()) {
@@ -230,7 +233,10 @@ public final class BackupMaker {
     return held.isPresent() ? held.get() : NextTimeline.begin(before, now, ordered, this::marker);
   }
 
-  /** If the users have changed, the store must tell so even if this backup fails or is lost. */
+  /**
+   * Adds the auth version to the state. A change of users is recorded in the store first, so that
+   * it is known even if this backup fails or is lost.
+   */
   private Origin withUsers(Catalog catalog, Listing before, Origin state) {
     Origin now = new MemberUsers(member, settings.database()).addTo(state);
     try {
@@ -261,7 +267,8 @@ public final class BackupMaker {
   private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
     progress.accept(
         "revision " + last.origin().revision() + " is in backup " + last.id() + " already");
-    // An agreement on later data says nothing about a value that was overwritten since.
+    // Compare only at the same revision, because agreement on later data says nothing about a value
+    // that has since been overwritten.
     if (last.origin().revision() == now.revision()) {
       majority.compareLater(last);
     }
@@ -330,7 +337,8 @@ public final class BackupMaker {
   /**
    * Stores a backup in the history, the sidecar last. After a failure everything is deleted.
    *
-   * @param first whether the cluster has no backup yet, so that this one waits for no comparison
+   * @param first whether the cluster has no backup yet, in which case this backup does not wait for
+   *     a comparison
    */
   private Entry store(
       Catalog catalog, Origin origin, long memberId, boolean first, Consumer<String> progress)

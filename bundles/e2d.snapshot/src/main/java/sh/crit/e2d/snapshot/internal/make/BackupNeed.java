@@ -32,7 +32,7 @@ import sh.crit.e2d.spi.storage.Store;
 final class BackupNeed {
   private static final Logger LOG = LoggerFactory.getLogger(BackupNeed.class);
 
-  /** A backup from further in the future was made by a wrong clock. */
+  /** The tolerated clock skew. A backup from further in the future was made with a wrong clock. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
 
   private final BackupSettings settings;
@@ -40,7 +40,10 @@ final class BackupNeed {
   private final InstantSource clock;
   private Expected awaited = new Expected("", 0, Instant.EPOCH);
 
-  /** A revision that the member had at that time, and that is to follow that backup. */
+  /**
+   * A revision that the member had at the given time, and that is expected in the chain of the
+   * given backup.
+   */
   private record Expected(String backup, long revision, Instant since) {}
 
   BackupNeed(BackupSettings settings, OwnMember member, InstantSource clock) {
@@ -70,7 +73,7 @@ final class BackupNeed {
             cause == BackupCause.CHECK ? changes(listing, last, now) : Optional.empty(),
             defect(listing, last, now));
     Optional<BackupCause> due = BackupPolicy.due(cause, Optional.of(facts));
-    // This costs a request, so it is asked last.
+    // Whether the backup still exists is checked last, because that costs a request.
     return due.isPresent() || isThere(catalog.store(), last.backup())
         ? due
         : Optional.of(BackupCause.UNREADABLE);
@@ -114,8 +117,8 @@ final class BackupNeed {
   }
 
   /**
-   * Whether the store still gives the backup out. S3 lists one that a lifecycle rule has archived
-   * like any other.
+   * Whether the backup can still be read from the store. S3 lists a backup that a lifecycle rule
+   * has archived like any other.
    */
   private static boolean isThere(Store store, Entry backup) throws E2dException {
     try (InputStream in = store.read(backup.object(), 0)) {
@@ -144,7 +147,10 @@ final class BackupNeed {
         && backup.time().isBefore(now.plus(CLOCKS));
   }
 
-  /** It may have been replaced because its data differed, which this node need not have heard. */
+  /**
+   * Whether a member that made or confirmed the backup has left. It may have been replaced because
+   * its data differed, without this node knowing.
+   */
   private boolean hasLostMember(Entry base) throws E2dException {
     Set<Long> previous = new HashSet<>(base.agreement().agreed());
     previous.add(base.agreement().member());

@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.storage.Store;
 
 /** Reads stored backups and checks them. Safe for several threads. */
 public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
-  /** More than the magic number of a database needs. */
+  /** The number of bytes to peek at, which is more than the magic number of a database needs. */
   private static final int ENOUGH = 512;
 
   /** Checks every byte of a backup, like {@link #read}. */
@@ -36,11 +36,11 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Reads a backup, which must match its sidecar, or the object named by its ID.
+   * Reads a backup, which must match its sidecar, or the object identified by its ID.
    *
-   * @param quick whether it is enough to prove the database, not also the bytes around it
-   * @throws E2dException WRONG_KEY only if the sidecar names another key; otherwise an object that
-   *     cannot be decrypted counts as damaged
+   * @param quick whether it is enough to verify the database, without the bytes around it
+   * @throws E2dException WRONG_KEY only if the sidecar specifies another key; otherwise an object
+   *     that cannot be decrypted counts as damaged
    */
   public Report read(
       Store store, Entry entry, boolean quick, OutputStream sink, Consumer<String> progress)
@@ -84,8 +84,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * A backup by a newer version is not damaged: the node waits for its upgrade instead of restoring
-   * an older backup. So this code must not be one of those for damage.
+   * Refuses a backup from a newer e2d version. The error code must not indicate damage, so that the
+   * node waits for its upgrade instead of restoring an older backup.
    */
   private static void requireVersion(Entry entry, String url) throws E2dException {
     if (entry.newerVersion().isPresent()) {
@@ -98,10 +98,10 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Refuses a backup that caKey does not open, or that needs a newer version, without reading all
+   * Refuses a backup that caKey cannot decrypt, or that needs a newer version, without reading all
    * of it.
    *
-   * @throws E2dException WRONG_KEY, BAD_CONFIGURATION or FAILED, naming the object
+   * @throws E2dException WRONG_KEY, BAD_CONFIGURATION or FAILED, with the object's name
    */
   public void requireKey(Store store, Entry entry) throws E2dException {
     requireVersion(entry, store.url(entry.object()));
@@ -117,8 +117,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Checks the key by the sidecar, because the Go program's format does not name its key. Restoring
-   * an older backup because of a wrong key would lose data.
+   * Checks the key against the sidecar, because the Go program's format does not identify its key.
+   * Restoring an older backup because of a wrong key would lose data.
    *
    * @return whether caKey is known to be the right key
    */
@@ -145,7 +145,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Adds the compression and encryption of another program's backup, which its first bytes tell.
+   * Adds the compression and encryption of another program's backup, as detected from its first
+   * bytes.
    */
   public static Entry inspect(Store store, Entry entry) throws E2dException {
     if (!entry.isForeign()) {

@@ -17,13 +17,15 @@ import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Writes the objects of a backup in one form. */
+/** Writes the objects of a backup in one format. */
 record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder backup) {
   Optional<String> keyId() throws E2dException {
     return backup.keyId(form, settings.caKey());
   }
 
-  /** Refuses to continue encrypted backups in the clear, unless the configuration says so. */
+  /**
+   * Refuses to follow encrypted backups with unencrypted ones, unless the configuration says so.
+   */
   void requireForm(Catalog catalog, Listing listing) throws E2dException {
     if (!form.encrypted()) {
       settings.inheritance().requireInForce(catalog.url(), isEncrypted(listing));

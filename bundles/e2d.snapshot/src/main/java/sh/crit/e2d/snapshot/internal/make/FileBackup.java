@@ -38,8 +38,8 @@ public record FileBackup(
   private static final Logger LOG = LoggerFactory.getLogger(FileBackup.class);
 
   /**
-   * Only a cluster's first backup, or its first since a recovery, may begin a timeline, because no
-   * quorum shows that it still counts.
+   * Makes the backup. It may begin a timeline only if it is the cluster's first backup, or its
+   * first since a recovery, because no quorum confirms that the member's data is still current.
    */
   void make(Catalog catalog, Listing listing, MemberRemains member, String node)
       throws E2dException {
@@ -106,7 +106,10 @@ public record FileBackup(
     }
   }
 
-  /** A node that stops cannot wait until the configuration has turned encryption on. */
+  /**
+   * Returns a writer that already encrypts if encryption is due, because a stopping node cannot
+   * wait for the configuration to enable it.
+   */
   private BackupWriter writer(Listing listing) {
     BackupFormat form = settings.form();
     if (settings.caKey().isPresent()

@@ -21,18 +21,20 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Keeps data that the majority of the members contradicts out of new backups. Without a comparison,
- * backups go on. Safe for several threads.
+ * Keeps data that the majority of the members contradicts out of new backups. Backups continue when
+ * no comparison is available. Safe for several threads.
  *
  * <p>A backup that a majority contradicts is deleted before a restore or a standby can see it. If
- * no version has a majority, or there is no result in time, it is verified without an agreement,
- * and commands and the log say that it may hold wrong data. The first backup of a cluster does not
- * wait. While its member differs, a node makes no backups and records no changes.
+ * no version of the data has a majority, or there is no result in time, the backup is verified
+ * without an agreement, and commands and the log warn that it may hold wrong data. The first backup
+ * of a cluster does not wait. While its member's data differs, a node makes no backups and records
+ * no changes.
  *
- * <p>A backup waits 4 minutes for the comparison. That reads the member's database, not the stored
- * backup, so it misses a damaged value that was overwritten and compacted during the upload.
+ * <p>A backup waits 4 minutes for the comparison. The comparison reads the member's database, not
+ * the stored backup, so it misses a damaged value that was overwritten and compacted during the
+ * upload.
  *
- * @param comparison empty while no bundle compares
+ * @param comparison empty while no bundle provides a comparison
  * @param background runs work that no backup waits for
  */
 public record MajorityCheck(
@@ -43,7 +45,7 @@ public record MajorityCheck(
     Consumer<Runnable> background) {
   private static final Logger LOG = LoggerFactory.getLogger(MajorityCheck.class);
 
-  /** Shorter than the time after which a silent backup counts as stuck. */
+  /** Shorter than the time after which a backup that reports no progress counts as stuck. */
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   public boolean isContradicted() {
@@ -54,7 +56,10 @@ public record MajorityCheck(
     return comparison.get().filter(DataComparison::differs).isPresent();
   }
 
-  /** Whether the members differ. They are compared first, unless that is known. */
+  /**
+   * Whether the members' data differs. Runs a comparison first, unless a difference is already
+   * known.
+   */
   boolean findsDifference() throws E2dException {
     if (!differs()) {
       await(compare());
@@ -82,7 +87,10 @@ public record MajorityCheck(
     }
   }
 
-  /** The pending marks still know of a member that has left during its backup. */
+  /**
+   * Refuses a member whose data differs from the majority's. The pending marks also cover a member
+   * that has left during its backup.
+   */
   void requireUncontradicted(long memberId) throws E2dException {
     if (isContradicted() || marks.all().stream().anyMatch(each -> each.memberId() == memberId)) {
       throw new E2dException(
@@ -93,7 +101,10 @@ public record MajorityCheck(
     }
   }
 
-  /** Asks for the majority that has the member's data, which is empty without a comparison. */
+  /**
+   * Starts a comparison that yields the majority that has the same data as this member. The result
+   * is empty if no comparison is available.
+   */
   CompletableFuture<Set<Long>> compare() {
     return comparison
         .get()
@@ -115,7 +126,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Makes up for the comparison that a backup lacks, so that later damage does not discredit it.
+   * Runs the missing comparison for a backup in the background, so that later damage does not cast
+   * doubt on the backup.
    */
   void compareLater(Entry backup) {
     Entry.Agreement known = backup.agreement();
@@ -125,7 +137,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Adds an agreement to a backup when it arrives. No thread waits, because that may take hours.
+   * Adds the agreement to a backup when the comparison finishes. No thread waits, because that may
+   * take hours.
    */
   void recordLater(Entry backup, CompletableFuture<Set<Long>> result) {
     long memberId = backup.agreement().member();

@@ -17,12 +17,14 @@ final class NextTimeline {
   /**
    * Returns a timeline that restores use.
    *
-   * @param ordered whether the cluster has the store by an operation, and not by a restore
+   * @param ordered whether the cluster took over the store by an operator's command, and not by a
+   *     restore
    */
   static Timeline begin(Listing listing, Origin now, boolean ordered, StoreOwner.Marker marker)
       throws E2dException {
     if (listing.entries().isEmpty()) {
-      // The cluster that this one is a copy of may still live, and claim the store.
+      // Record the cluster that this one was restored from, because it may still be running and
+      // claim the store.
       return Timeline.first(marker.run().map(RestoreMarker::previous).orElse(0L));
     }
     Origin previous = listing.head().map(Entry::origin).orElse(Origin.UNKNOWN);
@@ -38,14 +40,14 @@ final class NextTimeline {
   }
 
   /**
-   * Returns a timeline that no restore uses by itself.
+   * Returns a timeline that no restore uses automatically.
    *
    * @param rolledBack whether the cluster does not continue its own last backup either
    */
   static Timeline diverged(Listing listing, Origin now, boolean rolledBack) {
 
     Optional<Timeline> own = listing.headOf(now.clusterId()).map(e -> e.origin().timeline());
-    // Clones have one ID, so only the number keeps their timelines apart.
+    // Clones share a cluster ID, so only the number distinguishes their timelines.
     long number =
         listing.entries().stream()
             .map(Entry::origin)

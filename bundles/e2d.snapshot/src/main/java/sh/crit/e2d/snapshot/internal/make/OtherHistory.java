@@ -21,14 +21,14 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.owner.HistoryWitness;
 
 /**
- * Notices that the cluster was restored from this store while its own data still existed, as when a
- * disk is back after a restore happened without it. Each of the two may have writes that the other
- * lacks, and only an operator can choose. Any thread.
+ * Detects that the cluster was restored from this store while its own data still existed, for
+ * example when a disk returns after a restore happened without it. Each of the two histories may
+ * have writes that the other lacks, and only an operator can choose between them. Any thread.
  */
 public final class OtherHistory {
   private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);
 
-  /** How long it is reported after this cluster has taken the store back. */
+  /** How long the warning is shown after this cluster has taken the store back. */
   private static final Duration TOLD = Duration.ofDays(1);
 
   private final HistoryWitness witness;
@@ -36,7 +36,10 @@ public final class OtherHistory {
   private final Points points;
   private final InstantSource clock;
 
-  /** The last state after each such backup, because finding it reads all changes. */
+  /**
+   * Caches the last state after each backup of such a cluster, because finding it reads all
+   * changes.
+   */
   private final Map<String, String> ends = new ConcurrentHashMap<>();
 
   public OtherHistory(
@@ -69,7 +72,10 @@ public final class OtherHistory {
                     witness.restoreCommand(end(catalog, listing, other))));
   }
 
-  /** The last backup of the clusters that were restored from this one, also through others. */
+  /**
+   * Returns the last backup of the clusters that were restored from this one, directly or
+   * indirectly.
+   */
   private static Optional<Entry> lastOfSuccessors(Listing listing, long own) {
     Set<Long> line = new HashSet<>(Set.of(own));
     boolean grew = true;

@@ -39,13 +39,13 @@ final class Publisher {
   private final Failures.Attempt<Optional<RestoreMarker>> marker;
   private final InstantSource clock;
 
-  /** The last object that was not replaced, so that it is not read each time. */
+  /** The last foreign object that was not replaced, cached so that it is not read each time. */
   private Optional<Obstacle> last = Optional.empty();
 
   /**
-   * An object that is not ours.
+   * An object that e2d did not write.
    *
-   * @param report its content, like that of a backup
+   * @param report a description of its content, as for a backup
    */
   private record Obstacle(StoredObject object, Optional<Report> report, String why) {}
 
@@ -142,8 +142,8 @@ final class Publisher {
   }
 
   /**
-   * Keeps an unreadable object under another name if backups were published there before, because
-   * it is probably a damaged one of ours.
+   * Handles an unreadable object. If backups were published at that name before, the object is
+   * probably a damaged e2d backup, and is kept under another name.
    */
   private Optional<String> unread(
       Catalog catalog, StoredObject foreign, boolean ordered, E2dException reason)
@@ -167,7 +167,10 @@ final class Publisher {
     return Optional.empty();
   }
 
-  /** Limits the number of copies, in case another program writes there repeatedly. */
+  /**
+   * Counts the kept copies. Their number is limited, in case another program writes there
+   * repeatedly.
+   */
   private static long kept(Catalog catalog) throws E2dException {
     return catalog.store().list(catalog.names().folder()).stream()
         .filter(object -> catalog.names().isKept(object.name()))

@@ -9,13 +9,17 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
-/** Sees through the jump of a recovery, which would hide that it has given up stored writes. */
+/**
+ * Finds the revision from before the jump of a recovery. The jump would otherwise hide that the
+ * recovery has discarded stored writes.
+ */
 final class RecoveredRevision {
   private RecoveredRevision() {}
 
   /**
-   * Returns the revision up to which a cluster has the history of its last backup: the present one,
-   * or that before a recovery. It is 0 if this node cannot tell, because another one has recovered.
+   * Returns the revision up to which a cluster shares the history of its last backup: the current
+   * revision, or the one before a recovery. Returns 0 if this is unknown because another node ran
+   * the recovery.
    */
   static long since(Optional<Entry> last, Origin now, NodeFiles files) {
     Origin before = last.map(Entry::origin).orElse(now);

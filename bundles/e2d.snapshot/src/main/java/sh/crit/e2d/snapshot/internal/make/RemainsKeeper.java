@@ -22,10 +22,10 @@ import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Puts into the store what a member without a quorum has beyond it: as changes if the newest chain
- * can be continued, and else as a full backup. It only extends the history that the store has of
- * the cluster, by what was committed. So several members may do this at once, also beside a
- * majority that goes on recording. Safe for several threads.
+ * Stores the data that a member without a quorum has and the store lacks: as changes if the newest
+ * chain can be continued, and otherwise as a full backup. It only extends the cluster's stored
+ * history, and only with committed writes. So several members may do this concurrently, even while
+ * a majority continues recording. Safe for several threads.
  */
 public record RemainsKeeper(
     BackupSettings settings,
@@ -36,14 +36,14 @@ public record RemainsKeeper(
     FileBackup full) {
   private static final Logger LOG = LoggerFactory.getLogger(RemainsKeeper.class);
 
-  /** Each race that is lost means that another node has stored a chunk, so few are needed. */
+  /** Few attempts are needed, because each lost race means that another node has stored a chunk. */
   private static final int ATTEMPTS = 100;
 
   /**
-   * Stores what a running etcd has in its database.
+   * Stores the data in the database of a running etcd.
    *
    * @param mayBackUp whether to make a full backup if changes do not suffice
-   * @return the revision that the store has of it; 0 if nothing could be stored
+   * @return the revision that the store has reached; 0 if nothing could be stored
    */
   public long storeRunning(boolean mayBackUp) throws E2dException {
     Optional<MemberRemains> found = files.remains();
@@ -56,7 +56,7 @@ public record RemainsKeeper(
     }
   }
 
-  /** The same for a stopped etcd, whose log may be ahead of its database. */
+  /** Stores the data of a stopped etcd, whose log may be ahead of its database. */
   public long storeStopped() throws E2dException {
     Optional<MemberRemains> found = files.remains();
     if (found.isEmpty()) {
@@ -64,7 +64,8 @@ public record RemainsKeeper(
     }
     try (MemberRemains member = found.get();
         Catalog catalog = sources.store().open()) {
-      // The machine may not last until the log is applied, so what is quick comes first.
+      // Store the database's changes first, which is quick, because the machine may be gone before
+      // the log is applied.
       record(catalog, member);
       Optional<MemberRemains> completed;
       try {
@@ -90,7 +91,8 @@ public record RemainsKeeper(
       if (own.isEmpty() && !hasTakenPart(at)) {
         return 0;
       }
-      // A later backup would have writes that the restored cluster lacks, and nobody would be told.
+      // A backup during a restore would have writes that the restored cluster lacks, and nobody
+      // would be warned.
       if (new OwnerObject(sources.chunks())
               .trace(catalog, listing, Party.of(at.clusterId(), at.term(), ""))
           != RestoreTrace.NONE) {
@@ -106,9 +108,9 @@ public record RemainsKeeper(
   }
 
   /**
-   * An initial member that still waits for the others has only entries of the first term, and a
-   * learner may not have come as far as its own admission. Neither has anything that could be
-   * missed.
+   * Whether the member has taken part in the cluster. An initial member that still waits for the
+   * others has only entries of the first term, and a learner may not have applied its own admission
+   * yet. Neither has data that could be lost.
    */
   private static boolean hasTakenPart(Applied at) {
     return at.term() > 1 && at.admitted();
@@ -156,7 +158,10 @@ public record RemainsKeeper(
     return 0;
   }
 
-  /** Whether a restore would ask the operator, however far the chain reached. */
+  /**
+   * Whether a full backup is needed, because a restore would ask the operator however far the chain
+   * reached.
+   */
   private static boolean needsBackup(Chain chain, Applied at) {
     Entry base = chain.base();
     return base.verified().isEmpty()
@@ -165,7 +170,7 @@ public record RemainsKeeper(
         || at.authVersion() > Math.max(1, base.origin().authVersion());
   }
 
-  /** Returns the cluster's newest backup with its changes; empty if none is of use. */
+  /** Returns the cluster's newest backup with its changes; empty if none is usable. */
   private Optional<Chain> chain(Catalog catalog, Applied at) throws E2dException {
     Listing listing = listing(catalog);
     Optional<Entry> own = listing.headOf(at.clusterId());

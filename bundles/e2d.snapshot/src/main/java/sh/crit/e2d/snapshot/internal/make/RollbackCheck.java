@@ -24,9 +24,10 @@ final class RollbackCheck {
   }
 
   /**
-   * Whether the member has other data at a stored revision. It is asked once after each election.
+   * Whether the member has different data at a stored revision. The member is asked once after each
+   * election.
    *
-   * @param again whether to ask in any case, because the recorder has met a problem
+   * @param again whether to ask in any case, because the recorder has found a problem
    */
   boolean contradicts(
       Catalog catalog, Listing listing, BackupNeed.Last last, Origin now, boolean again)
@@ -46,7 +47,10 @@ final class RollbackCheck {
     lastComparison = Optional.of(new Comparison(made.id(), continued, OwnMember.Lineage.SAME));
   }
 
-  /** Older data needs a restart of etcd, which shows in the term, the index or the version. */
+  /**
+   * Whether etcd has run continuously between two states. A return to older data needs a restart of
+   * etcd, which shows in the term, the index or the version.
+   */
   private static boolean goesOn(Origin before, Origin now) {
     return now.clusterId() == before.clusterId()
         && now.term() == before.term()
@@ -63,9 +67,9 @@ final class RollbackCheck {
   }
 
   /**
-   * Whether the member has the history from which the backup was taken. The revision does not tell:
-   * after a return to older data the same revisions are used again. Hashing takes time, so the last
-   * result is cached while it is valid.
+   * Whether the member has the history from which the backup was taken. The revision does not show
+   * this, because the same revisions are used again after a return to older data. Hashing takes
+   * time, so the last result is cached while it is valid.
    */
   OwnMember.Lineage keys(Entry backup, Origin now) {
     if (backup.origin().revision() != now.revision()) {

@@ -21,34 +21,44 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Keeps a backup from holding up its member. While etcd sends a snapshot, it cannot reuse the pages
- * that it frees, and a defragmentation or a growing map waits with all locks.
+ * Keeps a backup from blocking its member. While etcd sends a snapshot, it cannot reuse the pages
+ * that it frees, and a defragmentation or a growth of the memory map waits while holding all locks.
  *
- * <p>When the member has waited for the store for a moment, the rest is spooled to a file. Without
- * space for that, the backup goes on at the pace of the store for as long as it does no harm,
- * because a cluster with a small disk and a slow line needs backups too. Spooled or not, a snapshot
- * is aborted when the database has grown during it by half of the space that the quota had left.
+ * <p>Once the member has waited briefly for the store, the rest is spooled to a file. If there is
+ * no space for that, the backup continues at the pace of the store for as long as it does no harm,
+ * because a cluster with a small disk and a slow link needs backups too. Spooled or not, a snapshot
+ * is aborted if the database grows during it by half of the space that the quota had left.
  */
 public final class SnapshotGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotGuard.class);
 
   /**
-   * The pause between two looks. Times are counted in looks, so a suspended process blames nobody.
+   * The pause between two checks. Durations are counted in checks, so that a suspension of this
+   * process is not mistaken for a stall.
    */
   static final Duration LOOK = Duration.ofMillis(250);
 
   /**
-   * The member may wait so long in all. Most backups are over by then, and never touch the disk.
+   * How long the member may wait in total before spooling starts. Most backups finish by then, and
+   * never touch the disk.
    */
   private static final Duration GRACE = Duration.ofSeconds(2);
 
-  /** Stores take several megabytes at a time, for which a slow line needs a while. */
+  /**
+   * How long the transfer may stall. Stores accept several megabytes at a time, which takes a while
+   * on a slow link.
+   */
   private static final Duration STALL = Duration.ofSeconds(30);
 
-  /** A member that tells no status for so long is asked again, over the snapshot's connection. */
+  /**
+   * A member that reports no status for this long is asked again, over the snapshot's connection.
+   */
   private static final Duration SUSPECT = Duration.ofSeconds(2);
 
-  /** If that takes so long, its database is locked. A member that is only busy is quicker. */
+  /**
+   * If the second status request takes this long, the member's database is locked. A member that is
+   * only busy answers sooner.
+   */
   private static final Duration BLOCKED = Duration.ofSeconds(4);
 
   private static final long MIN_GROWTH = 64 << 20;
@@ -128,8 +138,8 @@ public final class SnapshotGuard {
   }
 
   /**
-   * Spools the rest when that is due and fits, and frees the space if etcd needs it. Returns
-   * whether to go on.
+   * Spools the rest when that is due and there is space, and frees the space if etcd needs it.
+   * Returns whether to continue.
    */
   boolean tendSpool() {
     if (snapshot.isSpooled()) {
@@ -204,7 +214,10 @@ public final class SnapshotGuard {
     }
   }
 
-  /** Under NOSPACE the database takes no more keys, and the backup may precede its repair. */
+  /**
+   * Whether the database has grown by half of its remaining quota. False under NOSPACE, because the
+   * database then accepts no more keys, and the backup may precede its repair.
+   */
   private boolean fillsQuota(MemberStatus member) {
     long before = snapshot.bytes().orElseThrow() - HASH_BYTES;
     long left = member.dbQuota() - before;
@@ -227,7 +240,10 @@ public final class SnapshotGuard {
     giveWay("etcd", harm);
   }
 
-  /** The backup's own thread may hang in the store, and tells of it only later. */
+  /**
+   * Aborts the snapshot and logs why, because the backup's own thread may hang in the store and
+   * report it only later.
+   */
   private void giveWay(String subject, String harm) {
     String reason = "the backup was aborted to protect etcd, because " + harm;
     snapshot.abort(subject, reason);

@@ -17,7 +17,10 @@ import java.util.function.LongSupplier;
 final class Spool implements AutoCloseable {
   private static final int BLOCK = 256 << 10;
 
-  /** Others write to the disk too, so its space is checked after so many bytes. */
+  /**
+   * The free space is checked again after this many bytes, because other processes write to the
+   * disk too.
+   */
   private static final int CHECK = 32 * BLOCK;
 
   private final FileChannel file;

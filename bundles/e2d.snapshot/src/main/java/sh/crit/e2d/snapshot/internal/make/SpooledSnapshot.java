@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * A snapshot with one reader, from which other threads can release the member: they spool the rest,
- * or abort it. Until then the bytes pass straight through.
+ * A snapshot with one reader. Other threads can release the member by spooling the rest of the
+ * snapshot, or by aborting it. Until then the bytes pass straight through.
  */
 final class SpooledSnapshot implements EtcdContent.Snapshot {
   private static final Logger LOG = LoggerFactory.getLogger(SpooledSnapshot.class);
@@ -98,7 +98,7 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     } catch (UnusableObjectException | InterruptedIOException | ClosedByInterruptException e) {
       throw e;
     } catch (IOException e) {
-      // Any other exception would be taken for a failure of the store.
+      // Any other exception type would be mistaken for a failure of the store.
       abort("etcd's snapshot was aborted: " + Failures.firstLine(e));
       throw new UnusableObjectException(failure.get());
     } finally {
@@ -124,7 +124,7 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     }
   }
 
-  /** Returns how many bytes it takes of the disk. */
+  /** Returns how many bytes of disk space the spool uses. */
   long held() {
     return released || spool == null ? 0 : spool.size();
   }
@@ -134,8 +134,8 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
   }
 
   /**
-   * Copies the rest into a file, as fast as the member sends it. If no file can be made, the bytes
-   * go on passing through.
+   * Copies the rest into a file, as fast as the member sends it. If no file can be created, the
+   * bytes continue to pass straight through.
    */
   void spool(Path directory, LongSupplier spare) {
     try {

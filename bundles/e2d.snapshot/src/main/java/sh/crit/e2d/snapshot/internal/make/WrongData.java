@@ -12,8 +12,9 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Notices that a backup which the other members have contradicted was restored, or would be. Both
- * facts are stored, so every node knows them, also after a restart.
+ * Detects that a backup which the other members have contradicted was restored, or would be chosen
+ * by a restore. The contradiction and the restore are both stored, so every node knows of them,
+ * even after a restart.
  */
 public final class WrongData {
   private static final Logger LOG = LoggerFactory.getLogger(WrongData.class);

@@ -8,24 +8,24 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
 /**
- * Reads the version of the member's users and roles from its file, which is a moment behind what
- * clients were told. A companion asks the cluster first. Safe for several threads.
+ * Reads the version of the member's users and roles from its database file, which lags slightly
+ * behind what clients have seen. A companion asks the cluster first. Safe for several threads.
  *
- * <p>That question changes no data, but adds about 12 entries a minute to etcd's log. With etcd
- * 3.4, and in the last seconds before the cluster is lost, only the file in companion.etcdDataDir
- * tells of a change.
+ * <p>That request changes no data, but adds about 12 entries a minute to etcd's log. With etcd 3.4,
+ * and in the last seconds before the cluster is lost, only the file in companion.etcdDataDir shows
+ * a change.
  */
 public record MemberUsers(OwnMember member, Path database) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberUsers.class);
 
-  /** Returns the version that the file has now; 0 if it does not tell. */
+  /** Returns the auth version that the file currently has; 0 if it cannot be read. */
   public long version() {
     return member.readAuthVersion(database);
   }
 
   /**
-   * Returns a version that includes all changes up to a revision and an index of the log; 0 if the
-   * file does not tell in time.
+   * Returns an auth version that includes all changes up to a revision and a log index; 0 if the
+   * file does not provide it in time.
    */
   public long versionAfter(long revision, long index) {
     try {
@@ -36,14 +36,14 @@ public record MemberUsers(OwnMember member, Path database) {
     }
   }
 
-  /** Adds the version that the member has with that state. */
+  /** Adds the member's auth version to the given state. */
   public Origin addTo(Origin state) {
     long told = member.askAuthVersion(member.url(), 0);
     long version = told != 0 ? told : versionAfter(state.revision(), state.index());
     return version == 0 ? state : state.withAuth(version);
   }
 
-  /** Returns the member's state with its version; empty while its etcd does not answer. */
+  /** Returns the member's state with its auth version; empty while its etcd does not answer. */
   public Optional<Origin> running() {
     try {
       return Optional.of(member.origin().withAuth(member.authVersion(database)));

@@ -68,12 +68,12 @@ public class OwnMember {
     return node.get();
   }
 
-  /** Whether its data may be gone when it stops, without any node storing that first. */
+  /** Whether the member's data may be gone when it stops, before any node has stored that data. */
   public boolean mayVanish() {
     return false;
   }
 
-  /** Whether this is the directory of its log. */
+  /** Whether the member's log is in this directory. */
   public boolean hasLogAt(Path directory) {
     return true;
   }
@@ -82,7 +82,7 @@ public class OwnMember {
   public enum Lineage {
     SAME,
     OTHER,
-    /** The member has compacted too much to tell, or is too large to be hashed. */
+    /** The member has compacted too much to be compared, or is too large to be hashed. */
     UNKNOWN
   }
 
@@ -154,17 +154,18 @@ public class OwnMember {
         DivergedSource.UNKNOWN);
   }
 
-  /** Returns the version of its users and roles; 0 if that cannot be told now. */
+  /** Returns the version of the member's users and roles; 0 if it is currently unknown. */
   public long authVersion(Path database) {
     long told = askAuthVersion(url.get(), 0);
     return told != 0 ? told : readAuthVersion(database);
   }
 
   /**
-   * Asks a companion's cluster for that version, because the companion may have no file, or that of
-   * a member which is down. Returns 0 without an answer, and on a node that runs its member.
+   * Asks a companion's cluster for the auth version, because the companion may have no database
+   * file, or only that of a member which is down. Returns 0 if there is no answer, and on a node
+   * that runs its own member.
    *
-   * @param admitted a version with which etcd has let this node in; 0 for none
+   * @param admitted an auth version under which etcd has accepted this node's requests; 0 for none
    */
   public long askAuthVersion(String source, long admitted) {
     return 0;
@@ -179,7 +180,7 @@ public class OwnMember {
     }
   }
 
-  /** Makes it apply all committed entries; returns false without a quorum. */
+  /** Makes the member apply all committed entries; returns false without a quorum. */
   public boolean catchUp() {
     try {
       askQuorum();
@@ -217,8 +218,8 @@ public class OwnMember {
   }
 
   /**
-   * Returns the number and hash of its keys at a revision, which restore tests compare. A backup is
-   * useful without them, and that of a large database has none.
+   * Returns the number and hash of the member's keys at a revision, which restore tests compare. A
+   * backup is useful without them, and they are omitted for a large database.
    */
   public Optional<EtcdContent.Proof> proof(long revision) {
     try {
@@ -251,7 +252,7 @@ public class OwnMember {
     }
   }
 
-  /** etcd hashes what a compaction has left, and that differs between versions. */
+  /** etcd hashes only what a compaction has left, which differs between etcd versions. */
   private static Lineage compare(Entry backup, EtcdContent.Proof here, String etcdVersion) {
     EtcdContent.Proof there = backup.proof().orElseThrow();
     if (there.revision() != here.revision()) {
@@ -270,7 +271,8 @@ public class OwnMember {
   }
 
   /**
-   * Opens a snapshot that includes a state, which a companion may have heard from another member.
+   * Opens a snapshot that includes the given state. A companion may have read that state from
+   * another member.
    */
   public EtcdContent.Snapshot snapshot(String source, Origin state) throws E2dException {
     return content.snapshot(source, SILENCE);

@@ -25,7 +25,7 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
  * The marker of a restored cluster.
  *
  * @param backup the ID of the restored backup or state
- * @param instead the cluster that was replaced by the operator's operation, in hexadecimal digits;
+ * @param instead the cluster that was replaced by the operator's command, in hexadecimal digits;
  *     may be null
  * @param time when the restore was decided, ISO 8601 in UTC; null in a marker of a build before
  *     1.0.0
@@ -53,7 +53,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
     }
   }
 
-  /** Whether the restored backup is of the history in this store. */
+  /** Whether the restored backup belongs to the history in this store. */
   public boolean isFrom(Listing listing) {
     return listing.entries().stream()
         .filter(e -> !e.origin().timeline().diverged())
@@ -66,16 +66,16 @@ public record RestoreMarker(String backup, String instead, String time, String c
   }
 
   /**
-   * Returns the marker of this node's cluster; empty if that was not restored. The one beside the
-   * data comes first: clients are served before the key is written, and until then the key is
-   * missing, or tells of an earlier restore.
+   * Returns the marker of this node's cluster; empty if the cluster was not restored. The marker
+   * file next to the data takes precedence over the key: clients are served before the key is
+   * written, and until then the key is missing or describes an earlier restore.
    */
   public static Optional<RestoreMarker> of(NodeFiles files, OwnMember member) throws E2dException {
     Optional<RestoreMarker> own = beside(files);
     return own.isPresent() ? own : member.marker();
   }
 
-  /** The same for a member that cannot be asked. */
+  /** Returns the marker from the files of a member that cannot be asked. */
   public static Optional<RestoreMarker> of(NodeFiles files, DatabaseRecords records)
       throws E2dException {
     AtomicReference<Optional<RestoreMarker>> found = new AtomicReference<>(beside(files));

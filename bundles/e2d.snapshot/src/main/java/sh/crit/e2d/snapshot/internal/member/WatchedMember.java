@@ -12,11 +12,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
-/** The member that a companion reads now. Somebody else runs it, perhaps on another machine. */
+/**
+ * The member that a companion currently reads. It is not run by e2d, and may be on another machine.
+ */
 public final class WatchedMember extends OwnMember {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedMember.class);
 
-  /** Changes wait for this answer before they are stored. */
+  /** The timeout for reading the auth version. Changes are not stored until the answer arrives. */
   private static final Duration USERS_DEADLINE = Duration.ofSeconds(3);
 
   public WatchedMember(
@@ -40,7 +42,8 @@ public final class WatchedMember extends OwnMember {
       return source.isEmpty() ? 0 : content().askAuthVersion(source, USERS_DEADLINE);
     } catch (E2dException e) {
       LOG.debug("{} does not tell of its users and roles", source, e);
-      // A refusal proves at least the next version that has authentication enabled, which is even.
+      // A refusal shows that the version is at least the next even one, since even versions have
+      // authentication enabled.
       boolean changed = admitted != 0 && e.code() == ErrorCode.PRECONDITION_FAILED;
       return changed ? admitted + 2 - admitted % 2 : 0;
     }

@@ -50,9 +50,9 @@ import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.storage.StorageProvider;
 
 /**
- * Registers the services for backups. A change of the configuration recreates everything; storage
- * plugins come and go. e2d's services are optional, because it uses the backups before its own
- * services exist.
+ * Registers the services for backups. A change of the configuration recreates everything, whereas
+ * storage plugins may be added and removed at any time. The references to core's services are
+ * optional, because core uses the backups before its own services exist.
  */
 @Component(
     configurationPid = "sh.crit.e2d.snapshot",
@@ -183,7 +183,10 @@ public final class SnapshotComponent {
     peers.leave(gone);
   }
 
-  /** Called after {@link #addStorage}, so that nobody misses a storage plugin that is present. */
+  /**
+   * Called after {@link #addStorage}, so that users of the services see every storage plugin that
+   * is present.
+   */
   @Activate
   void register() {
     services =
@@ -205,7 +208,11 @@ public final class SnapshotComponent {
     node.close();
   }
 
-  /** A busy node's reading of the cluster may time out for minutes while its etcd leads. */
+  /**
+   * Whether this node's member is the leader. If the node's status has no leader, asks the member
+   * directly, because a busy node's reading of the cluster may time out for minutes while its etcd
+   * leads.
+   */
   private boolean leads() {
     return status()
         .filter(
@@ -217,7 +224,10 @@ public final class SnapshotComponent {
         .isPresent();
   }
 
-  /** A leader that loses its quorum steps down within an election timeout. */
+  /**
+   * Whether the member reports itself as the leader. A leader that loses its quorum steps down
+   * within an election timeout.
+   */
   private boolean reportsThatItLeads(String clientUrl) {
     try {
       EtcdCluster.MemberStatus member = cluster.status(clientUrl, DEADLINE);
@@ -242,7 +252,10 @@ public final class SnapshotComponent {
     return status().map(NodeStatusView::clientUrl).orElse("");
   }
 
-  /** The full status waits for every member, and each turn of the recorder asks several times. */
+  /**
+   * Returns the local status, because the full status waits for every member, and each turn of the
+   * recorder asks several times.
+   */
   private Optional<NodeStatusView> status() {
     return nodeService().map(NodeService::localStatus);
   }

@@ -54,7 +54,7 @@ public final class SnapshotFilesComponent implements SnapshotFiles {
     } catch (IOException e) {
       throw unreadable(file, e);
     } catch (E2dException e) {
-      // The remedies are those for a store.
+      // Replace the advice in the message, which is meant for a store and not for a file.
       String why =
           Failures.isAboutKey(e)
               ? name + " is an encrypted backup; e2d snapshot export writes one that can be read"

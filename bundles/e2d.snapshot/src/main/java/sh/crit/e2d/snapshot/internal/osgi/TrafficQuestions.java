@@ -14,7 +14,9 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 
-/** Exchanges the traffic of the store with the other nodes. Safe for several threads. */
+/**
+ * Exchanges the statistics of the store's traffic with the other nodes. Safe for several threads.
+ */
 final class TrafficQuestions {
   private static final String TOPIC = "store-traffic";
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -35,7 +37,7 @@ final class TrafficQuestions {
     return served.keySet().stream().findAny();
   }
 
-  /** Returns the answers by the names of the nodes; an empty one for a member that gives none. */
+  /** Returns the answers by node name. The answer is empty for a member that does not reply. */
   Map<String, String> ask(List<PeerSighting> sightings, Optional<NodeStatusView> status) {
     // The members of a companion's cluster have no nodes to ask.
     List<MemberView> members =

@@ -19,10 +19,11 @@ import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Brings the cluster's relation to the history up to date before a backup, and tells where that
- * goes. Safe for several threads.
+ * Updates the cluster's relation to the history before a backup, and decides where the backup goes.
+ * Safe for several threads.
  *
- * @param hasCore whether core tells on which machines the cluster runs, which has to be awaited
+ * @param hasCore whether core reports on which machines the cluster runs, in which case that report
+ *     is awaited
  */
 public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupPlacement.class);
@@ -34,7 +35,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     CONTINUES,
     /** To a new timeline, which restores use as soon as the backup is verified. */
     BEGINS,
-    /** Beside the history that restores use. */
+    /** To a diverged timeline, separate from the history that restores use. */
     DIVERGED
   }
 
@@ -43,7 +44,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Tells where a backup of this state goes, and waits for an owner that has to be asked.
+   * Decides where a backup of this state goes. If the owner has to be asked, waits for its answer.
    *
    * @param ordered whether the operator wants restores to use this cluster
    */
@@ -83,7 +84,10 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     }
   }
 
-  /** Reads the record again. A cluster that has settled its identity does not depend on that. */
+  /**
+   * Reads the owner's record again. A cluster whose identity is settled continues even if that
+   * fails.
+   */
   private void confirm(Catalog catalog, Listing listing, Origin now, Marker marker)
       throws E2dException {
     try {
@@ -109,7 +113,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     return verdict;
   }
 
-  /** Returns false instead if the time is over. */
+  /** Pauses and returns true, or returns false without pausing if the deadline has passed. */
   private boolean pauseBefore(Duration end) throws E2dException {
     if (timing.elapsed().compareTo(end) >= 0) {
       return false;
@@ -122,7 +126,10 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     }
   }
 
-  /** A member without a quorum does not show that a previous owner is back. */
+  /**
+   * Returns this node as a claimant. A member without a quorum keeps its role, because it does not
+   * prove that a previous owner is back.
+   */
   private Claimant claimant(Listing listing, Origin now, boolean ordered) {
     Optional<Claimant> node = owner.node();
     Optional<Claimant> told = node.filter(c -> c.party().isSame(now.party()));
@@ -138,7 +145,10 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
                 told.map(Claimant::past).orElse(Claimant.Past.NONE)));
   }
 
-  /** Takes a turn if the relation is unknown, and returns whether it is known then. */
+  /**
+   * Takes a turn of the ownership protocol if the relation to the history is unknown. Returns
+   * whether it is known afterwards.
+   */
   public boolean identify() throws E2dException {
     Optional<Claimant> node = owner.node();
     if (history().isUnknown() && node.isPresent()) {
@@ -147,7 +157,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     return !history().isUnknown();
   }
 
-  /** Brings the record and the status up to date when a backup has begun a timeline. */
+  /** Updates the owner's record and the status after a backup has begun a timeline. */
   public void begun(Catalog catalog, Origin stored, Marker marker) {
     try {
       Listing listing = catalog.listing();

@@ -23,7 +23,7 @@ import sh.crit.e2d.spi.storage.ObjectLink;
 final class BookmarkFile {
   private static final Logger LOG = LoggerFactory.getLogger(BookmarkFile.class);
 
-  /** A link expires with the credentials that have signed it. */
+  /** How often the link is renewed, because it expires with the credentials that signed it. */
   private static final Duration RENEWAL = Duration.ofMinutes(5);
 
   private final Path file;
@@ -32,14 +32,14 @@ final class BookmarkFile {
   private Optional<Duration> linked = Optional.empty();
   private Optional<OwnerBookmark> saved = Optional.empty();
 
-  /** Deletes the last bookmark, which may be that of another store. */
+  /** Deletes the last bookmark, which may belong to another store. */
   BookmarkFile(Path file, Timing timing) {
     this.file = file;
     this.timing = timing;
     delete();
   }
 
-  /** Takes the result of a turn. */
+  /** Updates the bookmark with the result of a turn. */
   void update(Catalog catalog, Claimant me, Verdict verdict, Optional<OwnerObject.Stored> read) {
     if (verdict != Verdict.OWNER) {
       delete();
@@ -52,7 +52,7 @@ final class BookmarkFile {
     } catch (E2dException | IOException e) {
       LOG.debug("{} cannot be saved", file, e);
     } catch (RuntimeException e) {
-      // A plugin's message may contain the link.
+      // Log only the exception's class, because a plugin's message may contain the signed link.
       LOG.debug("{} cannot be saved: {}", file, e.getClass().getName());
     }
   }

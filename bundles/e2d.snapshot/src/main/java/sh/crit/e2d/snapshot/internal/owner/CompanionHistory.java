@@ -26,13 +26,17 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 
 /**
- * Tells whether a companion's etcd continues the history that restores use. Its ID does not,
- * because etcd derives that from the addresses of the initial members. A cluster that has gone back
- * soon reaches its previous revision again, so the answer is kept in a file. One thread at a time.
+ * Determines whether a companion's etcd continues the history that restores use. The cluster ID
+ * does not show this, because etcd derives it from the addresses of the initial members. A cluster
+ * that was rolled back soon reaches its previous revision again, so the result is saved in a file.
+ * One thread at a time.
  */
 public final class CompanionHistory implements HistoryWitness {
 
-  /** More revisions than a cluster makes between the readings of its index and its revision. */
+  /**
+   * A margin larger than the number of revisions that a cluster makes between the readings of its
+   * index and its revision.
+   */
   static final long UNLOGGED = 500_000;
 
   private final Path file;
@@ -45,15 +49,18 @@ public final class CompanionHistory implements HistoryWitness {
   private OwnMember.Lineage compared = OwnMember.Lineage.UNKNOWN;
 
   /**
-   * The content of the file. A timeline is named with its cluster.
+   * The content of the file. A timeline is identified by its cluster ID and number.
    *
-   * @param cluster the ID that etcd had last
-   * @param continued the last timeline that it has continued
-   * @param left the timeline of its own ID that it does not continue; or empty
-   * @param leftAt its last revision since, until it reached that of the timeline
-   * @param leftTerm its term at that revision; stored, but not used
-   * @param members those with which it has continued, without those that it had when it left
-   * @param leftHead the last backup of that timeline then; null if there is none, or from 1.0.0
+   * @param cluster the last cluster ID that etcd had
+   * @param continued the last timeline that etcd has continued
+   * @param left the timeline with its own ID that etcd does not continue; or empty
+   * @param leftAt etcd's last revision since it left that timeline, updated until it reaches the
+   *     timeline's revision
+   * @param leftTerm etcd's term at that revision; stored, but not used
+   * @param members the members with which etcd continued the history, except those that it had when
+   *     it left
+   * @param leftHead the last backup of that timeline at the time; null if there is none, or in a
+   *     file from 1.0.0
    */
   private record Known(
       String cluster,
@@ -123,8 +130,8 @@ public final class CompanionHistory implements HistoryWitness {
     } else if (decided instanceof HistoryRelation.Diverged) {
       note(head.get(), seen);
     } else if (!(decided instanceof HistoryRelation.Unknown)) {
-      // A wiped initial member may be read for a moment before the changes show that it has gone
-      // back.
+      // Keep the known members, because a wiped initial member may be read briefly before the
+      // changes show that it was rolled back.
       Set<Long> now = members();
       Set<Long> members = known().members().containsAll(now) ? known().members() : now;
       saved.set(new Known(id, timeline(head.get()), "", 0, 0, members, null));
@@ -133,7 +140,7 @@ public final class CompanionHistory implements HistoryWitness {
         .leaving(decided instanceof HistoryRelation.Diverged ? listing.timeline() : 0);
   }
 
-  /** A diverged backup may be of a rehearsal, so it is only the occasion to compare the data. */
+  /** A diverged backup may come from a rehearsal, so it only triggers a comparison of the data. */
   @Override
   public boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException {
     Optional<String> occasion = listing.divergedHead().map(e -> e.id() + "/" + cluster.term());
@@ -168,7 +175,10 @@ public final class CompanionHistory implements HistoryWitness {
     return "e2d snapshot export " + state + " --file FILE";
   }
 
-  /** A new or emptied store numbers its timelines from the beginning. */
+  /**
+   * Whether the saved state refers to another store. A new or emptied store numbers its timelines
+   * from the beginning.
+   */
   private boolean isOfAnotherStore(Listing listing) {
     String head = known().leftHead();
     return head != null
@@ -223,13 +233,19 @@ public final class CompanionHistory implements HistoryWitness {
         .orElse(Set.of());
   }
 
-  /** Only the data proves that the right disk is back, because clients raise any revision. */
+  /**
+   * Whether the member has the stored data. Only the data proves that the right disk is back,
+   * because client writes can reach any revision.
+   */
   private boolean hasStoredData(Listing listing, Entry head) throws E2dException {
     return compared == OwnMember.Lineage.SAME
         || probe.compare(listing, head) == OwnMember.Lineage.SAME;
   }
 
-  /** A restore begins a new log, and each revision takes an entry of the log. */
+  /**
+   * Whether a state can be a continuation of an earlier one. A restore starts a new raft log, and
+   * each revision needs a log entry.
+   */
   static boolean goesOn(Origin last, Origin now) {
     long revisions = now.revision() - last.revision();
     long entries = now.index() - last.index();
@@ -239,7 +255,10 @@ public final class CompanionHistory implements HistoryWitness {
         && revisions <= entries + UNLOGGED;
   }
 
-  /** A hash holds up etcd's writes, and other data comes only with another term or member. */
+  /**
+   * Compares the member with the head, and caches the result. A hash delays etcd's writes, and
+   * different data can only appear with another term or member.
+   */
   private OwnMember.Lineage lineage(Entry head, Origin now) throws E2dException {
     List<Object> at =
         List.of(timeline(head), now.term(), now.etcdVersion(), member.endpoint(), known().left());
@@ -254,7 +273,7 @@ public final class CompanionHistory implements HistoryWitness {
     return member.members().stream().map(Member::id).collect(Collectors.toSet());
   }
 
-  /** A command reads the file for itself, because it runs on another thread. */
+  /** Reads the file into a new instance, because a command runs on another thread. */
   @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
     return new CompanionHistory(file, probe).findStranger(listing, running);
@@ -273,7 +292,7 @@ public final class CompanionHistory implements HistoryWitness {
       return own ? Optional.empty() : Optional.of(HexId.format(running.get().clusterId()));
     }
     if (known().cluster().isEmpty()) {
-      // Any cluster that has been backed up beside the owner may be the one that is meant.
+      // Any cluster with diverged backups in this store may be the one that the operator means.
       return listing.entries().stream()
           .filter(any -> Files.exists(file))
           .filter(e ->
@@ -289,7 +308,7 @@ public final class CompanionHistory implements HistoryWitness {
                 || hasDivergedFrom(head.get()));
   }
 
-  /** Whether a command stands for a configuration with which no companion has run here. */
+  /** Whether a command uses a configuration with which no companion has run on this machine. */
   @Override
   public boolean isUnidentified() {
     return known().cluster().isEmpty() && Files.exists(file);

@@ -14,7 +14,8 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Takes a companion's turns. It has no data itself, so it answers only for an etcd with a leader.
+ * Runs the ownership protocol for a companion. A companion has no data itself, so it answers only
+ * for an etcd that has a leader.
  */
 public final class CompanionRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompanionRounds.class);

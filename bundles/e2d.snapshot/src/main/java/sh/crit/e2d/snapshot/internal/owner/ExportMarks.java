@@ -19,8 +19,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The revisions with which the exports of a store begin. e2d does not take part in their restore,
- * so only the revision tells that a cluster comes from one.
+ * The revisions at which the exports of a store begin. e2d does not take part in restoring an
+ * export, so only the revision shows that a cluster came from one.
  */
 public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   private static final Logger LOG = LoggerFactory.getLogger(ExportMarks.class);
@@ -50,9 +50,9 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   }
 
   /**
-   * Notes an export, and returns what the operator has to do if that fails.
+   * Records an export, and returns what the operator has to do if that fails.
    *
-   * @param base its backup. Those that are kept apart give no cluster a right to the store
+   * @param base the exported backup. A diverged backup gives no cluster a right to the store
    */
   public Optional<String> add(Entry base, long revision) {
     try {

@@ -15,7 +15,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
-/** Keeps an export that names no backup from taking another cluster's data. Any thread. */
+/** Prevents an export that specifies no backup from taking another cluster's data. Any thread. */
 public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {
   /** Refuses if the history that restores use is not that of this node's cluster, and never was. */
   public void requireOwn(Catalog catalog, Listing listing, Optional<Origin> running)
@@ -52,7 +52,7 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
                 points.lastState(catalog, listing, head)));
   }
 
-  /** Tells what an export has passed over, and what could not be checked. */
+  /** Returns notes on what an export has skipped, and on what could not be checked. */
   public List<String> notes(Listing listing, Entry base, boolean named) {
     List<String> notes = new ArrayList<>();
     if (base.origin().timeline().diverged()) {
@@ -72,7 +72,8 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
   }
 
   /**
-   * Whether the highest timeline may have been begun by a build before 1.0.0, which asked nobody.
+   * Whether the highest timeline may have been started by a build before 1.0.0, which did not check
+   * who owns the store.
    */
   public boolean isUnclaimed(Catalog catalog, Listing listing) throws E2dException {
     Optional<OwnerRecord> stored = new OwnerObject(chunks).read(catalog);

@@ -15,11 +15,12 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Takes core's turns while the backups are listed for the first time, which reads the description
- * of each one. Meanwhile the owner's record alone is answered. Safe for several threads.
+ * Handles core's ownership turns during the first listing of the backups, which reads the
+ * description of each one. Until that finishes, turns are answered from the owner's record alone.
+ * Safe for several threads.
  */
 public final class FirstListing implements StoreOwnership {
-  /** A store that gives no answer for so long no longer holds up a start. */
+  /** After a store has not responded for this long, it stops delaying the node's start. */
   private static final Duration STALLED = Duration.ofSeconds(20);
 
   private final StoreOwner owner;
@@ -41,7 +42,8 @@ public final class FirstListing implements StoreOwnership {
     if (owner.hasListed() || me.role() == Claimant.Role.EMPTY || !owner.describe(me)) {
       return owner.turn(me);
     }
-    // This comes first, so that a store that is still booting does not count as a failed listing.
+    // Read the record first, so that a store that is still booting does not count as a failed
+    // listing.
     Optional<StoreStanding> own = owner.answer(me);
     if (running.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "the listing of the backups", this::list);
@@ -70,7 +72,8 @@ public final class FirstListing implements StoreOwnership {
   private void list() {
     try (Catalog catalog = watchdog.watch(watchdog::open)) {
       owner.saw(watchdog.watch(catalog::listing));
-      // The recorder waits for a whole turn, and core's next one may be seconds away.
+      // Take a full turn immediately, because the recorder waits for one, and core's next turn may
+      // be seconds away.
       owner.turn(owner.node().orElseThrow());
     } catch (E2dException e) {
       failure.set(e);

@@ -36,7 +36,7 @@ public final class HistoryTracker {
   private boolean claimed;
   private boolean reviewed;
 
-  /** The timeline of a rollback that the witness has not been told of yet; 0 for none. */
+  /** The timeline of a rollback that has not been passed to the witness yet; 0 for none. */
   private long reported;
 
   /**
@@ -81,7 +81,7 @@ public final class HistoryTracker {
     return new Viewpoint(clusterId, place.members(), isDiverged(), continues() || succeeds);
   }
 
-  /** Returns what a diverged backup says of this node. */
+  /** Returns the information about this node that a diverged backup records. */
   public synchronized DivergedSource source() {
     return place.address().isEmpty()
         ? DivergedSource.UNKNOWN
@@ -97,7 +97,9 @@ public final class HistoryTracker {
     }
   }
 
-  /** Reports a listing in which another node's backup may show a rollback. */
+  /**
+   * Checks a listing for a backup by another node that shows a rollback, and reports that rollback.
+   */
   public void reportListing(Listing listing, EtcdCluster.MemberStatus now) throws E2dException {
     Party cluster = Party.of(now.clusterId(), now.term(), "");
     // Before its first turn, a node does not know which backups are those of its members.
@@ -109,7 +111,10 @@ public final class HistoryTracker {
     }
   }
 
-  /** Reports that the members' data differs, so that one of them proves no rollback. */
+  /**
+   * Reports that the members' data differs, so that a single member's data does not prove a
+   * rollback.
+   */
   public void reportDamagedMember() {
     synchronized (this) {
       reported = 0;
@@ -139,14 +144,15 @@ public final class HistoryTracker {
   }
 
   /**
-   * Gathers new evidence, and returns the cluster as the record has to name it. One thread at a
-   * time.
+   * Gathers new evidence, and returns the cluster as it must appear in the owner's record. One
+   * thread at a time.
    */
   Party review(Listing listing, Party cluster) throws E2dException {
     long report;
     boolean savedClone = witness.isClone();
     synchronized (this) {
-      // A saved clone counts only once its own backups can be told from those of its original.
+      // A saved clone state applies only once the clone's backups can be distinguished from those
+      // of its original.
       identity = savedClone && !reviewed ? Identity.CLONE : identity;
       reviewed = true;
       report = reported;

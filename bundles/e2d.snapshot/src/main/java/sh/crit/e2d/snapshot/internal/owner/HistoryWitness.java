@@ -20,31 +20,34 @@ public interface HistoryWitness {
    */
   Set<Evidence> examine(Listing listing, Party cluster, boolean reported) throws E2dException;
 
-  /** Saves the decision, and returns the cluster as the owner's record has to name it. */
+  /** Saves the decision, and returns the cluster as it must appear in the owner's record. */
   Party remember(Listing listing, Party cluster, HistoryRelation decided) throws E2dException;
 
   /**
-   * Whether a diverged backup in the listing is that of this cluster after a rollback. Any thread.
+   * Whether a diverged backup in the listing was made by this cluster after a rollback. Any thread.
    */
   boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException;
 
   /** Forgets a rollback that may only be damage in one member. */
   void forgetRollback();
 
-  /** Whether this node has saved that its cluster is a clone. A companion cannot tell. */
+  /** Whether this node has saved that its cluster is a clone. A companion cannot detect that. */
   boolean isClone();
 
-  /** Adds from where a cluster was restored that has not made the head. */
+  /** Adds where a cluster was restored from, for a cluster that did not make the head backup. */
   Claimant withOrigin(Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker)
       throws E2dException;
 
   /** Whether a recovery or a restore has raised the revision between two states. */
   boolean hasJumped(Origin last, Origin now);
 
-  /** Returns this cluster's ID if the history is another one's. Any process may ask. */
+  /**
+   * Returns this cluster's ID if the history belongs to another cluster. May be called from any
+   * process.
+   */
   Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException;
 
-  /** Whether a command cannot tell for which cluster it runs. */
+  /** Whether a command cannot determine which cluster it runs for. */
   boolean isUnidentified();
 
   /** The command with which an operator returns to a state. */

@@ -35,7 +35,8 @@ public final class NodeHistory implements HistoryWitness {
    *
    * @param store a digest of the store's URL
    * @param head the backup after which a rollback was found; or empty
-   * @param member in which it was found. That member may only have been damaged
+   * @param member the member in which the rollback was found. That member may only have been
+   *     damaged
    */
   private record Divergence(String store, boolean cloned, String head, long member) {
     static final Divergence NONE = new Divergence("", false, "", 0);
@@ -77,7 +78,7 @@ public final class NodeHistory implements HistoryWitness {
     return listing
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
-        // Without a source, only the time tells whether the backup may be of this cluster.
+        // Without a source, only the time shows whether the backup may be of this cluster.
         .filter(e ->
             !e.origin().source().equals(DivergedSource.UNKNOWN)
                 || !e.time().isBefore(listing.head().orElseThrow().time()))
@@ -100,7 +101,7 @@ public final class NodeHistory implements HistoryWitness {
     return cluster;
   }
 
-  /** While etcd is down, the member counts as the same. */
+  /** Returns the member's ID. While etcd is down, the saved ID is assumed to be still valid. */
   private long memberId() {
     try {
       return member.status().memberId();
@@ -134,7 +135,10 @@ public final class NodeHistory implements HistoryWitness {
     return now.hasJumpedSince(last);
   }
 
-  /** Until its first backup, a restored cluster has only those of its predecessor. */
+  /**
+   * A restored cluster is no stranger, although until its first backup the store has only its
+   * predecessor's backups.
+   */
   @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
     Optional<Long> other =

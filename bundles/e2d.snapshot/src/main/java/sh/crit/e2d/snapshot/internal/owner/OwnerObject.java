@@ -19,8 +19,8 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The record of a store's owner as an object, which is downloaded only when it has changed. One
- * thread at a time.
+ * The stored object that holds the record of a store's owner. It is downloaded only when it has
+ * changed. One thread at a time.
  */
 public final class OwnerObject {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerObject.class);
@@ -42,7 +42,7 @@ public final class OwnerObject {
     return catalog.names().folder() + "owner.json";
   }
 
-  /** Empty if it is missing, damaged or not authentic. */
+  /** Returns the record; empty if it is missing, damaged or not authentic. */
   public Optional<OwnerRecord> read(Catalog catalog) throws E2dException {
     Optional<StoredObject> now = catalog.store().find(name(catalog));
     if (!now.equals(object) || record.isEmpty()) {
@@ -53,7 +53,7 @@ public final class OwnerObject {
     return record;
   }
 
-  /** Returns what was read last, unless it was replaced since. */
+  /** Returns the record that was read last, unless it has since been replaced. */
   Optional<Stored> last() {
     return record.map(read -> new Stored(read, content));
   }
@@ -71,13 +71,16 @@ public final class OwnerObject {
       }
       LOG.debug("the record of the store's owner cannot be opened", e);
     } catch (RuntimeException e) {
-      // Gson wraps what a record's constructor throws in no type of its own.
+      // Gson has no specific exception type for failures in a record's constructor.
       LOG.debug("the record of the store's owner is damaged", e);
     }
     return Optional.empty();
   }
 
-  /** Replaces what was read last. An owner that encrypts would ignore a question that is not. */
+  /**
+   * Replaces the record that was read last, and encrypts it if that one was encrypted. An owner
+   * that encrypts would ignore an unencrypted question.
+   */
   void write(Catalog catalog, OwnerRecord next) throws E2dException {
     record = Optional.empty();
     new SealedText(Gsons.COMPACT.toJson(next) + "\n", sealed)
@@ -88,7 +91,7 @@ public final class OwnerObject {
             object.map(Condition::unchanged).orElse(Condition.ABSENT));
   }
 
-  /** Tells whether another cluster has replaced this one. */
+  /** Returns whether another cluster has replaced this one. */
   public RestoreTrace trace(Catalog catalog, Listing listing, Party cluster) throws E2dException {
     Optional<OwnerRecord> stored = read(catalog);
     return listing

@@ -8,7 +8,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
-/** Tells the operator what it means that a cluster is not the undisputed owner of its store. */
+/** Builds the warnings for the operator when a cluster is not the undisputed owner of its store. */
 record OwnerProblems(String url, HistoryWitness witness, Points points) {
   private static final String TAKE_OVER =
       "; to replace the stored history with this cluster's data: e2d snapshot --replace-newer";
@@ -53,7 +53,7 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
                     .formatted(standing.rival(), clone));
   }
 
-  /** The URL comes last, because alerts cut long lines. */
+  /** Formats a warning. The URL comes last, because alerts truncate long lines. */
   private String line(String text) {
     return BackupProblems.OWNERSHIP + text + " (store " + url + ")";
   }

@@ -10,7 +10,10 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.Gsons;
 
-/** A record in a JSON file that outlasts a restart. A file that fails stops nothing. Any thread. */
+/**
+ * A record in a JSON file that survives a restart. A failure to read or write the file is only
+ * logged. Any thread.
+ */
 final class SavedRecord<T> {
   private static final Logger LOG = LoggerFactory.getLogger(SavedRecord.class);
 

@@ -12,8 +12,8 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * The record and the history of a store. A turn costs one request as long as the record stays as it
- * is, because the store is listed for the status anyway. One thread at a time.
+ * The owner's record and the history of a store. A turn costs one request as long as the record is
+ * unchanged, because it reuses the listings that are made for the status. One thread at a time.
  */
 final class StoreLedger {
   private final OwnerObject object;
@@ -28,7 +28,7 @@ final class StoreLedger {
     this.timing = timing;
   }
 
-  /** Takes a listing that was made for another purpose. Any thread. */
+  /** Caches a listing that was made for another purpose. Any thread. */
   void saw(Listing listing) {
     seen = Optional.of(new Seen(listing, timing.elapsed()));
   }
@@ -54,9 +54,10 @@ final class StoreLedger {
     }
 
     /**
-     * Reads the store, and returns a listing that fits its record.
+     * Reads the store, and returns a listing that is consistent with its record.
      *
-     * @param timed whether the protocol has to read the record again, to see how long that takes
+     * @param timed whether the protocol has to read the record again, to measure how long that
+     *     takes
      */
     Listing open(boolean timed) throws E2dException {
       record = object.read(catalog);
@@ -70,7 +71,8 @@ final class StoreLedger {
       Optional<Seen> recent =
           seen.filter(s ->
               claim.equals(listedFor) && timing.elapsed().minus(s.when()).compareTo(maxAge) < 0);
-      // The first backup of an emptied store may leave the record as it is.
+      // Do not reuse a listing without backups, because the first backup in an emptied store may
+      // leave the record unchanged.
       recent = recent.filter(s -> record.isEmpty() || s.listing().head().isPresent());
       Listing listing = recent.isPresent() ? recent.get().listing() : catalog.listing();
       if (recent.isEmpty()) {

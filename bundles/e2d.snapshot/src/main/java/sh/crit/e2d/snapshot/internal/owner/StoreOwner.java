@@ -36,7 +36,10 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 public final class StoreOwner implements StoreOwnership {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOwner.class);
 
-  /** The regular check of the backups lists the store more often. */
+  /**
+   * The maximum age of a reused listing. The regular check of the backups lists the store more
+   * often than this.
+   */
   private static final Duration LISTING = Duration.ofMinutes(6);
 
   private final KnownStore known;
@@ -60,7 +63,7 @@ public final class StoreOwner implements StoreOwnership {
   public interface Marker extends Failures.Attempt<Optional<RestoreMarker>> {}
 
   /**
-   * @param newTimeline is told when the cluster's backups may be in another timeline than before
+   * @param newTimeline called when the cluster's backups may be in another timeline than before
    */
   public StoreOwner(
       KnownStore known,
@@ -88,7 +91,7 @@ public final class StoreOwner implements StoreOwnership {
     return history;
   }
 
-  /** Takes a listing that was made for another purpose. */
+  /** Caches a listing that was made for another purpose. */
   public void saw(Listing listing) {
     ledger.saw(listing);
   }
@@ -101,7 +104,10 @@ public final class StoreOwner implements StoreOwnership {
     }
   }
 
-  /** Notes what core knows of this node, unless the turn is a command's. Returns whether it did. */
+  /**
+   * Records what core knows about this node, unless the turn comes from a command. Returns whether
+   * it was recorded.
+   */
   boolean describe(Claimant claimant) {
     boolean regular = claimant.intent() != Intent.PROBE && claimant.intent() != Intent.ORDER;
     if (regular) {
@@ -214,7 +220,10 @@ public final class StoreOwner implements StoreOwnership {
         : problems.of(last, me.party());
   }
 
-  /** A call that hangs on the store must not keep a backup from being interrupted. */
+  /**
+   * Runs work under the lock. Waiting is interruptible, so that a backup can be interrupted even
+   * while another call hangs on the store.
+   */
   private <T> T locked(Failures.Attempt<T> work) throws E2dException {
     try {
       lock.lockInterruptibly();

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import sh.crit.e2d.common.files.Sha256;
 
 /**
- * Hashes what is written to it on another thread. A backup needs the hashes of its database and
- * mostly of its object, which take most of the time on CPUs without SHA instructions.
+ * Hashes the bytes written to it, on another thread. A backup needs the hash of its database and
+ * usually that of its object, and these take most of the time on CPUs without SHA instructions.
  */
 final class BackgroundDigest extends BackgroundOutput {
   private final MessageDigest digest;

@@ -15,10 +15,12 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
  * thrown by a later call, at the latest by {@link #flush}.
  */
 class BackgroundOutput extends OutputStream {
-  /** Large, because each change of threads costs time. Short streams get by with less. */
+  /**
+   * Large, because each handover between threads costs time. Short streams use a smaller buffer.
+   */
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /** Its thread ends after a second without work, because nobody closes a digest. */
+  /** The thread exits after a second without work, because nobody closes a digest. */
   private final Executor thread =
       new ThreadPoolExecutor(
           0, 1, 1, SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("e2d-backup-stream"));
@@ -88,7 +90,8 @@ class BackgroundOutput extends OutputStream {
   }
 
   /**
-   * Drops what was not flushed. The other stream stays open, and nothing is written to it later.
+   * Discards unflushed bytes. The underlying stream stays open, and nothing is written to it
+   * afterwards.
    */
   @Override
   public void close() {

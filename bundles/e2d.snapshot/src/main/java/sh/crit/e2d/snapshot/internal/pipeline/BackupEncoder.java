@@ -64,7 +64,8 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
         FinishingOutputStream plain = Codecs.pack(form.innerPacking(), object, sealed, cores)) {
       DatabaseStream database = new DatabaseStream(rules(order), cipher.sha256(), plain);
       database.copy(in, watch, in, out);
-      // Before any trailer is written, because unproven data must not look complete.
+      // Verify the database before any trailer is written, because unverified data must not look
+      // complete.
       DbDigest proven = database.end();
       plain.finish();
       sealed.finish();
@@ -97,7 +98,7 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
     };
   }
 
-  /** The id of the key with which backups of this form are encrypted. */
+  /** Returns the ID of the key with which backups of this format are encrypted. */
   public Optional<String> keyId(BackupFormat form, Optional<Path> caKey) throws E2dException {
     return form.encrypted() ? Optional.of(cipher.keyId(caKey.orElseThrow())) : Optional.empty();
   }

@@ -9,7 +9,8 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
  * The format of a backup.
  *
  * @param family the programs that can read it
- * @param packing the compression; around encrypted data, which does not shrink, gzip only stores
+ * @param packing the compression; encrypted data does not shrink, so gzip wraps it without
+ *     compressing
  * @param padded whether the data is compressed and padded before it is encrypted
  */
 public record BackupFormat(

@@ -16,7 +16,7 @@ public final class CountedInput extends FilterInputStream {
     this.name = name;
   }
 
-  /** Gives the following bytes to a digest too. */
+  /** Also passes all subsequent bytes to a digest. */
   void copyTo(OutputStream digest) {
     copy = digest;
   }

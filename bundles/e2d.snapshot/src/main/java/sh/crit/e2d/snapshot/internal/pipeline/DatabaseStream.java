@@ -11,8 +11,9 @@ import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.FirstPage;
 
 /**
- * Passes a database on, and checks its first page, its size, and the hash that etcd appends. It
- * delays as many bytes as that hash has, since only the end shows whether there is one.
+ * Copies a database stream, and checks its first page, its size, and the hash that etcd appends. It
+ * holds back as many bytes as that hash has, because only the end of the stream shows whether there
+ * is one.
  */
 final class DatabaseStream {
   /** The size of etcd's pages is a multiple of this on every system. */
@@ -25,7 +26,7 @@ final class DatabaseStream {
   private final BackgroundDigest digest;
   private final FirstPage firstPage = new FirstPage();
 
-  /** Begins with the bytes that are held back. */
+  /** The buffer begins with the bytes that are held back. */
   private final byte[] buffer = new byte[DbDigest.HASH_BYTES + BUFFER_BYTES];
 
   private int holding;
@@ -97,7 +98,7 @@ final class DatabaseStream {
     }
   }
 
-  /** Checks the end; returns what was passed on. */
+  /** Checks the end of the stream, and returns the digest of the copied database. */
   DbDigest end() throws IOException {
     long total = passed + holding;
     if (total < FirstPage.BYTES) {
@@ -134,8 +135,8 @@ final class DatabaseStream {
   }
 
   /**
-   * Returns the SHA-256 of everything that was passed on, after the end, so that the stored object
-   * need not be hashed again.
+   * Returns the SHA-256 of all copied bytes, so that the stored object need not be hashed again.
+   * Call this after the end of the stream.
    */
   String passedOn() throws IOException {
     return digest.hex();

@@ -9,7 +9,7 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 public record DbDigest(long bytes, String sha256, boolean proven) {
   public static final int HASH_BYTES = 32;
 
-  /** The value before it is read, or if it is unreadable. */
+  /** The value for a database that has not been read, or is unreadable. */
   public static final DbDigest UNKNOWN = new DbDigest(0, "", false);
 
   /** Returns its size after a restore, including the hash if there was one. */

@@ -62,7 +62,7 @@ public final class Failures {
   }
 
   /**
-   * Returns a failure of a store, unless the exception has another reason.
+   * Reports an exception as a failure of the store, unless it has another cause.
    *
    * @param what follows the object's name, for example {@code cannot be read}
    */
@@ -83,7 +83,7 @@ public final class Failures {
             ErrorCode.STORAGE_UNUSABLE, "snapshot.store", object, what + ": " + firstLine(e), e));
   }
 
-  /** Throws the failure again, unless it is one of those that the caller handles. */
+  /** Rethrows the failure, unless it has one of the codes that the caller handles. */
   public static void rethrowUnless(E2dException e, ErrorCode... handled) throws E2dException {
     if (!List.of(handled).contains(e.code())) {
       throw e;
@@ -101,8 +101,8 @@ public final class Failures {
   }
 
   /**
-   * Whether the store has no space for more; disks and stores only tell that in words. A full disk
-   * of this machine, which a snapshot may need on its way, is reported as UNREACHABLE.
+   * Whether the store is full. Disks and stores report that only in the message text. A full local
+   * disk, which a snapshot may need for spooling, is reported as UNREACHABLE instead.
    */
   public static boolean isStoreFull(E2dException e) {
     return e.code() == ErrorCode.STORAGE_UNUSABLE
@@ -122,8 +122,8 @@ public final class Failures {
   }
 
   /**
-   * Reads, and repeats that after finding damage: bytes may have been altered in transit, and an
-   * intact backup must not be given up for that.
+   * Reads, and retries once after finding damage: bytes may have been altered in transit, and an
+   * intact backup must not be rejected for that.
    */
   public static <T> T rereadIfDamaged(Attempt<T> reading) throws E2dException {
     try {

@@ -40,7 +40,7 @@ final class ForeignFile {
   /**
    * Describes a file that is neither a database nor compressed or encrypted in a known way.
    *
-   * @param head its first bytes, some hundreds
+   * @param head its first few hundred bytes
    */
   static String describe(byte[] head) {
     if (head.length == 0) {

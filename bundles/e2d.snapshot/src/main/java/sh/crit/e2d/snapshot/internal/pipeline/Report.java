@@ -18,7 +18,7 @@ public record Report(
     Optional<SealFormat> seal,
     int sealVersion,
     Optional<String> keyId) {
-  /** The same object, from which another database was made. */
+  /** Returns a report on the same object, with another database that was made from it. */
   public Report with(DbDigest made) {
     return new Report(made, stored, compression, seal, sealVersion, keyId);
   }
@@ -34,7 +34,7 @@ public record Report(
     return sealVersion == SealFormat.PADDED_VERSION;
   }
 
-  /** Whether only a newer version of this program can decrypt it. */
+  /** Whether only a newer version of e2d can decrypt it. */
   public boolean isOfNewerVersion() {
     return seal.filter(format -> sealVersion > format.newestVersion()).isPresent();
   }

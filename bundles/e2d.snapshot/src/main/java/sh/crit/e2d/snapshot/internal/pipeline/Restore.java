@@ -25,11 +25,11 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 public record Restore(SnapshotCipher cipher) {
   private static final String OPERATION = "snapshot.read";
 
-  /** Ends the message about a backup that is damaged, truncated or empty. */
+  /** The suffix of the message about a backup that is damaged, truncated or empty. */
   public static final String REMEDY =
       "; store it again, or replace it from a running cluster: e2d snapshot";
 
-  /** Ends the message about a key that is wrong or missing. */
+  /** The suffix of the message about a key that is wrong or missing. */
   public static final String KEY_REMEDY = "; set caKey to the CA key of the cluster that wrote it";
 
   /** Enough to recognise other types of files too. */
@@ -42,8 +42,8 @@ public record Restore(SnapshotCipher cipher) {
    * @param caKey PEM file of the key; needed only for encrypted backups
    * @param databaseBytes the expected size of the database without the hash, if known
    * @param stored the expected size and hash of the object, if known
-   * @param quick for a restore: an expected hash of the object is reported without a check. So the
-   *     caller must compare the hash of the database instead
+   * @param quick whether the expected hash of the object is reported without being checked, as for
+   *     a restore. The caller must then compare the hash of the database instead
    */
   public record Order(
       String object,
@@ -58,12 +58,12 @@ public record Restore(SnapshotCipher cipher) {
 
   /**
    * Reads a backup. <b>The caller may use the output only after this has returned</b>, because the
-   * checksums of most formats come last. So the sink is a temporary file, or discards everything in
-   * a mere check.
+   * checksums of most formats come last. So the sink is a temporary file, or discards everything if
+   * the backup is only checked.
    *
    * @param stored the object; read to its end, and perhaps closed
-   * @param sink receives the database, with etcd's hash if there is one; written on several threads
-   *     in turn, flushed, never closed
+   * @param sink receives the database, with etcd's hash if there is one; written by several
+   *     threads, one at a time; flushed, never closed
    * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, WRONG_KEY, CANCELLED,
    *     BAD_CONFIGURATION if a key is needed but missing, STORAGE_UNUSABLE when store or sink fail
    */
@@ -174,8 +174,8 @@ public record Restore(SnapshotCipher cipher) {
   }
 
   /**
-   * Gives an error about the key the remedy for a command that needs no node. To the owner of
-   * Kubernetes, the cluster's CA is another one.
+   * Rewords an error about the key for a command that runs without a node, so that it points to
+   * --key. A Kubernetes operator would take "the cluster's CA" to mean a different CA.
    */
   public static E2dException askingForKeyFlag(E2dException e) {
     String remedy = "; set --key to the file that tls.caKey specified when the backup was taken";

@@ -3,12 +3,14 @@ package sh.crit.e2d.snapshot.internal.recording;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.node.CompanionView;
 
-/** Tells whether it is this node's job to make backups and record changes. Any thread. */
+/** Determines whether it is this node's job to make backups and record changes. Any thread. */
 public interface BackupDuty extends AutoCloseable {
-  /** May block for seconds. */
+  /** Whether this node has the job. May block for seconds. */
   boolean leads();
 
-  /** The same without waiting, given the status of the member. */
+  /**
+   * Whether this node has the job, decided without blocking from the given status of the member.
+   */
   default boolean leads(EtcdCluster.MemberStatus now) {
     return now.leaderId() == now.memberId();
   }

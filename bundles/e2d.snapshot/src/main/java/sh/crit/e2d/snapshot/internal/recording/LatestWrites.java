@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
- * The store is always a little behind the cluster. This closes the gap, or tells of it, for
+ * The store always lags slightly behind the cluster. This class closes the gap, or reports it, for
  * commands that take the newest state from the store. Safe for several threads.
  */
 public record LatestWrites(
@@ -30,17 +30,20 @@ public record LatestWrites(
   private static final Logger LOG = LoggerFactory.getLogger(LatestWrites.class);
   private static final String OPERATION = "snapshot.catchUp";
 
-  /** How long this node's recorder is waited for. */
+  /** How long to wait for this node's recorder. */
   private static final Duration RECORDER = Duration.ofSeconds(10);
 
-  /** A service manager gives a stop little time, and etcd needs most of it. */
+  /**
+   * The wait before a stop. A service manager allows little time for stopping, and etcd needs most
+   * of it.
+   */
   private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
 
   private OwnMember member() {
     return users.member();
   }
 
-  /** Has this node's recorder, if it records, store the changes that it holds back. */
+  /** Makes this node's recorder store its pending changes, if it is recording. */
   public void flush() throws E2dException {
     try {
       if (recorder.isPresent() && recorder.get().reach().stored() > 0 && member().catchUp()) {
@@ -52,7 +55,10 @@ public record LatestWrites(
     }
   }
 
-  /** Flushes in little time and without a quorum, since the other members may have stopped. */
+  /**
+   * Flushes with a short timeout and without requiring a quorum, since the other members may have
+   * stopped.
+   */
   public void flushBeforeStop() {
     Optional<RecorderReach> reach = recorder.map(Recorder::reach).filter(r -> r.stored() > 0);
     if (reach.isEmpty()) {
@@ -71,7 +77,7 @@ public record LatestWrites(
     }
   }
 
-  /** Flushes, and tells if the newest state in the store lacks writes of this cluster. */
+  /** Flushes, and reports if the newest state in the store lacks writes of this cluster. */
   public void tell(Consumer<String> progress) throws E2dException {
     Optional<MemberStatus> now = acknowledged();
     if (now.isPresent()) {
@@ -139,7 +145,10 @@ public record LatestWrites(
     }
   }
 
-  /** Changes of users are only in full backups. Without one, the copy says what it lacks. */
+  /**
+   * Takes a full backup if users have changed, because only full backups contain them. If that
+   * fails, reports what the copy lacks.
+   */
   private void renewUsers(Consumer<String> progress, Failures.Attempt<?> backup)
       throws E2dException {
     try (Catalog catalog = known.open()) {

@@ -11,15 +11,13 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 
-/**
- * Gives the recorder of leases its turns on the leader's node, and reports when they keep failing.
- */
+/** Runs the lease recorder's turns on the leader's node, and reports when they keep failing. */
 public final class LeaseRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRounds.class);
   private static final String NAME = "the recording of leases";
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** So many turns may fail, as they do while etcd restarts. */
+  /** How many turns may fail before a problem is reported. Turns fail while etcd restarts. */
   private static final int FAILURE_THRESHOLD = 6;
 
   private final LeaseRecorder recorder;
@@ -45,7 +43,7 @@ public final class LeaseRounds implements AutoCloseable {
     loop.repeatOn(timing::after, PAUSE, this::regularTurn, PAUSE);
   }
 
-  /** Has a record uploaded at once, beside the backup that begins. */
+  /** Uploads a lease record immediately, concurrently with the backup that is starting. */
   public void noteBackup() {
     recorder.want();
     if (started) {
@@ -59,7 +57,10 @@ public final class LeaseRounds implements AutoCloseable {
     return pause;
   }
 
-  /** An extra turn may find locks, which want turns sooner than the next regular one. */
+  /**
+   * Schedules an extra turn. It may find locks, which need further turns before the next regular
+   * one.
+   */
   private void extraTurnAfter(Duration delay) {
     Runnable work =
         () -> {

@@ -20,20 +20,20 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Chooses one of a cluster's companions to make the backups and record the changes. They share only
- * the store, because they must not write to etcd. One renews a {@link RecorderClaim}, and another
- * takes that over when it has stood still for a while. No clocks are compared.
+ * Elects one of a cluster's companions to make the backups and record the changes. Companions share
+ * only the store, because they must not write to etcd. One renews a {@link RecorderClaim}, and
+ * another takes it over when it has not been renewed for a while. No clocks are compared.
  *
- * <p>Two recorders at once only waste work, because each chunk of changes is written under a
- * condition. So a node records whenever it is in doubt, as when it cannot read the store. Nodes
- * with a folder of their own all record. The next recorder goes on where the store ends, long
- * before Kubernetes has etcd compact those changes.
+ * <p>Two concurrent recorders only waste work, because each chunk of changes is written
+ * conditionally. So a node records whenever it is in doubt, for example when it cannot read the
+ * store. Nodes that each have their own folder all record. The next recorder continues where the
+ * store ends, long before Kubernetes has etcd compact those changes.
  *
  * <p>Safe for several threads.
  *
- * <p>When the recorder is lost or cut off, another companion goes on within about 45 seconds.
- * Companions do not hear each other, so the recorder sends the alerts. The others repeat one that
- * lasts for 10 minutes, and all send it if none can record.
+ * <p>When the recorder is lost or cut off, another companion takes over within about 45 seconds.
+ * Companions do not communicate with each other, so the recorder sends the alerts. The others
+ * repeat an alert that lasts for 10 minutes, and all send it if none can record.
  */
 public final class RecorderElection implements BackupDuty {
 
@@ -53,7 +53,7 @@ public final class RecorderElection implements BackupDuty {
 
   private volatile String name = "";
 
-  /** The cluster whose member has answered last time; 0 for none. */
+  /** The ID of the cluster whose member answered the last request; 0 for none. */
   private volatile long cluster;
 
   private volatile String object = "";
@@ -61,13 +61,14 @@ public final class RecorderElection implements BackupDuty {
   private volatile Optional<Rival> rival = Optional.empty();
 
   /**
-   * Whether a claim with this name may be from before a crash, or from a write without an answer.
+   * Whether a claim with this node's name may be its own, from before a crash or from a write that
+   * got no response.
    */
   private volatile boolean unconfirmed;
 
   private record Claim(long cluster, StoredObject object) {}
 
-  /** Another node's claim, and since when it has been as it is. */
+  /** Another node's claim, and since when it has been unchanged. */
   private record Rival(String version, String node, Duration since) {}
 
   public RecorderElection(
@@ -112,8 +113,9 @@ public final class RecorderElection implements BackupDuty {
   }
 
   /**
-   * A node that reads no member with a quorum lets its claim stall, so that another one takes over.
-   * A member that is cut off still answers, but gets none of the changes.
+   * Takes one turn. A node that cannot read a member with a quorum stops renewing its claim, so
+   * that another node takes over. A member that is cut off still answers, but receives none of the
+   * changes.
    */
   private Duration turn() {
     MemberStatus status;
@@ -147,7 +149,10 @@ public final class RecorderElection implements BackupDuty {
     return RENEWAL;
   }
 
-  /** What is known of one claim says nothing of another, which this node may have held before. */
+  /**
+   * Resets the state when the claim object changes. What is known about one claim says nothing
+   * about another, which this node may have held before.
+   */
   private void turnTo(RecorderClaim claim) {
     if (!claim.name().equals(object)) {
       object = claim.name();
@@ -179,7 +184,7 @@ public final class RecorderElection implements BackupDuty {
     rival = Optional.empty();
   }
 
-  /** Finds the claim, and notes whose it is. */
+  /** Finds the claim, and records which node holds it. */
   private Optional<StoredObject> observe(RecorderClaim claim) throws E2dException {
     Optional<StoredObject> seen = claim.find();
     own = own.filter(last -> Condition.unchanged(last.object()).holds(seen));
@@ -191,7 +196,10 @@ public final class RecorderElection implements BackupDuty {
     return seen;
   }
 
-  /** Two machines may have one name, so that alone does not make a claim this node's own. */
+  /**
+   * Records who wrote the claim. Two machines may have the same name, so the name alone does not
+   * make a claim this node's own.
+   */
   private void noteWriter(String node, StoredObject seen) {
     if (unconfirmed && node.equals(name)) {
       rival = Optional.empty();
@@ -203,7 +211,10 @@ public final class RecorderElection implements BackupDuty {
     rival = Optional.of(new Rival(seen.version(), node, timing.elapsed()));
   }
 
-  /** Gives the claim up, so that the next node need not wait. A store that hangs delays no stop. */
+  /**
+   * Releases the claim, so that the next node need not wait. The wait is limited, so a hanging
+   * store cannot block the shutdown.
+   */
   @Override
   public void close() {
     loop.close();

@@ -31,38 +31,40 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Finds out whether changes are stored, without relying on any recorder: it notes a revision of
- * etcd, and expects it in the store within the promised time. Every node does this, so that it is
- * also noticed when nobody records. The store is not asked while nothing is written. With {@code
- * auto}, the leader's node does not ask for what its recorder has read back, because its regular
- * check of the backups does.
+ * Checks that changes are stored, without relying on any recorder: it remembers a revision of etcd,
+ * and expects it in the store within the promised time. Every node does this, so a problem is
+ * noticed even when nobody records. The store is not queried while nothing is written. With {@code
+ * auto}, the leader's node does not query for changes that its recorder has read back, because its
+ * regular check of the backups does that.
  *
- * <p>A full backup stores the missing changes, but does not end the warning: the next change would
- * be as late. Only recorded changes do, or a recorder that has nothing left to record.
+ * <p>A full backup stores the missing changes, but does not clear the warning, because the next
+ * change would be just as late. Only recorded changes clear it, or a recorder that has nothing left
+ * to record.
  *
- * <p>Safe for several threads. Questions run apart from the timer, because they may hang.
+ * <p>Safe for several threads. Queries run separately from the timer, because they may hang.
  *
  * <p>While changes are overdue, full backups follow after a minute and then at growing intervals up
  * to snapshot.interval, or 5 minutes with auto. There is no warning without writes or a quorum, on
- * another node than the leader's that cannot read the store or has a folder of its own, while a
- * first backup is not yet late, or after a single lost connection to etcd.
+ * a follower's node that cannot read the store or has its own folder, while a first backup is not
+ * yet late, or after a single lost connection to etcd.
  */
 public final class RecordingCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordingCheck.class);
   private static final Duration TICK = Duration.ofSeconds(10);
 
-  /** The promise, in delta intervals: one upload may fail, and the next one takes time. */
+  /**
+   * The promised time until a change is stored, in delta intervals: one upload may fail, and the
+   * next one takes time.
+   */
   private static final int INTERVALS = 3;
 
   /** Enough for a change of the leader. */
   private static final Duration MIN_PROMISE = Duration.ofSeconds(30);
 
-  /** How long a recorder or a question may make no progress before it has to begin again. */
+  /** How long a recorder or a query may make no progress before it is restarted. */
   static final Duration STUCK = Duration.ofMinutes(2);
 
-  /**
-   * With {@code auto}, how often other nodes than the leader's ask the store, which costs money.
-   */
+  /** With {@code auto}, how often the followers' nodes query the store, which costs money. */
   private static final Duration FOLLOWER_PAUSE = Duration.ofMinutes(1);
 
   private static final String NAME = "the check of the recording";
@@ -85,13 +87,22 @@ public final class RecordingCheck implements AutoCloseable {
   private long cluster;
   private long seen;
 
-  /** A revision at which this node's folder was found to be its own, or that it has recorded. */
+  /**
+   * A revision that is not awaited: at it, this node found that its folder is not shared, or this
+   * node recorded it.
+   */
   private long excused;
 
-  /** How far the changes reached at the last look since this node has led; 0 before the first. */
+  /**
+   * How far the changes reached at the last check since this node was the leader; 0 before the
+   * first check.
+   */
   private long followed;
 
-  /** Whether changes have arrived since this node has led, so that the folder is not its own. */
+  /**
+   * Whether changes have arrived since this node was the leader, which shows that the folder is
+   * shared.
+   */
   private boolean othersRecord;
 
   private boolean leader;
@@ -102,7 +113,7 @@ public final class RecordingCheck implements AutoCloseable {
   /** A revision that etcd had at that time, and that was not seen in the store yet. */
   private record Awaited(long revision, Duration since) {}
 
-  /** The times since changes were found overdue. */
+  /** The timers of a period during which changes are overdue. */
   private static final class Outage {
     private Duration moved;
     private Duration lacked;
@@ -216,21 +227,27 @@ public final class RecordingCheck implements AutoCloseable {
     }
   }
 
-  /** Whether a follower can expect the changes of the leader's node in its own store. */
+  /** Whether a follower can expect the leader's node to write changes to the follower's store. */
   private boolean expectsChanges(Listing listing, MemberStatus now, StoredReach reach, Awaited due)
       throws E2dException {
     return (getsChanges(reach, due) || isShared(listing, now))
         && (reach.revision() >= due.revision() || !upgrading.getAsBoolean());
   }
 
-  /** With {@code auto}, a new leader's node may show itself in a folder by its changes alone. */
+  /**
+   * Whether another node's changes arrive in this store. With {@code auto}, they may be the only
+   * sign that a new leader's node shares the folder.
+   */
   private synchronized boolean getsChanges(StoredReach reach, Awaited due) {
     othersRecord |= followed > 0 && reach.changes() > followed;
     followed = reach.changes();
     return settings.auto() && (othersRecord || reach.changes() >= due.revision());
   }
 
-  /** A folder that is this node's own gets no changes while another one leads. */
+  /**
+   * Whether the store is shared. A folder that only this node uses gets no changes while another
+   * node leads.
+   */
   private boolean isShared(Listing listing, MemberStatus now) throws E2dException {
     if (!settings.isFolder() || duty.provesSharedStore()) {
       return true;
@@ -245,7 +262,10 @@ public final class RecordingCheck implements AutoCloseable {
         && member.members().stream().anyMatch(other -> makers.contains(other.name()));
   }
 
-  /** Notes the state of etcd, and returns the revision that the store is to be asked for now. */
+  /**
+   * Records the state of etcd, and returns the revision to look for in the store, if a check is
+   * due.
+   */
   private synchronized Optional<Awaited> due(MemberStatus now) {
     boolean leads = duty.leads(now);
     if (now.clusterId() != cluster || now.revision() < seen) {
@@ -307,7 +327,10 @@ public final class RecordingCheck implements AutoCloseable {
     }
   }
 
-  /** The leader's node cannot store anything where it cannot read. Other nodes cannot tell. */
+  /**
+   * Handles a failed query. On the leader's node it counts as overdue, because that node cannot
+   * write to a store that it cannot read. Other nodes draw no conclusion.
+   */
   private synchronized void unanswered() {
     if (leader) {
       awaited.filter(a -> isOver(a.since(), promise)).ifPresent(this::overdue);
@@ -339,7 +362,10 @@ public final class RecordingCheck implements AutoCloseable {
     }
   }
 
-  /** A first backup is requested anyway. Other nodes leave the leader's node time for its own. */
+  /**
+   * Whether this node should request a full backup. A first backup is requested elsewhere anyway.
+   * Followers first give the leader's node time to make its own.
+   */
   private boolean isMyTurn(Awaited due) {
     Optional<Duration> took = stored.backup().map(Entry::duration);
     Duration waited = timing.elapsed().minus(due.since());

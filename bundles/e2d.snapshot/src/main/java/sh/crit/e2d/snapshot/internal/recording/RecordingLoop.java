@@ -9,12 +9,15 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
-/** Gives the recorder one turn after another, whatever the last one has thrown. */
+/** Runs the recorder's turns one after another, even if the last one threw an exception. */
 public final class RecordingLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordingLoop.class);
   private static final Duration AFTER_MISTAKE = Duration.ofSeconds(5);
 
-  /** Shorter than the time for which a member that leaves still serves after it has led. */
+  /**
+   * Shorter than the time for which a leaving member keeps serving after it has lost the
+   * leadership.
+   */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final Recorder recorder;
@@ -52,8 +55,8 @@ public final class RecordingLoop implements AutoCloseable {
   }
 
   /**
-   * Ends the turn of a node that no longer leads. Else the next leader's etcd would have to send
-   * its changes again, which holds up writes.
+   * Makes a node that has lost the leadership store its pending changes immediately. Otherwise the
+   * next leader's etcd would have to send them again, which delays writes.
    */
   private Duration handOver() {
     long stored = recorder.reach().stored();
@@ -80,7 +83,7 @@ public final class RecordingLoop implements AutoCloseable {
     return recorder.reach().stored();
   }
 
-  /** Makes the recorder begin again with a new watch, and frees it from a store that hangs. */
+  /** Restarts the recorder with a new watch, and interrupts it if it hangs on the store. */
   public void restart() {
     recorder.restart();
     watchdog.interruptIfUnresponsive(RecordingCheck.STUCK.plus(interval));

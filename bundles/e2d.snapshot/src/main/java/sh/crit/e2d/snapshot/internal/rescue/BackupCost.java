@@ -10,18 +10,21 @@ import sh.crit.e2d.spi.storage.StoreDiagnostics.Billing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Estimates what full backups upload, and the storage that deleted ones are still billed for.
+ * Estimates how much full backups upload, and how much storage is still billed for deleted backups.
  *
  * @param auto whether the amount of changes decides how often a backup is made
- * @param perDay the number of full backups
- * @param bytes of the newest one; 0 if there is none
+ * @param perDay the number of full backups per day
+ * @param bytes the size of the newest backup; 0 if there is none
  */
 record BackupCost(boolean auto, double perDay, long bytes) {
   private static final String CHECK = "cost";
   private static final Duration DAY = Duration.ofDays(1);
   private static final double EXPENSIVE_BYTES = 1L << 40;
 
-  /** A store is usually checked while the database is still empty, so this warns at any size. */
+  /**
+   * This many billed copies cause a warning at any size, because a store is usually checked while
+   * the database is still empty.
+   */
   private static final long EXPENSIVE_COPIES = 1000;
 
   /** At the default interval, a backup of 36 MiB reaches this. */
@@ -57,8 +60,8 @@ record BackupCost(boolean auto, double perDay, long bytes) {
   }
 
   /**
-   * Adds a warning if that is expensive. Each backup counts twice, because it is also copied to
-   * snapshot.file.
+   * Adds a warning if the billing of deleted backups is expensive. Each backup counts twice,
+   * because it is also copied to snapshot.file.
    */
   void check(Billing billing, CheckFindings findings) {
     long copies = Math.round(2 * perDay * billing.time().toSeconds() / DAY.toSeconds());

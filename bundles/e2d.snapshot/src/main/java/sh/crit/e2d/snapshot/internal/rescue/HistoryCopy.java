@@ -34,9 +34,9 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * One copy of all backups and changes into a {@link RescueTarget}. The descriptions are written
- * last, and that of the best backup first, so that an interrupted copy never restores an older
- * state.
+ * One run that copies all backups and changes into a {@link RescueTarget}. The descriptions are
+ * written last, starting with that of the best backup, so that an interrupted copy never leads to
+ * restoring an older state.
  */
 final class HistoryCopy {
   private static final int OBJECTS_PER_LINE = 500;
@@ -121,7 +121,10 @@ final class HistoryCopy {
         .toList();
   }
 
-  /** A description names its object, so it is rewritten unless it cannot be parsed. */
+  /**
+   * Writes a backup's description. It contains the object's name, so it is rewritten, and only
+   * copied if it cannot be parsed.
+   */
   private void describe(Entry backup) throws E2dException {
     if (backup.isDescribed()) {
       target.describe(backup);
@@ -177,7 +180,7 @@ final class HistoryCopy {
     return verifyChanges(backup.problem().isEmpty() ? backup.verifiedAt(clock.instant()) : backup);
   }
 
-  /** Records where the changes break off, because a node's status only goes by their names. */
+  /** Records where the changes break off, because a node's status relies only on chunk names. */
   private Entry verifyChanges(Entry backup) throws E2dException {
     try {
       chains.follow(there, backup).broken().ifPresent(why -> problems.add(why.getMessage()));
@@ -187,7 +190,10 @@ final class HistoryCopy {
     return backup.withDamageAfter(chains.beforeDamage(backup).or(backup::damagedAfter));
   }
 
-  /** An older backup may have the key of a former CA, which must not stop the others. */
+  /**
+   * Records that a backup is unusable, and continues. An older backup may need the key of a
+   * previous CA, which must not stop the other backups from being copied.
+   */
   private void noteUnusable(Entry backup, E2dException e) throws E2dException {
     if (!Failures.isDamage(e) && !Failures.isAboutKey(e) && e.code() != ErrorCode.FAILED) {
       throw e;

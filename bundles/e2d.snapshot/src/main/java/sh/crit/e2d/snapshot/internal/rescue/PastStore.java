@@ -18,9 +18,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A store as it was right before a time. That is what a crash at that time would have left, which
- * the order of all writes allows for. It holds one entry for each object that existed then, however
- * many versions there are.
+ * A view of a store as it was just before a given time. That is what a crash at that time would
+ * have left, and all writes are ordered to tolerate a crash. It holds one entry for each object
+ * that existed then, however many versions there are.
  */
 final class PastStore implements ReadingStore {
   private final Store store;
@@ -28,14 +28,14 @@ final class PastStore implements ReadingStore {
   private final Instant time;
   private final NavigableMap<String, Version> objects = new TreeMap<>();
 
-  /** A failure lasts for this run, so that the listing and the copy agree. */
+  /** Failures are remembered for this run, so that the listing and the copy agree. */
   private final Map<String, E2dException> failed = new ConcurrentHashMap<>();
 
   private Optional<Instant> oldest = Optional.empty();
   private Optional<Version> candidate = Optional.empty();
 
   /**
-   * @param time a whole second, because Amazon cuts the fractions off the times of its versions
+   * @param time a whole second, because Amazon truncates the timestamps of versions to seconds
    */
   PastStore(Store store, OldVersions versions, Instant time) {
     this.store = store;
@@ -49,7 +49,9 @@ final class PastStore implements ReadingStore {
     settle();
   }
 
-  /** Returns the time of the oldest version that was seen, also if that is too late. */
+  /**
+   * Returns the time of the oldest version that was seen, even if it is after the requested time.
+   */
   Optional<Instant> oldest() {
     return oldest;
   }
@@ -67,7 +69,10 @@ final class PastStore implements ReadingStore {
     }
   }
 
-  /** If an object was written and deleted in the same second, to have it too long does no harm. */
+  /**
+   * Whether one version follows another. Within the same second a write wins over a deletion,
+   * because keeping an object too long does no harm.
+   */
   private static boolean follows(Version one, Version other) {
     return one.time().isAfter(other.time())
         || (one.time().equals(other.time()) && other.deletion() && !one.deletion());
@@ -117,8 +122,8 @@ final class PastStore implements ReadingStore {
   }
 
   /**
-   * Returns the error for one version that cannot be read. It has the ID, which is needed to
-   * restore the version from an archive.
+   * Returns the error for one version that cannot be read. It includes the version ID, which is
+   * needed to restore the version from an archive.
    *
    * @throws E2dException UNREACHABLE or CANCELLED if the failure is not limited to that version
    */

@@ -22,15 +22,18 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * The store that a rescue writes. It has a marker from before the first object until all are
- * copied. The marker keeps nodes from taking the store for empty or complete, and lets the same
- * rescue resume.
+ * The store that a rescue writes to. It has a marker from before the first object is written until
+ * all are copied. The marker keeps nodes from treating the store as empty or complete, and lets the
+ * same rescue resume.
  *
- * <p>A placeholder stands for each object that could not be read. Readers treat it as damage,
- * whereas they would not notice that the last changes, or a note about changed users, are missing.
+ * <p>Each object that could not be read is replaced by a placeholder. Readers treat a placeholder
+ * as damage, whereas they would not notice that the last changes, or a note about changed users,
+ * are missing.
  */
 final class RescueTarget {
-  /** Not empty, because an empty record of a failover means that there was none. */
+  /**
+   * A placeholder is not empty, because an empty failover record means that there was no failover.
+   */
   static final int PLACEHOLDER_BYTES = 1;
 
   private final Catalog catalog;
@@ -86,7 +89,10 @@ final class RescueTarget {
         || (name.startsWith(newest + ".") && name.indexOf('/', newest.length()) > 0);
   }
 
-  /** Two URLs with different settings can mean the same store. */
+  /**
+   * Whether the target may be the source. Two URLs with different settings can refer to the same
+   * store.
+   */
   private boolean mayBeSource() {
     return place(store).equals(place(source));
   }
@@ -95,7 +101,10 @@ final class RescueTarget {
     return store.url(store.newest()).split("\\?", 2)[0];
   }
 
-  /** A source in which everything was deleted looks empty too. */
+  /**
+   * Whether the store has old versions. This detects a source that looks empty because everything
+   * in it was deleted.
+   */
   private boolean hasOldVersions() throws E2dException {
     AtomicBoolean found = new AtomicBoolean();
     if (store.oldVersions().isPresent()) {
@@ -114,8 +123,8 @@ final class RescueTarget {
   }
 
   /**
-   * Writes the marker. Refuses to resume if a cluster has written to the store, whose history would
-   * be mixed with the copy.
+   * Writes the marker. Refuses to resume if a cluster has written to the store, because its history
+   * would be mixed with the copy.
    */
   void begin(List<StoredObject> originals) throws E2dException {
     Map<String, Long> sizes =

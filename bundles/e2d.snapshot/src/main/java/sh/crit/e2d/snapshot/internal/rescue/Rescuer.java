@@ -32,11 +32,12 @@ import sh.crit.e2d.spi.storage.OldVersions.Retention;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Copies a store as it was at a time. Only the store's own clock decides what belongs to that,
- * because whoever has the key can forge the times in names and descriptions. All that can be
- * refused is refused before anything is written. Safe for several threads.
+ * Copies a store as it was at a given time. Only the store's own timestamps decide what is
+ * included, because whoever has the key can forge the times in names and descriptions. All checks
+ * that can refuse the rescue run before anything is written. Safe for several threads.
  *
- * @param stores the plugins themselves, whose stores no wrapper hides the old versions of
+ * @param stores the unwrapped plugins, because a wrapper would hide the old versions of their
+ *     stores
  */
 public record Rescuer(
     String url, Stores stores, BackupReader reader, ChunkStore chunks, InstantSource clock) {
@@ -88,7 +89,10 @@ public record Rescuer(
     return time.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** The versions can be read without the right to read the store's settings. */
+  /**
+   * Returns how long old versions are kept, if known. Versions can be read even without permission
+   * to read the store's settings.
+   */
   private static Optional<Duration> keptFor(
       Store source, OldVersions versions, Consumer<String> doubts) throws E2dException {
     Optional<Retention> retention;
@@ -96,7 +100,7 @@ public record Rescuer(
       retention = versions.retention();
     } catch (E2dException e) {
       Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE);
-      // If the whole store cannot be used, that is the one thing to say.
+      // If the whole store is unusable, report that error instead.
       source.find(source.newest());
       doubts.accept("it is not known whether the store has kept all versions: " + e.getMessage());
       return Optional.empty();
@@ -108,8 +112,9 @@ public record Rescuer(
   }
 
   /**
-   * Leaves out the heartbeats for standbys, which have most of the versions. The record of a
-   * failover stays, because it keeps a previous primary from taking writes.
+   * Builds the past view of the store without the heartbeats for standbys, which account for most
+   * versions. The failover record is included, because it keeps a previous primary from accepting
+   * writes.
    */
   private static PastStore past(Store source, OldVersions versions, Instant time)
       throws E2dException {
@@ -127,7 +132,10 @@ public record Rescuer(
     return past;
   }
 
-  /** Checks the key too. A missing permission is one error, and not one for each object. */
+  /**
+   * Requires at least one readable backup, and checks the key. This reports a missing permission
+   * once, and not for each object.
+   */
   private void requireReadableBackup(PastStore past, Listing listing) throws E2dException {
     List<E2dException> failures = new ArrayList<>();
     for (Entry backup : listing.bestFirst()) {

@@ -30,8 +30,8 @@ import sh.crit.e2d.spi.storage.StoreDiagnostics.Warning;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Tests a store's server, reviews the settings of its bucket, and finds out whether backups there
- * would outlive somebody who has this node's credentials. Safe for several threads.
+ * Tests a store's server, reviews the settings of its bucket, and checks whether backups there
+ * would survive an attacker who has this node's credentials. Safe for several threads.
  *
  * @param stores as for the {@link Rescuer}
  */
@@ -39,7 +39,7 @@ public record StoreCheck(
     BackupSettings settings, Stores stores, InstantSource clock, IntSupplier random) {
   static final String LACKING = "e2d cannot read old versions in this kind of store";
 
-  /** Another node's doctor waits for 25 seconds. */
+  /** Shorter than the 25 seconds for which another node's doctor waits. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String STORE = "store";
@@ -77,7 +77,8 @@ public record StoreCheck(
               .toList();
       BackupCost cost =
           BackupCost.of(settings.auto(), settings.interval(), backups, clock.instant());
-      // A write would mark a directory as used, and root's files would shut the service out.
+      // A directory is not probed: a write would mark it as used, and files owned by root would
+      // lock the service out.
       if (settings.isFolder()) {
         findings.pass(STORE, settings.url() + " can be read; " + LACKING);
       } else {

@@ -38,8 +38,8 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
 /**
- * Offers core the state that {@link StateChooser} has chosen, fetches it, and sees to it that no
- * failure is repeated for ever without a way out.
+ * Offers core the state that {@link StateChooser} has chosen, fetches it, and ensures that no
+ * failure repeats forever without a way out.
  */
 public final class BackupOffers implements Backups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupOffers.class);
@@ -51,7 +51,7 @@ public final class BackupOffers implements Backups {
   private final Points points;
   private final PendingMarks marks;
 
-  /** Of all stores, also those that a standby follows. */
+  /** Counts the responses of all stores, including those that a standby follows. */
   private final AtomicLong answers;
 
   private final StateChooser chooser;
@@ -93,7 +93,10 @@ public final class BackupOffers implements Backups {
     return at(other, chunks, true);
   }
 
-  /** These offers, and while there are none, those of the store that the cluster is copied from. */
+  /**
+   * Returns these offers, with a fallback to those of the store that the cluster is copied from
+   * while there are none.
+   */
   public Backups orThoseOf(RestoreSource stores) {
     return new CopyOffers(stores, this, at(stores.source(), fetcher.replayer().chunks(), false));
   }
@@ -123,7 +126,7 @@ public final class BackupOffers implements Backups {
     }
   }
 
-  /** Frees the space of changes that were downloaded for a restore that has not come. */
+  /** Frees the space of changes that were downloaded for a restore that did not happen. */
   public void tidy() {
     points.copies().tidy();
   }
@@ -135,7 +138,8 @@ public final class BackupOffers implements Backups {
 
   private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
     known.used().demand(catalog.store(), listing);
-    // One that this node cannot use, as without its key, is missed too when it is gone.
+    // Remember the store as used even if this node cannot use the backup, for example without its
+    // key, so that its loss is noticed.
     if (listing.entries().isEmpty()
         && listing.published().isPresent()
         && fetcher.mayBeBackup(catalog.store(), listing.published().get())) {
@@ -270,7 +274,8 @@ public final class BackupOffers implements Backups {
     Entry base = catalog.find(listing, wanted.id());
     try (BackupsInUse.Hold hold = pruner.inUse().hold(catalog, listing, base.id())) {
       Point named = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
-      // Nobody has asked for the exact revision of an offer, which the backup itself may be beyond.
+      // Nobody has asked for the exact revision of an offer, so accept a backup that is already
+      // past it.
       Point point = chooser.hasOffered(wanted) ? named.orLater() : named;
       hold.keepOnly(BackupsInUse.ids(point));
       chooser.requireBest(catalog, listing, point);
@@ -287,7 +292,8 @@ public final class BackupOffers implements Backups {
         point.id(),
         catalog.url(),
         Views.of(catalog.store(), base).whose());
-    // If the operator was not asked here, either the users are current or an operation's plan told.
+    // If the operator was not asked here, either the users are current or the plan of an operation
+    // has already warned about them.
     Doubts doubts =
         chooser.choice().isPresent()
             ? Doubts.about(point, catalog, listing, Optional.empty())
@@ -305,7 +311,10 @@ public final class BackupOffers implements Backups {
     }
   }
 
-  /** Whether the store or the state is the cause, and neither damage nor the key. */
+  /**
+   * Whether a failure may persist: it is caused by the store or the state, and not by damage or the
+   * key.
+   */
   private static boolean mayLast(E2dException e, StateReader.Target to) {
     boolean local = e.subject().startsWith(String.valueOf(to.file().toAbsolutePath().getParent()));
     return !local

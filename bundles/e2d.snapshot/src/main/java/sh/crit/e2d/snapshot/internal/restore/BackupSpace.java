@@ -11,11 +11,12 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 
 /**
- * What a database and the files that are made from it need beside the {@link DiskReserve}.
+ * The disk space that a database and the files made from it need in addition to the {@link
+ * DiskReserve}.
  *
  * @param bytes the size of the database, empty if unknown in advance
  * @param to the target file
- * @param copies how many are made from it
+ * @param copies how many copies are made from it
  */
 record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskReserve reserve) {
   static BackupSpace of(Entry backup, Path to, int copies, DiskReserve reserve) {
@@ -37,7 +38,10 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
     return reserve.balance(0) >= all(least, changes);
   }
 
-  /** Checks the space beside a database that was written, which changes may have made larger. */
+  /**
+   * Checks the additional space needed once the database is written, since changes may have made it
+   * larger.
+   */
   void demandBeside(long size) throws E2dException {
     require(beside(size), size);
   }
@@ -47,7 +51,10 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
     return size + DbDigest.HASH_BYTES + changes + beside(size);
   }
 
-  /** The reserve of a repair is for the log of the directory that it makes. */
+  /**
+   * Returns the additional space for the copies and a new log. The reserve of a repair already
+   * covers the log of the directory that the repair creates.
+   */
   private long beside(long size) {
     return size * copies + DiskReserve.NEW_LOG * (reserve.repair() ? copies - 1 : 1);
   }
@@ -66,7 +73,10 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
     }
   }
 
-  /** Goes on checking, because others write too, and a compressed backup may have any size. */
+  /**
+   * Wraps the sink so that the space is checked while writing, because other processes write too,
+   * and a compressed backup may unpack to any size.
+   */
   OutputStream guarded(OutputStream sink) {
     return DiskReserve.checked(
         sink,

@@ -14,20 +14,20 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
 /**
- * The offers of a cluster that begins as a copy: its own backups, and until it has one those of the
- * {@link RestoreSource}. It never reports an empty store. Safe for several threads.
+ * The offers of a cluster that starts as a copy: its own backups, or those of the {@link
+ * RestoreSource} until it has one. It never reports an empty store. Safe for several threads.
  */
 final class CopyOffers implements Backups {
   private final RestoreSource stores;
   private final Backups own;
   private final Backups source;
 
-  /** The one that was asked last, whose questions the operator sees. */
+  /** The offers that were queried last. The operator sees their questions. */
   private volatile Backups asked;
 
   /**
-   * The source's state stays on offer until it fails. The original goes on writing, and initial
-   * members that kept finding a newer state would begin again and again.
+   * The source's state stays on offer until it fails. The original cluster keeps writing, and
+   * initial members that kept finding a newer state would restart the restore indefinitely.
    */
   private volatile Optional<Offer> kept = Optional.empty();
 
@@ -63,7 +63,10 @@ final class CopyOffers implements Backups {
     }
   }
 
-  /** Where each node has a store of its own, any backup in another node's must win, however old. */
+  /**
+   * Gives the source's offer the lowest rank. If each node has its own store, any backup in another
+   * node's store must win, however old it is.
+   */
   private static Offer rankedLast(Offer offer) {
     return new Offer(
         offer.id(),
@@ -99,7 +102,10 @@ final class CopyOffers implements Backups {
     return stores.provides(id) ? source : own;
   }
 
-  /** A directory that was written to, but has no backup, would count as one that has lost them. */
+  /**
+   * Writes nothing to an empty store, because a directory that was written to but has no backup
+   * would count as having lost its backups.
+   */
   @Override
   public void noteRevision(long revision) throws E2dException {
     if (!stores.isOwnEmpty()) {

@@ -11,7 +11,7 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
-/** What follows when a command finds that stored changes cannot be restored. */
+/** Handles a command's finding that stored changes cannot be restored. */
 public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup) {
 
   /** Makes a backup of the current state, and deletes none. */
@@ -40,7 +40,10 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     return newest && ofChanges ? replaced("a restore test", failure, progress) : failure;
   }
 
-  /** Damage that any reader finds must reach the recorder, which relies on earlier readings. */
+  /**
+   * Reads the newest chain again after a failure. The recorder relies on cached reads, and must
+   * learn of damage that any reader finds.
+   */
   public void rereadAfter(E2dException failure) {
     if (!Failures.isDamage(failure)) {
       return;
@@ -59,7 +62,7 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     }
   }
 
-  /** Writes what the last reading has found to the description, where every node sees it. */
+  /** Writes the result of the last read to the backup's description, where every node sees it. */
   private void note(Catalog catalog, Entry base) {
     Optional<Entry.LastGood> end = chains.beforeDamage(base);
     if (base.isDescribed() && !end.equals(base.damagedAfter())) {
@@ -77,7 +80,8 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     String remedy;
     try {
       remedy = "backup " + backup.make(progress).id() + " has the current state";
-      // The backup has reported the same damaged chunk, in other words than a replay does.
+      // The backup has already reported the same damaged chunk, with different wording than a
+      // replay uses.
       String cause =
           (failure.getCause() instanceof E2dException inner ? inner : failure).getMessage();
       known.status().happened(test + " failed: " + failure.getMessage() + "; " + remedy, cause);

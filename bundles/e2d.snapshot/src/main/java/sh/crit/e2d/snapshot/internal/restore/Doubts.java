@@ -15,15 +15,16 @@ import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
- * What speaks against a state that can be restored, so that only the operator may choose it.
+ * The reasons to distrust a restorable state. Only the operator may choose a state that has any.
  *
- * @param users the change of users or roles that it lacks
- * @param suspect the first backup after which it has changes of a member that differed
+ * @param users the change of users or roles that the state lacks
+ * @param suspect the first backup after which the state has changes from a member whose data
+ *     differed
  */
 public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<Entry> suspect) {
 
   /**
-   * Looks for them.
+   * Looks for doubts about a state.
    *
    * @param running the state of a member that still runs, if any
    */
@@ -36,7 +37,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
         aboutChanges(state, listing).suspect());
   }
 
-  /** Looks only for suspect changes, which takes no request. */
+  /** Looks only for suspect changes, which needs no request to the store. */
   static Doubts aboutChanges(Point state, Listing listing) {
     Entry base = state.chain().base();
     return new Doubts(
@@ -47,7 +48,9 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
             : SuspectChanges.firstUsed(listing, base, state.revision()));
   }
 
-  /** Returns them as words that follow the name of the backup; empty if there are none. */
+  /**
+   * Returns the doubts as a phrase that follows the name of the backup; empty if there are none.
+   */
   public Optional<String> warning() {
     return Optional.of(
             Stream.concat(
@@ -59,7 +62,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
 
   /** Whether authentication is disabled in the state, and was enabled later. */
   private boolean opensKeys() {
-    // An even version has it enabled.
+    // An even auth version means that authentication is enabled.
     return state.chain().base().origin().authVersion() % 2 == 1
         && users.filter(change -> change.version() > 0 && change.version() % 2 == 0).isPresent();
   }

@@ -52,8 +52,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Writes a state to a file. If changes follow the backup, a new database is written from both. Only
- * for a database that the writer does not know are they replayed in a temporary etcd, whose
- * snapshot the file then is. Safe for several threads.
+ * if the writer does not know the database's format are the changes replayed in a temporary etcd,
+ * whose snapshot then becomes the file. Safe for several threads.
  */
 public record Fetcher(
     BackupReader reader, NodeParts parts, Replayer replayer, LocalDisks disks, BackupsInUse inUse) {
@@ -69,16 +69,19 @@ public record Fetcher(
   public enum Purpose {
     /** Needs space for the data directory, and for a database without the expired leases. */
     CLUSTER(2, OldRevisions.DROP),
-    /** The same, where a lease whose ID was used again keeps its first time to live. */
+    /** Like CLUSTER, but a lease whose ID was reused keeps its first TTL. */
     FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
-    /** The same as the first, for a file that the owner of a cluster restores. */
+    /** Like CLUSTER, for a file that the owner of a cluster restores. */
     EXPORT(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
     DIRECTORY(1, OldRevisions.KEEP_IF_SPACE),
     /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
     TEST(2, OldRevisions.DROP);
 
-    /** How many times the size of the file must be free in addition, for what is made from it. */
+    /**
+     * How many times the size of the file must additionally be free, for the files that are made
+     * from it.
+     */
     private final int spare;
 
     private final OldRevisions old;
@@ -110,7 +113,8 @@ public record Fetcher(
     }
 
     /**
-     * Returns its changes, whose replay notes the last revision that works, and its share of all.
+     * Returns the replay job for the changes. The replay reports the last good revision, and the
+     * fraction of all revisions that is done.
      */
     Replayer.Job changes(AtomicLong reached, DoubleConsumer share) {
       long begin = backup().origin().revision();
@@ -133,8 +137,9 @@ public record Fetcher(
   }
 
   /**
-   * Creates a file with a state, deleted after a failure. The file is not synced: it only serves to
-   * make a data directory, which is. The caller holds the state, see {@link #inUse}.
+   * Creates a file with a state, and deletes it after a failure. The file is not synced: it is only
+   * used to create a data directory, which is synced. The caller must hold the state, see {@link
+   * #inUse}.
    *
    * @return the backup as it was read, with the database of that file
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
@@ -178,7 +183,8 @@ public record Fetcher(
   }
 
   /**
-   * A test spares etcd's space. So do a file and a directory, unless etcd is down and needs them.
+   * Chooses the disk reserve. A test never uses the space reserved for etcd. An export or an
+   * unpacked directory uses it only if etcd is down and the space is needed.
    */
   private BackupSpace space(Job job, long least, long changes) {
     Path directory = job.to().toAbsolutePath().getParent();
@@ -196,7 +202,7 @@ public record Fetcher(
         .orElse(repair);
   }
 
-  /** Whether an object may be a backup, which its beginning shows also without the key. */
+  /** Whether an object may be a backup. Its first bytes show that even without the key. */
   boolean mayBeBackup(Store store, StoredObject object) throws E2dException {
     return reader
         .peek(store, object.name())
@@ -212,7 +218,7 @@ public record Fetcher(
   void probe(Store store, Entry backup, OptionalLong changes, Path to) throws E2dException {
     int spare = Purpose.CLUSTER.spare;
     long size = backup.databaseBytes().orElse(backup.stored().bytes());
-    // They may all be new keys, and may unpack to much more than is stored.
+    // The changes may all be new keys, and may unpack to much more than their stored size.
     long more = changes.isEmpty() ? 0 : Math.max(size, (spare + 1) * changes.getAsLong());
     try {
       more -= FileTree.size(to);
@@ -228,8 +234,9 @@ public record Fetcher(
   }
 
   private Report unpack(Job job, BackupSpace space, Path to) throws E2dException {
-    // Changes name their backup by the hash of its object, which a quick reading does not check.
-    // Only a thorough second reading calls a backup damaged.
+    // A quick read does not check the hash of the object, by which changes identify their backup,
+    // so it is used only without changes. A backup counts as damaged only after a thorough second
+    // read.
     AtomicBoolean quick = new AtomicBoolean(!job.isTest() && !job.point().replays());
     Source source =
         sink -> {
@@ -255,7 +262,8 @@ public record Fetcher(
   }
 
   /**
-   * Writes the database with the changes. The same input fails in the same way, so it tries once.
+   * Writes the database with the changes applied. There is no retry, because the same input would
+   * fail in the same way.
    */
   private DbDigest applied(Job job, Path base, DbDigest backup) throws E2dException {
     long reading = backup.bytes();
@@ -287,8 +295,8 @@ public record Fetcher(
   }
 
   /**
-   * Replays the changes in a temporary etcd. The first failure may be the machine's fault, so it
-   * starts again, unless the same revision was refused twice.
+   * Replays the changes in a temporary etcd. A first failure may be caused by the machine, so the
+   * replay is retried, unless the same revision was refused twice.
    */
   private DbDigest replayed(Job job, Path base, boolean hashed) throws E2dException {
     long before = 0;
@@ -302,7 +310,7 @@ public record Fetcher(
         if (reached.get() == 0 || !isOfReplay(e)) {
           throw e;
         }
-        // Leases run out, and requests time out, while etcd applies a large one.
+        // Leases expire, and requests time out, while etcd applies a large revision.
         boolean mayBeTime = !Failures.isDamage(e) && pace == EtcdRestore.Pace.USUAL;
         boolean again = reached.get() == before && !mayBeTime;
         if (again || attempt == ATTEMPTS) {
@@ -322,7 +330,10 @@ public record Fetcher(
         || (Failures.isOfEtcd(e) && !Thread.currentThread().isInterrupted());
   }
 
-  /** After the last revision only the copy can fail, which is no reason to leave anything out. */
+  /**
+   * Builds the error for a failed replay. After the last revision only the copy can fail, which is
+   * no reason to offer an earlier state.
+   */
   private static E2dException failure(Point point, long reached, E2dException e) {
     return reached < point.revision()
         ? ReplayFailure.of(point, reached, e)

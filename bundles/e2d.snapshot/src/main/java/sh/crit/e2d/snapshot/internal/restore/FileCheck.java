@@ -11,8 +11,8 @@ import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
- * The part of one restore test that concerns the control plane files. Its failure is reported last,
- * so that it neither hides damage to the backup nor counts as such.
+ * The part of one restore test that checks the control plane files. Its failure is reported last,
+ * so that it neither hides damage to the backup nor counts as damage.
  */
 final class FileCheck {
   private final ControlPlaneBackups controlPlane;

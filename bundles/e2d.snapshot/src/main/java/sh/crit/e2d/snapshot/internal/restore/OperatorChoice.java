@@ -8,8 +8,8 @@ import sh.crit.e2d.internal.snapshot.Backups.Offer;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 
 /**
- * The question that is put to the operator about the newest state, and the answer. An answer holds
- * only while the store has nothing newer than when it was given. Safe for several threads.
+ * The question to the operator about the newest state, and its answer. An answer is valid only
+ * while the store has nothing newer than when it was given. Safe for several threads.
  */
 final class OperatorChoice {
   private Optional<Choice> question = Optional.empty();
@@ -20,9 +20,10 @@ final class OperatorChoice {
   }
 
   /**
-   * Asks which state is restored.
+   * Asks which state to restore.
    *
-   * @param required whether the newest one waits for the answer; otherwise it is tried meanwhile
+   * @param required whether restoring the newest state waits for the answer; otherwise it is tried
+   *     meanwhile
    */
   synchronized void ask(Offer newest, String why, boolean required) {
     answer = chosenOver(newest);

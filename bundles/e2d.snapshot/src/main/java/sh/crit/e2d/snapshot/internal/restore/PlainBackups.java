@@ -10,9 +10,9 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Refuses plain backups if encryption is configured, until the operator releases one: anybody who
- * can write to the store could choose the cluster's content with one. If it is not configured, an
- * encrypted backup passes its encryption on. Safe for several threads.
+ * Refuses unencrypted backups if encryption is configured, until the operator releases one.
+ * Otherwise anybody who can write to the store could choose the cluster's content. If encryption is
+ * not configured, restoring an encrypted backup turns it on. Safe for several threads.
  */
 final class PlainBackups {
   private final boolean encrypted;
@@ -39,7 +39,10 @@ final class PlainBackups {
     }
   }
 
-  /** Checks an inspected backup that is asked for by its ID, which may have been replaced since. */
+  /**
+   * Checks an inspected backup that is requested by its ID. Its object may have been replaced since
+   * it was offered.
+   */
   void beforeReading(Store store, Entry inspected) throws E2dException {
     if (inspected.seal().isPresent()) {
       inheritance.inherit();
@@ -54,12 +57,12 @@ final class PlainBackups {
     return encrypted && !entry.id().equals(released);
   }
 
-  /** Returns the newest backup, if it is not offered. */
+  /** Returns the newest backup, if it is withheld because it is not encrypted. */
   Optional<String> withheld() {
     return withheld;
   }
 
-  /** Returns the backup that was last asked for in vain. */
+  /** Returns the last backup that was requested and refused. */
   Optional<String> refused() {
     return refused;
   }

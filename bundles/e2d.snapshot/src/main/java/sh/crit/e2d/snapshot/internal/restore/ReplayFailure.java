@@ -8,7 +8,7 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
-/** The error for changes that cannot be applied, which names the last state that works. */
+/** The error for changes that cannot be applied. It specifies the last state that works. */
 public final class ReplayFailure {
   private static final String OPERATION = "snapshot.apply";
 
@@ -41,7 +41,9 @@ public final class ReplayFailure {
         : Optional.empty();
   }
 
-  /** Adds how that state is restored. Every other error is returned as it is. */
+  /**
+   * Adds the command that restores the last working state. Any other error is returned unchanged.
+   */
   public static E2dException offering(String command, E2dException e) {
     if (lastWorking(e).isEmpty()) {
       return e;

@@ -17,12 +17,13 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Reports the check of the changes for one restore, and tells how long its phases will take. Used
- * by one thread.
+ * Reports the progress of checking the changes for one restore, and estimates how long its phases
+ * will take. Used by one thread.
  *
- * <p>The time left comes from the pace of the current phase, and from the last restore test or
- * fixed rates for the later ones. It ends where etcd can start. etcd's tool reports nothing while
- * it makes the data directory, so the time left is unknown once that exceeds the forecast.
+ * <p>The remaining time comes from the pace of the current phase, and from the last restore test or
+ * fixed rates for the later phases. It counts up to the point where etcd can start. etcd's tool
+ * reports nothing while it creates the data directory, so the remaining time is unknown once that
+ * step exceeds the forecast.
  */
 public final class RestoreForecast implements Catalog.CheckListener {
   /** A request takes about as long as this many bytes. */
@@ -39,7 +40,7 @@ public final class RestoreForecast implements Catalog.CheckListener {
     this.progress = progress;
   }
 
-  /** Follows what is read through that catalog from now on. */
+  /** Starts tracking what is read through the given catalog. */
   public static RestoreForecast follow(Catalog catalog, RestoreMeter progress) {
     RestoreForecast forecast = new RestoreForecast(catalog, progress);
     catalog.reportChecksTo(forecast);

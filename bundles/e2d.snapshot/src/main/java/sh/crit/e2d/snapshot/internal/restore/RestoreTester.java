@@ -33,15 +33,16 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 
 /**
- * Tests a backup by restoring it into a temporary etcd. It must reach its revision. Its keys must
- * have the same count and hash as the member's at that revision, unless either was compacted since.
- * Then the changes after it are replayed, as in a restore. All files are deleted afterwards.
+ * Tests a backup by restoring it into a temporary etcd, which must reach the backup's revision. Its
+ * keys must have the same count and hash as the member's at that revision, unless either was
+ * compacted since. Then the changes after the backup are replayed, as in a restore. All files are
+ * deleted afterwards.
  *
- * <p>Only the revision is compared after changes were replayed. Of a member with more than 32 MiB,
+ * <p>Only the revision is compared after changes were replayed. For a member with more than 32 MiB,
  * only the revision and the SHA-256 of the database are compared, because etcd applies no writes
  * while it computes its hash.
  *
- * @param directory for the temporary files of this object alone; created when needed
+ * @param directory holds only the temporary files of this object; created when needed
  */
 public record RestoreTester(
     Fetcher fetcher,
@@ -114,7 +115,11 @@ public record RestoreTester(
     }
   }
 
-  /** No test can tell wrong values from right ones. The mark may have come while this one ran. */
+  /**
+   * Fails the test if the state is marked as doubtful, because no test can distinguish wrong values
+   * from right ones. The store is listed again, because the mark may have been added during the
+   * test.
+   */
   private static void requireUndoubted(Point point, Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
     Optional<String> doubt =
@@ -133,7 +138,10 @@ public record RestoreTester(
     }
   }
 
-  /** A test downloads the changes again while it applies them, so their check is not counted. */
+  /**
+   * Records the pace of the test. The check of the changes is not counted, because a test downloads
+   * them again while it applies them.
+   */
   private void recordPace(Catalog catalog, Entry backup, RestoreSize size, RestoreMeter progress) {
     if (!backup.isForeign()) {
       new RestorePace(
@@ -252,7 +260,7 @@ public record RestoreTester(
     }
   }
 
-  /** Deletes temporary files, also those of a killed process. */
+  /** Deletes temporary files, including those of a killed process. */
   public synchronized void clean() {
     Fetcher.remove(directory);
   }

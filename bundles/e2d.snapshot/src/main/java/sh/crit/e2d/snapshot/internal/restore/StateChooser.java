@@ -28,11 +28,11 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
  * Chooses the state that is offered for a restore: the newest of the history, or an earlier one if
  * that is damaged. Without a history, it is another program's object at the published name.
  *
- * <p>A damaged backup is not offered again until this process restarts. One with another key is,
- * and so is one that the store does not serve, because that can be fixed: restoring an older backup
- * instead would lose data without an operation. For the same reason nothing is offered after
- * changes could not be applied, or if there are {@link Doubts} about the newest state, until the
- * operator chooses one. Safe for several threads.
+ * <p>A damaged backup is not offered again until this process restarts. A backup that needs another
+ * key, or that the store does not serve, is offered again, because that can be fixed: restoring an
+ * older backup instead would lose data without an operator's command. For the same reason nothing
+ * is offered after changes could not be applied, or if there are {@link Doubts} about the newest
+ * state, until the operator chooses a state. Safe for several threads.
  */
 final class StateChooser {
   private static final Logger LOG = LoggerFactory.getLogger(StateChooser.class);
@@ -49,7 +49,8 @@ final class StateChooser {
   private volatile Optional<Offer> offered = Optional.empty();
 
   /**
-   * @param followed whether it is the store of a standby's primary, about which nobody is asked
+   * @param followed whether this is the store of a standby's primary, for which the operator is
+   *     never asked to choose
    */
   StateChooser(KnownStore known, Points points, PlainBackups plain, boolean followed) {
     this.known = known;
@@ -119,11 +120,14 @@ final class StateChooser {
     }
     PointId less = stuck.get().chosen().orElseThrow(stuck.get()::why);
     Point works = usable(points.at(catalog, listing, furthest.chain().base(), less));
-    // The plan of the operator's operation has named the doubts.
+    // The plan of the operator's command has already listed the doubts.
     return followed ? decided(catalog, listing, works) : works;
   }
 
-  /** After damage the backup is tried alone, so that all nodes learn whether that is damaged. */
+  /**
+   * If the state is damaged, returns its backup alone, so that all nodes learn whether the backup
+   * itself is damaged.
+   */
   private Point usable(Point state) {
     return unusable.containsKey(state.id()) ? Point.of(state.chain().base()) : state;
   }
@@ -172,7 +176,7 @@ final class StateChooser {
     }
   }
 
-  /** Nothing else shows that a later backup has been deleted. */
+  /** Reports that a later backup has been deleted, which nothing else would show. */
   private void reportLoss(Catalog catalog, Listing listing, Entry offered) throws E2dException {
     Optional<String> gone =
         catalog
@@ -201,7 +205,8 @@ final class StateChooser {
 
   private static Offer offer(Point point) {
     Entry base = point.chain().base();
-    // With the first term, it loses against every backup of its cluster in another node's store.
+    // A contradicted backup is offered with the first term, so that it loses against every backup
+    // of its cluster in another node's store.
     OwnMember.Position position =
         base.isContradicted() ? new OwnMember.Position(1, 0, point.revision()) : point.position();
     return new Offer(
@@ -229,7 +234,10 @@ final class StateChooser {
         .or(plain::refused);
   }
 
-  /** A plain backup, and changes that cannot be applied, have to be decided on first. */
+  /**
+   * Returns the open question. It is hidden until an unencrypted backup, or changes that cannot be
+   * applied, have been decided on.
+   */
   Optional<Choice> choice() {
     return choice
         .current()
@@ -252,7 +260,8 @@ final class StateChooser {
     } else if (asked
         .filter(q -> PointId.parse(q.newest().id()).id().equals(state.id()))
         .isEmpty()) {
-      // The backup of a question needs no release, because it is encrypted if it has to be.
+      // The backup that a question is about needs no release, because it is already encrypted if
+      // that is required.
       plain.release(state.id());
     }
   }
@@ -266,8 +275,9 @@ final class StateChooser {
   }
 
   /**
-   * Refuses a backup alone after it has failed with its changes, if an earlier one leads further.
-   * Its database may be intact although its object is not the one that the changes name.
+   * Refuses a backup without its changes after it has failed with them, if an earlier backup
+   * reaches further. The backup's database may be intact even though its object is not the one that
+   * the changes refer to.
    */
   void requireBest(Catalog catalog, Listing listing, Point state) throws E2dException {
     Optional<String> failed =
@@ -288,18 +298,19 @@ final class StateChooser {
     unapplied.applied(state);
   }
 
-  /** Keeps a state whose content is of no use from being offered again. */
+  /** Prevents a state with unusable content from being offered again. */
   void reject(String state, String why) {
     unusable.put(state, why);
   }
 
-  /** Notes a {@link ReplayFailure}, and returns it as the operator is to see it. */
+  /** Records a {@link ReplayFailure}, and returns it in the form shown to the operator. */
   E2dException unapplied(E2dException failure) {
     return unapplied.failed(failure, followed);
   }
 
   /**
-   * Adds to a failure that may last how the operator passes over the offered state.
+   * Adds to a possibly permanent failure the command with which the operator can skip the offered
+   * state.
    *
    * @param ofChanges whether the backup itself was read
    */

@@ -24,8 +24,8 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Reads a state for the restore of a cluster, from the published copy if the backup's own object is
- * of no use. Safe for several threads.
+ * Reads a state for the restore of a cluster. Falls back to the published copy if the backup's own
+ * object is unusable. Safe for several threads.
  */
 record StateReader(Fetcher fetcher, PlainBackups plain) {
   private static final Logger LOG = LoggerFactory.getLogger(StateReader.class);
@@ -64,7 +64,7 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
     return e.operation().equals(DELETED);
   }
 
-  /** Goes on after the store has not given out the backup's object. */
+  /** Tries the published copy after the store has failed to serve the backup's object. */
   private Fetched unserved(
       Catalog catalog, Listing listing, Point point, Target to, E2dException why)
       throws E2dException {
@@ -76,7 +76,8 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
       try {
         return readCopy(catalog, point, to, why);
       } catch (E2dException e) {
-        // The published object may be of another backup, which says nothing about this one.
+        // The published object may be a copy of another backup, so its failure says nothing about
+        // this backup.
         boolean ofCopy = mayBeDamage(e) || (!gone && e.code() == ErrorCode.STORAGE_UNUSABLE);
         if (!ofCopy || ReplayFailure.lastWorking(e).isPresent()) {
           throw e;

@@ -12,7 +12,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * Remembers changes that cannot be applied, and what is restored instead. Safe for several threads.
  */
 final class UnappliedChanges {
-  /** After this time a replay is tried again whose failure may have been the machine's fault. */
+  /** After this time a failed replay is retried, if the machine may have caused the failure. */
   private static final Duration PAUSE = Duration.ofMinutes(2);
 
   private final InstantSource clock;
@@ -43,7 +43,7 @@ final class UnappliedChanges {
     this.clock = clock;
   }
 
-  /** Returns the failure because of which a state is not tried now. */
+  /** Returns the failure that currently prevents a state from being tried. */
   synchronized Optional<Stuck> preventing(PointId state) {
     return stuck.filter(s -> s.prevents(state) && s.lasts(clock.instant()));
   }
@@ -53,10 +53,10 @@ final class UnappliedChanges {
   }
 
   /**
-   * Notes a {@link ReplayFailure}, and returns it as the operator is to see it.
+   * Records a {@link ReplayFailure}, and returns it in the form shown to the operator.
    *
-   * @param followed whether a standby restores, which needs no order to begin with less: its
-   *     primary has the rest
+   * @param followed whether a standby restores. It needs no command to start from an earlier state,
+   *     because its primary has the rest
    */
   synchronized E2dException failed(E2dException failure, boolean followed) {
     PointId works = ReplayFailure.lastWorking(failure).orElseThrow();
@@ -74,7 +74,7 @@ final class UnappliedChanges {
     stuck = stuck.filter(s -> !s.prevents(state));
   }
 
-  /** Takes the operator's choice, and returns whether it is a state that works. */
+  /** Records the operator's choice, and returns whether it is a state that works. */
   synchronized boolean choose(PointId state) {
     Optional<Stuck> found =
         stuck.filter(s -> s.works().id().equals(state.id()) && !s.prevents(state));

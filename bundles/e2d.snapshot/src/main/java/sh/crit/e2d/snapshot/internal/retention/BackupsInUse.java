@@ -24,26 +24,26 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * The backups that are not deleted, because some process reads them or is about to restore them.
- * The others learn of it by a {@link HoldMark}. If the store takes none, the work goes on, and only
- * this process knows. Any thread.
+ * The backups that must not be deleted, because some process is reading them or is about to restore
+ * them. Other processes learn of this through a {@link HoldMark}. If the store does not accept the
+ * mark, the work continues, and only this process knows. Any thread.
  *
  * <p>So a node can delete a backup that another process is reading if that process cannot write to
- * the store, or if their clocks differ by more than 25 minutes. The reading then fails.
+ * the store, or if their clocks differ by more than 25 minutes. The read then fails.
  */
 public final class BackupsInUse {
   private static final Logger LOG = LoggerFactory.getLogger(BackupsInUse.class);
 
-  /** The time to confirm a plan, or to make the backup before a restore. */
+  /** How long a mark is valid: enough to confirm a plan, or to make the backup before a restore. */
   private static final Duration TERM = Duration.ofMinutes(30);
 
-  /** The rest of the term allows for clocks that differ. */
+  /** How often a mark is renewed. The rest of the term allows for clock skew. */
   private static final Duration RENEWAL = Duration.ofMinutes(5);
 
-  /** For how long the mark of a plan also serves the next steps of the same restore. */
+  /** How long the mark of a plan is reused for the next steps of the same restore. */
   private static final Duration FRESH = Duration.ofMinutes(1);
 
-  /** A mark that ends later than this comes from a wrong clock. */
+  /** A mark that expires further in the future than this comes from a wrong clock. */
   private static final Duration IMPLAUSIBLE = Duration.ofDays(1);
 
   private final Timing timing;
@@ -64,21 +64,23 @@ public final class BackupsInUse {
     return ids;
   }
 
-  /** Keeps backups for one term, because somebody has asked for them. */
+  /** Protects backups for one term, because somebody has requested them. */
   public void plan(Catalog catalog, Set<String> ids) {
     ids.forEach(id -> planned.put(id, timing.elapsed()));
     mark(catalog, ids).forEach(m -> marked.put(List.of(catalog.url(), m.id()), timing.elapsed()));
   }
 
-  /** Keeps all backups until the result is limited or closed. The catalog must stay open. */
+  /**
+   * Protects all backups until the returned hold is narrowed or closed. The catalog must stay open.
+   */
   public Hold hold(Catalog catalog, Listing listing) {
     return hold(catalog, listing, HoldMark.ALL);
   }
 
-  /** The same, beginning with one backup. */
+  /** Returns a hold that initially protects only one backup. */
   public Hold hold(Catalog catalog, Listing listing, String id) {
     Hold hold = new Hold(catalog);
-    // A store that was written to is no longer taken for a new one.
+    // Write no mark to an empty store, because a store that was written to does not count as new.
     if (!listing.entries().isEmpty()) {
       holds.add(hold);
       hold.keepOnly(Set.of(id));
@@ -108,7 +110,7 @@ public final class BackupsInUse {
     return mark.until().isAfter(now) && mark.until().isBefore(timing.instant().plus(IMPLAUSIBLE));
   }
 
-  /** Returns the marks that the store has taken. */
+  /** Writes marks, and returns those that the store has accepted. */
   private List<HoldMark> mark(Catalog catalog, Set<String> ids) {
     String holder = Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
     List<HoldMark> written = new ArrayList<>();
@@ -130,7 +132,7 @@ public final class BackupsInUse {
     return !BackupObjectNames.isForeign(id) && !marked.containsKey(List.of(catalog.url(), id));
   }
 
-  /** Also works after an interrupt. */
+  /** Deletes marks, even if the thread has been interrupted. */
   private static void unmark(Catalog catalog, List<HoldMark> marks) {
     boolean interrupted = Thread.interrupted();
     try {
@@ -146,7 +148,10 @@ public final class BackupsInUse {
     }
   }
 
-  /** A renewal leaves the previous marks, so that no listing falls between two of them. */
+  /**
+   * A hold on backups. A renewal keeps the previous marks, so that a listing cannot miss both the
+   * old and the new mark.
+   */
   public final class Hold implements AutoCloseable {
     private final Catalog catalog;
     private final List<HoldMark> marks = new ArrayList<>();

@@ -18,8 +18,8 @@ import sh.crit.e2d.snapshot.internal.store.StoreFolder;
 
 /**
  * Watches a store on a disk that etcd or a kubelet needs. It warns first, then shortens the history
- * so that the next backup fits, and has a backup made as soon as there is space after a refusal.
- * Every node does this, because each may have a directory of its own, and its etcd grows.
+ * so that the next backup fits. After a refused backup, it requests a new one as soon as there is
+ * space. Every node does this, because each may have its own directory, and its etcd grows.
  */
 public final class DiskRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRounds.class);
@@ -27,10 +27,10 @@ public final class DiskRounds implements AutoCloseable {
   private static final Duration SOONEST = Duration.ofSeconds(2);
   private static final Duration LATEST = Duration.ofMinutes(1);
 
-  /** More bytes in a second than etcd and its backups write for long. */
+  /** A rate in bytes per second that exceeds what etcd and its backups can sustain. */
   private static final long FASTEST = 100 << 20;
 
-  /** For how long the space that was made does not end the warning. */
+  /** How long the warning stays after space was freed by shortening the history. */
   private static final Duration REMEMBERED = Duration.ofDays(1);
 
   private final LocalDisks disks;
@@ -115,7 +115,8 @@ public final class DiskRounds implements AutoCloseable {
     if (newest != null && newest.size() > 0) {
       folder.expect((long) ((double) disks.snapshot() * newest.storedSize() / newest.size()));
     } else {
-      // The size of the database would overstate a compressed backup, and cost history.
+      // Use the size of the published backup. The size of the database would overestimate a
+      // compressed backup, and too much history would be deleted.
       folder.expect(folder.published());
     }
     return folder.space().map(disk -> new StoreBudget(disk, folder.held(), folder.nextBackup()));

@@ -13,7 +13,7 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
- * The scheduled merging of chunks, which asks the store nothing while the cluster is idle. One
+ * The scheduled merging of chunks. It makes no requests to the store while the cluster is idle. One
  * thread at a time.
  */
 public final class MergeRounds implements Schedule.Work {
@@ -51,7 +51,10 @@ public final class MergeRounds implements Schedule.Work {
         this::planned);
   }
 
-  /** A node that no longer merges cannot tell when a problem ends. */
+  /**
+   * Clears the merging problem when this node stops merging, because it could not notice when the
+   * problem ends.
+   */
   private void planned(Optional<Instant> next) {
     if (next.isEmpty()) {
 

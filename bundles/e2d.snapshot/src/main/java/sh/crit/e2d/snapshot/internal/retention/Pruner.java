@@ -66,7 +66,7 @@ public final class Pruner {
     reserved.put(id, timing.elapsed());
   }
 
-  /** Whether a restore has reserved it, perhaps before it was added to the history. */
+  /** Whether a restore has reserved the backup, perhaps before it was added to the history. */
   private boolean isReserved(Entry entry) {
     Duration ended = timing.elapsed().minus(RESERVED);
     reserved.values().removeIf(since -> since.compareTo(ended) < 0);
@@ -126,11 +126,11 @@ public final class Pruner {
   }
 
   /**
-   * Deletes backups that {@link #run} would only delete when they are older, because a full store
-   * takes no new one: the oldest, until another as large as the newest fits. This may shorten the
-   * time in which any second can be restored.
+   * Frees space in a full store by deleting backups earlier than {@link #run} would: the oldest
+   * first, until another backup as large as the newest fits. This may shorten the window for
+   * point-in-time recovery.
    *
-   * @return how many
+   * @return how many backups were deleted
    */
   public int freeUpSpace(Catalog catalog) throws E2dException {
     RetentionScope scope = new RetentionScope(catalog.listing());
@@ -151,11 +151,10 @@ public final class Pruner {
   }
 
   /**
-   * Deletes backups with their changes, whatever retention asks for, because etcd needs their
-   * space.
+   * Deletes backups with their changes, regardless of retention, because etcd needs their space.
    *
-   * @param least deletes nothing unless so many bytes can be freed
-   * @return whether any was deleted
+   * @param least nothing is deleted unless this many bytes can be freed
+   * @return whether any backup was deleted
    */
   boolean giveWay(Catalog catalog, long wanted, long least) throws E2dException {
     RetentionScope scope = new RetentionScope(catalog.listing());
@@ -185,7 +184,8 @@ public final class Pruner {
   }
 
   /**
-   * All that no restore of the newest state needs, oldest first, and hourly and daily ones last.
+   * Returns all backups that a restore of the newest state does not need, oldest first, with the
+   * hourly and daily ones last.
    */
   private List<Entry> expendable(Catalog catalog, Listing listing) throws E2dException {
     Set<Entry> thin = Set.copyOf(policy.thinned().superfluous(listing, ages.now(listing)));
@@ -216,7 +216,10 @@ public final class Pruner {
         .toList();
   }
 
-  /** Deletes a backup unless it is in use. That is asked each time, because deleting takes long. */
+  /**
+   * Deletes a backup unless it is in use. Use is checked for each backup, because deleting takes a
+   * long time.
+   */
   private boolean remove(Catalog catalog, Entry entry, Instant now) throws E2dException {
     if (inUse.read(catalog, now).test(entry)) {
       LOG.info("backup {} is not deleted yet: it is in use", entry.id());
@@ -227,8 +230,8 @@ public final class Pruner {
   }
 
   /**
-   * Provides the time for calculating ages. If a clock is ahead, all backups look old and would be
-   * deleted. So a time that is later than expected only counts after a day. Safe for several
+   * Provides the time for calculating ages. If the clock is ahead, all backups look old and would
+   * be deleted. So a time that is later than expected is trusted only after a day. Safe for several
    * threads.
    */
   private static final class AgeClock {
@@ -245,7 +248,7 @@ public final class Pruner {
     private boolean compared;
 
     /**
-     * @param usual up to which age of the last backup the clock is trusted at the start
+     * @param usual the clock is trusted at startup if the last backup is at most this old
      */
     AgeClock(Timing timing, Duration usual) {
       this.usual = usual;
@@ -254,7 +257,10 @@ public final class Pruner {
       this.elapsed = timing.elapsed();
     }
 
-    /** The clock may have been ahead at the start: expected is a time soon after a backup. */
+    /**
+     * Compares the clock once with the last backup. The clock may have been ahead at startup, when
+     * a time soon after a backup is expected.
+     */
     private void compare(Listing listing) {
       if (!compared) {
         compared = true;
@@ -268,7 +274,10 @@ public final class Pruner {
       }
     }
 
-    /** Returns the clock's time, or the time by elapsed seconds if the clock is ahead of that. */
+    /**
+     * Returns the clock's time, or the time derived from the elapsed time if the clock is ahead of
+     * that.
+     */
     synchronized Instant now(Listing listing) {
       compare(listing);
       Instant shown = timing.instant();

@@ -17,7 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
  * @param all the whole store
  */
 record RetentionScope(Listing all) {
-  /** For so long, the owner leaves diverged backups to the retention of their own cluster. */
+  /** For this long, the owner leaves diverged backups to the retention of their own cluster. */
   private static final Duration ABANDONED = Duration.ofDays(30);
 
   boolean ownsStore() {
@@ -33,7 +33,10 @@ record RetentionScope(Listing all) {
     return all.with(entries.toList());
   }
 
-  /** Returns the diverged backups that are older than all that the owner keeps. */
+  /**
+   * Returns the diverged backups that are older than every period for which the owner keeps
+   * backups.
+   */
   Stream<Entry> abandoned(RetentionPolicy policy, Instant now) {
     Instant before =
         now.minus(
@@ -41,7 +44,10 @@ record RetentionScope(Listing all) {
     return others().filter(e -> e.time().isBefore(before));
   }
 
-  /** Returns those that the owner gives up before its own if space is short, the oldest first. */
+  /**
+   * Returns the diverged backups that the owner deletes before its own if space is short, the
+   * oldest first.
+   */
   Stream<Entry> spare() {
     return others()
         .filter(e -> others().anyMatch(later -> replaces(later, e)))

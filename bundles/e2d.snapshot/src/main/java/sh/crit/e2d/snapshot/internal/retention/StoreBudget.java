@@ -32,7 +32,8 @@ record StoreBudget(DiskSpace disk, long held, long next) {
   }
 
   /**
-   * A deletion must meet a need of etcd or the kubelet, or let backups go on beside the reserve.
+   * Returns the deletion that is due, if any. It must either give etcd or the kubelet the space
+   * that they lack, or let backups continue without using the reserve.
    */
   Optional<Deletion> deletion() {
     long shortfall = disk.shortfall();

@@ -42,7 +42,7 @@ public enum BackupCause {
     this.reason = reason;
   }
 
-  /** Follows "a full backup is due, because". */
+  /** Returns the phrase that follows "a full backup is due, because". */
   public String reason() {
     return reason;
   }

@@ -42,7 +42,7 @@ public final class BackupPolicy {
   }
 
   /**
-   * Whether another node than the leader's makes the backup itself.
+   * Whether a follower's node makes the backup itself.
    *
    * @param waited how long the cause has lasted
    * @param promised the time in which the leader's node should have stored the data
@@ -89,7 +89,7 @@ public final class BackupPolicy {
     return applies ? Optional.of(cause) : Optional.empty();
   }
 
-  /** The age at which a backup is renewed. It leaves space for the time until the next check. */
+  /** Returns the age at which a backup is renewed. It allows for the time until the next check. */
   public static Duration lifetime(Duration interval) {
     return Duration.ofDays(1).minus(interval.multipliedBy(2));
   }

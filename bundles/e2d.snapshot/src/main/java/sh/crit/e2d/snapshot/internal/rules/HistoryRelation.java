@@ -11,7 +11,7 @@ public sealed interface HistoryRelation {
   /** The history is that of another cluster, or of this one before a recovery. */
   record AnotherCluster() implements HistoryRelation {}
 
-  /** The node cannot tell yet, so it leaves the history as it is. */
+  /** The relation is not known yet, so the node leaves the history unchanged. */
   record Unknown() implements HistoryRelation {}
 
   /** Why a cluster has diverged. */
@@ -20,7 +20,7 @@ public sealed interface HistoryRelation {
     CLONE,
     /** The cluster lacks writes that are stored. */
     ROLLED_BACK,
-    /** Other members have recovered the cluster without these. */
+    /** Other members have recovered the cluster without this cluster's members. */
     SUPERSEDED
   }
 

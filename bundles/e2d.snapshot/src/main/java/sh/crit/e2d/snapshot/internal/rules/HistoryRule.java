@@ -20,13 +20,16 @@ public final class HistoryRule {
     AFTER_THEIR_RECOVERY
   }
 
-  /** What the owner's record says of the cluster's machines. A clone has the same cluster ID. */
+  /** What the owner's record says about the cluster's machines. A clone has the same cluster ID. */
   public enum Identity {
     /** The record has not been read yet, or its owner still has time to answer. */
     PENDING,
     /** The machines are not the recorded ones, and the owner has answered, now or earlier. */
     CLONE,
-    /** The machines are the recorded ones, the owner is silent, or its ID is another one. */
+    /**
+     * The machines are the recorded ones, the owner does not answer, or the owner has another
+     * cluster ID.
+     */
     SETTLED
   }
 
@@ -34,9 +37,12 @@ public final class HistoryRule {
   public enum Evidence {
     /** The cluster is behind what is stored, or has other data at a stored revision. */
     CONTRADICTS_STORE,
-    /** This node has found that before. Later writes can hide a rollback, but do not undo it. */
+    /**
+     * This node has found a contradiction before. Later writes can hide a rollback, but do not undo
+     * it.
+     */
     CONTRADICTED_BEFORE,
-    /** The data in which the node found it has been replaced since. */
+    /** The data in which the node found the contradiction has since been replaced. */
     DATA_REPLACED,
     /** A member of this cluster has found a rollback, and has made a diverged backup. */
     OWN_DIVERGED_BACKUP,
@@ -77,8 +83,8 @@ public final class HistoryRule {
   }
 
   /**
-   * Returns the identity after a reading of the owner's record. A clone stays one when its original
-   * falls silent or the store is emptied, until the operator gives it the store.
+   * Returns the identity after the owner's record was read. A clone remains a clone when its
+   * original stops answering or the store is emptied, until the operator gives it the store.
    *
    * @param serves whether the cluster has a quorum, without which it does not ask the owner
    */

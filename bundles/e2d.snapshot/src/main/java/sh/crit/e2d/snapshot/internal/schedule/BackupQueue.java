@@ -8,7 +8,7 @@ import sh.crit.e2d.snapshot.internal.rules.BackupPolicy.Action;
 
 /** The requests for a backup by the leader's node. Any thread; a request never waits. */
 public final class BackupQueue {
-  /** The last request, which stands until a backup that began after it has succeeded. */
+  /** The last request, which stays pending until a backup that began after it has succeeded. */
   private final AtomicReference<Request> pending = new AtomicReference<>();
 
   private volatile boolean running;
@@ -36,7 +36,7 @@ public final class BackupQueue {
     return action == Action.BACK_UP_NOW;
   }
 
-  /** Passes on the requested cause, or else the regular one. */
+  /** Calls the maker with the requested cause, or with the regular cause if there is no request. */
   public void serve(BackupCause regular, Maker maker) throws E2dException {
     Request request = pending.get();
     running = true;

@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.runtime.Loop;
 public final class Schedule implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Schedule.class);
 
-  /** How often a node checks whether it is the leader's. */
+  /** How often a node checks whether its member is the leader. */
   private static final Duration CHECK = Duration.ofSeconds(30);
 
   private static final Duration FIRST_RETRY = Duration.ofSeconds(15);
@@ -45,11 +45,11 @@ public final class Schedule implements AutoCloseable {
   }
 
   /**
-   * What is done when.
+   * The work to do, and when to do it.
    *
-   * @param name for the log
-   * @param begin the delay of the first run after this node has become the leader's
-   * @param leads whether this node is the leader's; may block for seconds
+   * @param name the name for the log
+   * @param begin the delay of the first run after this node's member has become the leader
+   * @param leads whether this node's member is the leader; may block for seconds
    * @param plan receives the time of the next run, empty on other nodes
    */
   public record Job(
@@ -67,7 +67,8 @@ public final class Schedule implements AutoCloseable {
     this.job = job;
     this.timing = timing;
     this.random = random;
-    // A run takes as long as the database is large, and has its own limits for its progress.
+    // No time limit: the duration of a run depends on the size of the database, and a run has its
+    // own progress timeouts.
     this.loop = new Loop("the " + job.name(), Loop.UNLIMITED, LOG::error);
     this.ended = timing.elapsed().minus(CHECK);
   }
@@ -77,7 +78,7 @@ public final class Schedule implements AutoCloseable {
     loop.repeatOn(this::after, first, this::runIfDue, shorter(FIRST_RETRY, job.interval()));
   }
 
-  /** Makes it run now, or at the next check if it runs or has just run. Any thread. */
+  /** Runs the job now, or at the next check if it is running or has just run. Any thread. */
   public void soon() {
     if (!wanted.getAndSet(true)
         && !running
@@ -86,7 +87,9 @@ public final class Schedule implements AutoCloseable {
     }
   }
 
-  /** A wanted turn and a regular one may be due together, and must not overlap. */
+  /**
+   * Schedules a turn. A requested turn and a regular one may be due together, and must not overlap.
+   */
   private void after(Duration pause, Runnable turn) {
     timing.after(pause, () -> runAlone(turn));
   }

@@ -12,12 +12,13 @@ public interface Timing extends InstantSource {
   Duration elapsed();
 
   /**
-   * Runs a task on another thread after a delay, unless this is closed before. Nobody learns what
-   * the task throws, so it should be the turn of a {@link sh.crit.e2d.internal.runtime.Loop}.
+   * Runs a task on another thread after a delay, unless this object is closed first. Exceptions
+   * from the task are lost, so it should be the turn of a {@link
+   * sh.crit.e2d.internal.runtime.Loop}.
    */
   void after(Duration delay, Runnable task);
 
-  /** The same for a task that runs once, and whose failure is logged under this name. */
+  /** Runs a task once after a delay, and logs its failure under the given name. */
   default void once(Duration delay, String name, Runnable task) {
     after(
         delay,

@@ -14,9 +14,9 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Allows one backup at a time on this node, and none while old ones are deleted. Others wait while
- * it makes progress, so that a hanging store does not block all later backups and the orders that
- * begin with one. In the end such work is given up.
+ * Allows one backup at a time on this node, and none while old backups are deleted. Other callers
+ * wait only while the running work makes progress, so that a hanging store does not block all later
+ * backups and the operations that begin with one. Work that hangs is eventually aborted.
  *
  * <p>A backup is interrupted after 20 minutes without progress, but a wait for a file system cannot
  * be interrupted.
@@ -25,7 +25,10 @@ final class BackupLock {
   /** The longest time without progress. */
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** Then work is given up. Far longer than etcd and the clients of stores wait by themselves. */
+  /**
+   * After this time without progress, work is aborted. It is far longer than the timeouts of etcd
+   * and of the stores' clients.
+   */
   private static final Duration HOPELESS = Duration.ofMinutes(20);
 
   private static final Duration WATCH = Duration.ofMinutes(1);

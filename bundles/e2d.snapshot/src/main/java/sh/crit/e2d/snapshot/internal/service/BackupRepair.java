@@ -20,7 +20,8 @@ import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Marks the backups of a member that differs, and has a good one follow. Safe for several threads.
+ * Marks the backups of a member whose data differs, and ensures that a good backup follows. Safe
+ * for several threads.
  */
 public final class BackupRepair implements DataComparison.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepair.class);
@@ -38,7 +39,10 @@ public final class BackupRepair implements DataComparison.Listener {
   private final Timing timing;
   private final AtomicBoolean replacing = new AtomicBoolean();
 
-  /** Whether a report has come since the last look, so that a running backup may be too early. */
+  /**
+   * Whether a report has arrived since the last check, in which case a running backup may have
+   * started too early.
+   */
   private volatile boolean unanswered;
 
   public BackupRepair(
@@ -56,7 +60,7 @@ public final class BackupRepair implements DataComparison.Listener {
     this.timing = timing;
   }
 
-  /** Continues what an earlier process has left. */
+  /** Resumes the marking that an earlier process left unfinished. */
   public void start() {
     if (!majority.marks().all().isEmpty()) {
       after(LOOK, () -> mark(new CompletableFuture<>()));
@@ -123,7 +127,10 @@ public final class BackupRepair implements DataComparison.Listener {
     }
   }
 
-  /** Whether this node's store has marks or doubtful changes, and nobody has made up for that. */
+  /**
+   * Whether this node's store has marked backups or doubtful changes, and no good backup has been
+   * made since the given time.
+   */
   private boolean lacksBackup(Instant since) throws E2dException {
     Listing listing = survey.refresh();
     // With auto, restores rely on changes that the member may have recorded hours ago.

@@ -85,7 +85,7 @@ public final class BackupRunner {
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithSpace(catalog, before, cause, progress);
     if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
-      // The cluster was restored again, so the previous advice is outdated.
+      // The cluster was restored again, so the earlier incident about older data is outdated.
       status.over(BackupMaker.OLDER_DATA);
     }
     for (String incident : List.of(lost.orElse(""), result.incident())) {
@@ -109,8 +109,9 @@ public final class BackupRunner {
   }
 
   /**
-   * Makes a backup. Old ones are deleted after each new one, so a full store would stay full: then
-   * it is done before, and if that is not enough, as many follow as the new one needs.
+   * Makes a backup, and frees space if needed. Old backups are normally deleted after each new one,
+   * so a full store would stay full. In that case pruning runs first, and if that is not enough,
+   * more backups are deleted until the new one fits.
    */
   private BackupMaker.Made makeWithSpace(
       Catalog catalog, Listing before, BackupCause cause, Consumer<String> progress)
@@ -120,7 +121,7 @@ public final class BackupRunner {
         return maker.make(catalog, listing, cause, progress);
       } catch (E2dException e) {
         if (SnapshotGuard.isAboutQuota(e)) {
-          // The next attempt may succeed before an alert has fired.
+          // Report an incident, because the next attempt may succeed before an alert has fired.
           status.happened(e.getMessage());
         }
         if (Failures.isReserved(e) && disk.shorten(catalog)) {
@@ -153,14 +154,14 @@ public final class BackupRunner {
     status.happened(EARLY);
   }
 
-  /** Shortens the history for etcd's sake, when no backup is under way. */
+  /** Shortens the history to free space for etcd, when no backup is in progress. */
   public void shorten() throws E2dException {
     lock.take(
         line -> {},
         (catalog, lines) -> {
           boolean shortened = disk.shorten(catalog);
           if (shortened) {
-            // The copy of the newest may fit only now.
+            // Publish again, because the copy of the newest backup may only fit after this.
             status.tried(Topic.PUBLISHING, maker.publish(catalog, false, lines));
           }
           return shortened;
@@ -188,7 +189,8 @@ public final class BackupRunner {
   }
 
   /**
-   * Writes the marks when no backup is under way, and takes a marked one from the published name.
+   * Writes the marks when no backup is in progress, and replaces a marked backup at the published
+   * name.
    */
   void finishMarks(PendingMarks marks) throws E2dException {
     marks.remove(
@@ -206,14 +208,15 @@ public final class BackupRunner {
             }));
   }
 
-  /** It does not wait for a backup that is under way, which may wait for the other members. */
+  /**
+   * Stores the data of the stopped member. It does not wait for a running backup, which may itself
+   * be waiting for the other members.
+   */
   void storeRemains() throws E2dException {
     showStored(remains.storeStopped());
   }
 
-  /**
-   * Stores what the member has while its etcd runs without a quorum, and returns whether it did.
-   */
+  /** Stores the member's data while its etcd runs without a quorum, and returns whether it did. */
   boolean storeSurvivor(boolean mayBackUp) throws E2dException {
     long revision = status.reported(Topic.SURVIVOR, () -> remains.storeRunning(mayBackUp));
     showStored(revision);

@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 
-/** Starts every backup that no command asks for. Safe for several threads. */
+/** Starts all backups except those that a command requests. Safe for several threads. */
 public final class BackupScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
 
@@ -79,7 +79,10 @@ public final class BackupScheduler {
     return make(Topic.FOLLOWER, cause);
   }
 
-  /** Does either of the two on another thread, unless that is still under way. */
+  /**
+   * Acts on a cause on another thread, as the leader's node or in its place, unless an earlier call
+   * is still in progress.
+   */
   public void report(BackupCause cause) {
     if (reporting.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "a requested backup", () -> actOn(cause));
@@ -111,9 +114,9 @@ public final class BackupScheduler {
   }
 
   /**
-   * Tells whether this node leads, and brings the next turn forward if it leads another cluster
-   * than before. Until a restored cluster has its first backup, a total loss undoes the restore. A
-   * recorder asks for that backup itself.
+   * Returns whether this node leads, and brings the next turn forward if it leads a different
+   * cluster than before. Until a restored cluster has its first backup, a total loss undoes the
+   * restore. If there is a recorder, it requests that backup itself.
    */
   private boolean noticingRestore() {
     if (!leads()) {

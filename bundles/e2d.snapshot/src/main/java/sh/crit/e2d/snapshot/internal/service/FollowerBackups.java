@@ -18,11 +18,11 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 
 /**
- * Makes backups on a node that is not the leader's, when the store that it sees gets none: the
- * leader's node may have a folder of its own, or one that is broken.
+ * Makes backups on a follower's node when its store receives none: the leader's node may have its
+ * own folder, or a broken one.
  *
- * <p>It measures how long the store has got none, and compares no times of backups: a node whose
- * clock is ahead would find all of them late, and delete them by that clock.
+ * <p>It measures how long the store has received no backup, and does not compare the timestamps of
+ * backups: a node whose clock is ahead would find all of them late, and delete them by that clock.
  *
  * <p>One call at a time.
  */
@@ -35,16 +35,16 @@ public final class FollowerBackups {
   private final BackupSettings settings;
   private final Timing timing;
 
-  /** The newest backup at the last look; empty before the first. */
+  /** The newest backup at the last check; empty before the first check. */
   private Optional<String> last = Optional.empty();
 
-  /** The revision that it reached then, with the changes that count. */
+  /** The revision that this backup reached at the last check, including the changes that count. */
   private long reached;
 
-  /** When that was new, or had all changes. */
+  /** When that backup or revision was last new, or included all changes. */
   private Duration since = Duration.ZERO;
 
-  /** Whether store and cluster answered at the last look. */
+  /** Whether the store and the cluster answered at the last check. */
   private boolean ready;
 
   public FollowerBackups(
@@ -112,7 +112,10 @@ public final class FollowerBackups {
         BackupCause.LEADER_LATE, timing.elapsed().minus(since), promised, took);
   }
 
-  /** The check of the recording knows the changes, so the store is not asked again. */
+  /**
+   * Returns the revision that a backup reaches with its changes. The recording check already knows
+   * the changes, so the store is not queried again.
+   */
   private long reach(Entry backup) {
     return check
         .filter(any -> settings.auto())
@@ -122,7 +125,10 @@ public final class FollowerBackups {
         .orElse(backup.origin().revision());
   }
 
-  /** A backup whose sidecar notes no users must not cause backups here. */
+  /**
+   * Whether a backup has outdated users. A backup whose sidecar records no auth version must not
+   * cause backups on this node.
+   */
   private boolean lacksAuth(Entry backup) {
     return backup.origin().authVersion() != 0
         && backup.origin().lacksAuth(member.authVersion(settings.database()));

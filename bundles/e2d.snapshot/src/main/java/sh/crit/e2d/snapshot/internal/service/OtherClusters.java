@@ -21,13 +21,16 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.status.Views;
 
-/** Keeps commands from taking the data of another cluster in the store unasked. Any thread. */
+/**
+ * Prevents commands from using the data of another cluster in the store unless the operator asks
+ * for it. Any thread.
+ */
 public record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(OtherClusters.class);
 
-  /** What a command takes if it is given no ID. */
+  /** What a command uses if it is given no ID. */
   enum Wanted {
-    /** The newest backup with its changes, which is named as ID@REVISION. */
+    /** The newest backup with its changes, written as ID@REVISION. */
     STATE,
     BACKUP,
     /** The state at a time, which is that of the running cluster if that has any backup. */
@@ -72,7 +75,10 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
                 String.join(", or ", choices)));
   }
 
-  /** Returns the ID of the running cluster's newest state; empty if a command needs none for it. */
+  /**
+   * Returns the ID of the running cluster's newest state; empty if a command selects that state
+   * without an ID.
+   */
   String ownState(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
     Optional<Entry> own =
@@ -82,7 +88,7 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
     return own.isPresent() ? points.lastState(catalog, listing, own.get()) : "";
   }
 
-  /** Says so if a command has used the backup of another cluster than the running one. */
+  /** Reports if a command has used the backup of a cluster other than the running one. */
   BackupView told(BackupView backup, Consumer<String> progress) {
     running()
         .map(HexId::format)
@@ -99,7 +105,10 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
         .filter(any -> listing.shared(clock.instant()).isPresent());
   }
 
-  /** Until its first backup, a restored cluster has only those of its predecessor. */
+  /**
+   * Whether this cluster was restored from the given backup or its cluster. Until its first backup,
+   * a restored cluster has only its predecessor's backups.
+   */
   private boolean hasReplaced(Entry backup) throws E2dException {
     return RestoreMarker.of(files, member)
         .filter(marker -> marker.previous() == cluster(backup) || marker.base().equals(backup.id()))

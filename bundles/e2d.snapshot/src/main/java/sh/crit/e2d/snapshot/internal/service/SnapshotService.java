@@ -93,7 +93,7 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public long changesRevision() {
-    // No restore uses the changes of any other cluster.
+    // Restores use only the changes of the cluster that owns the store.
     return known.viewpoint().get().ownsStore() ? status.changesRevision() : 0;
   }
 
@@ -186,7 +186,7 @@ public final class SnapshotService implements Snapshots {
     return passed;
   }
 
-  /** Tests the newest state of this cluster, also if it only shares the store. */
+  /** Tests the newest state of this cluster, even if it only shares the store. */
   void testRestoreOwn(Consumer<String> progress) throws E2dException {
     try (Catalog catalog = known.open()) {
       testRestore(tools.others().ownState(catalog), progress);

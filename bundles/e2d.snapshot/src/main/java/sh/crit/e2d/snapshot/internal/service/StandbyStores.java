@@ -28,7 +28,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Any store, for a standby or its primary. Safe for several threads. */
+/** Provides access to any store, for a standby or its primary. Safe for several threads. */
 public final class StandbyStores implements Replication {
 
   private final BackupSettings settings;

@@ -28,7 +28,7 @@ public record StoreRounds(
     Timing timing) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRounds.class);
 
-  /** How soon every node notices what others did to the store. */
+  /** How often each node checks the store for changes made by others. */
   private static final Duration LOOK = Duration.ofMinutes(5);
 
   /** By then a new leader has made its first backup, unless that fails. */

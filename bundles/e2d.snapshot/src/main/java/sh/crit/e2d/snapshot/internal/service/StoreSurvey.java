@@ -97,7 +97,7 @@ public record StoreSurvey(
         .ifPresent(problems::add);
     owner.saw(listing);
     if (!status.has(Topic.OWNERSHIP)) {
-      // A cluster that is not in the owner's record shows only in its backups.
+      // A cluster that is not in the owner's record can only be detected by its backups.
       listing.shared(now).ifPresent(text -> problems.add(known.url() + text));
       others.warning(catalog, listing).ifPresent(problems::add);
     }

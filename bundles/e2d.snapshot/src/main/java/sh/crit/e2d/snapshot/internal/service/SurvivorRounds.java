@@ -14,8 +14,8 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
 /**
- * Stores what the member has while its etcd runs without a quorum. No node records then, and this
- * one may have the last copy of the latest writes.
+ * Stores the member's data while its etcd runs without a quorum. No node records changes then, and
+ * this node may have the last copy of the latest writes.
  */
 public final class SurvivorRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SurvivorRounds.class);
@@ -24,7 +24,9 @@ public final class SurvivorRounds implements AutoCloseable {
   /** An election is over by then. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
 
-  /** For so long, a member that may only be busy is spared a full backup. */
+  /**
+   * No full backup is made of an unresponsive member for this long, because it may only be busy.
+   */
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
@@ -41,7 +43,7 @@ public final class SurvivorRounds implements AutoCloseable {
   private long written;
   private int failures;
 
-  /** When the database had last been written to when it was stored. */
+  /** The modification time that the database had when it was last stored. */
   private long stored;
 
   public SurvivorRounds(
@@ -60,10 +62,11 @@ public final class SurvivorRounds implements AutoCloseable {
   private enum Answer {
     NO_LEADER,
     /**
-     * Without a quorum, etcd lets nobody log in, and is silent after a restart. So is a busy one.
+     * The member does not answer. Without a quorum, etcd lets nobody log in and does not answer
+     * after a restart. A busy member may not answer either.
      */
     NONE,
-    /** It has a leader, or does not run. */
+    /** The member has a leader, or is not running. */
     NO_NEED
   }
 
@@ -81,7 +84,7 @@ public final class SurvivorRounds implements AutoCloseable {
     } else if (now.compareTo(due) >= 0) {
       store(answer == Answer.NO_LEADER || now.minus(since).compareTo(SILENCE) >= 0);
     }
-    // Each question may cost a login, which makes a busy etcd slower still.
+    // Each request may cost a login, which makes a busy etcd even slower.
     return answer == Answer.NONE ? ELECTION_TIMEOUT : TICK;
   }
 

@@ -22,12 +22,12 @@ import sh.crit.e2d.snapshot.internal.schedule.BackupQueue;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Acts on a change of users or roles, which only full backups contain. It notes the change in the
- * store, so that a restore before the next full backup asks the operator, and brings that backup
- * forward: with a fixed interval, at most once per interval.
+ * Acts on a change of users or roles, which only full backups contain. It records the change in the
+ * store, so that a restore before the next full backup asks the operator. It also brings that
+ * backup forward, at most once per interval if the interval is fixed.
  *
  * <p>The leader's node does this. If the change has locked e2d out of etcd, no node knows the
- * leader or can take a backup, so each one writes the note.
+ * leader or can take a backup, so every node records the change.
  */
 public final class UsersCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UsersCheck.class);

@@ -137,16 +137,19 @@ public final class BackupStatus {
     changesRevision = revision;
   }
 
-  /** Changes that only an operation restores do not count. */
+  /**
+   * Returns the revision that the stored changes reach. Suspect changes do not count, because only
+   * an operator's command restores them.
+   */
   public synchronized long changesRevision() {
     return suspectChanges ? 0 : changesRevision;
   }
 
   /**
-   * Records what a member that differed has left behind.
+   * Records the doubts caused by a member whose data differed.
    *
    * @param wrongData one line about the cluster or its best backup; or empty
-   * @param changes whether those after that backup may be wrong
+   * @param changes whether the changes after that backup may be wrong
    */
   public synchronized void doubted(String wrongData, boolean changes) {
     tried(Topic.WRONG_DATA, wrongData);
@@ -158,13 +161,13 @@ public final class BackupStatus {
     incidents.put(what, clock.instant());
   }
 
-  /** Reports an incident in place of the earlier ones that name the same cause. */
+  /** Reports an incident, replacing earlier ones that mention the same cause. */
   public synchronized void happened(String what, String cause) {
     over(cause);
     happened(what);
   }
 
-  /** Ends the incidents that name a cause. */
+  /** Clears the incidents that mention a cause. */
   public synchronized void over(String cause) {
     incidents.keySet().removeIf(earlier -> earlier.contains(cause));
   }
@@ -189,8 +192,8 @@ public final class BackupStatus {
   }
 
   /**
-   * Sets the time of the next backup; empty on a node that is not the leader's, whose last failures
-   * no longer matter.
+   * Sets the time of the next backup. It is empty on a follower's node, whose last failures are
+   * then cleared.
    */
   public synchronized void next(Optional<Instant> time) {
     nextTime = time;
@@ -203,7 +206,7 @@ public final class BackupStatus {
    * Returns the state. An overdue backup without progress counts as failed, and so do changes that
    * are not stored.
    *
-   * @param progressing whether one is running and makes progress
+   * @param progressing whether a backup is running and makes progress
    */
   public synchronized Snapshots.State state(Instant now, boolean progressing) {
     String problem = problem(has(Topic.OWNERSHIP) ? Topic.OWNERSHIP : Topic.BACKUP);
@@ -243,7 +246,7 @@ public final class BackupStatus {
     return time.map(Instant::toString).orElse("");
   }
 
-  /** Returns the reasons why backups are no longer offered, by ID, for callers to change. */
+  /** Returns the reasons why backups are not offered, by ID. Callers may modify the map. */
   public Map<String, String> unusable() {
     return unusable;
   }
@@ -258,7 +261,8 @@ public final class BackupStatus {
     List<Notice> warnings = new ArrayList<>();
     for (Topic topic : Topic.values()) {
       String problem = problem(topic);
-      // A new cluster makes its first backup by itself, and says so if that fails or is late.
+      // A new cluster makes its first backup automatically, and warns only if that fails or is
+      // late.
       boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
       if (!problem.isEmpty() && !isToldElsewhere(topic) && !early) {
         warnings.add(
@@ -290,8 +294,8 @@ public final class BackupStatus {
   }
 
   /**
-   * Whether the next backup is overdue. The age of the newest one does not tell, since an unchanged
-   * cluster gets no new ones.
+   * Whether the next backup is overdue. The age of the newest backup does not show this, because an
+   * unchanged cluster gets no new backups.
    */
   private boolean late(Instant now) {
     Instant latest = now.minus(interval.multipliedBy(LATE));

@@ -73,7 +73,7 @@ public final class Views {
     return with(backup, revision, backup.problem());
   }
 
-  /** Adds a problem behind the one that the backup may have already. */
+  /** Appends a problem to the one that the backup may already have. */
   public static BackupView withProblem(BackupView backup, String problem) {
     String before = backup.problem().isEmpty() ? "" : backup.problem() + "; it also ";
     return with(backup, backup.revision(), before + problem);

@@ -15,7 +15,7 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 
-/** Adds up what all nodes have asked of the store. Safe for several threads. */
+/** Adds up the store traffic of all nodes. Safe for several threads. */
 public final class ClusterTraffic {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTraffic.class);
 
@@ -37,7 +37,7 @@ public final class ClusterTraffic {
   /**
    * Includes the other nodes from now on.
    *
-   * @param asking returns the {@link #answer} of each by its name, or an empty text
+   * @param asking returns each node's {@link #answer} by node name, or an empty text
    */
   public void include(Supplier<Map<String, String>> asking) {
     others = asking;

@@ -51,7 +51,7 @@ public record KnownStore(
     return new Catalog(stores.open(url), cache, viewpoint);
   }
 
-  /** Opens it and reports its progress, as {@link ProgressStore} does. */
+  /** Opens the store and reports its progress, as {@link ProgressStore} does. */
   public Catalog open(Consumer<Duration> sign) throws E2dException {
     return new Catalog(new ProgressStore(stores.open(url), sign::accept), cache, viewpoint);
   }

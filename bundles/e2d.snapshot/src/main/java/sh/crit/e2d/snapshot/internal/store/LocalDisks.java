@@ -12,7 +12,10 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Knows where etcd's data is and how large, and so what stays free where. Any thread. */
+/**
+ * Knows the location and size of etcd's data, and therefore how much space must stay free on which
+ * disk. Any thread.
+ */
 public final class LocalDisks {
   private static final Logger LOG = LoggerFactory.getLogger(LocalDisks.class);
 
@@ -59,7 +62,9 @@ public final class LocalDisks {
     return disks.mayRunEtcd() || askMember();
   }
 
-  /** Empty for a disk that neither etcd nor a kubelet needs. */
+  /**
+   * Returns the reserve for a directory; empty for a disk that neither etcd nor a kubelet needs.
+   */
   public Optional<DiskReserve> reserve(Path directory, long databaseBytes) {
     boolean ofEtcd = isEtcds(directory);
     return Optional.of(new DiskReserve(directory, disks, ofEtcd ? databaseBytes : 0, false))
@@ -72,7 +77,7 @@ public final class LocalDisks {
     return disks.isEtcds(directory, known ? List.of(settings.database(), log) : List.of());
   }
 
-  /** Makes a store leave the reserve if it is a directory. */
+  /** Wraps a store in a directory so that it does not use the reserved space. */
   Store guarded(String url, Store store) {
     if (!url.startsWith("file:")) {
       return store;

@@ -124,7 +124,8 @@ final class ProgressStore implements ForwardingStore {
 
       @Override
       public StoredObject complete(Condition condition) throws E2dException {
-        // Like a copy: a file system may only now write the bytes to its disk.
+        // Allow extra time, as for a copy: a file system may not write the bytes to its disk until
+        // this point.
         sign.progressed(Duration.ofSeconds(written.get() >> MEBI));
         return sized(upload.complete(condition));
       }

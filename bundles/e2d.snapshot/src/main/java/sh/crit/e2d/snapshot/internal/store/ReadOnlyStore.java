@@ -2,5 +2,5 @@ package sh.crit.e2d.snapshot.internal.store;
 
 import sh.crit.e2d.spi.storage.Store;
 
-/** Lets a store only be read. */
+/** A read-only view of a store. */
 record ReadOnlyStore(Store store) implements ReadingStore {}

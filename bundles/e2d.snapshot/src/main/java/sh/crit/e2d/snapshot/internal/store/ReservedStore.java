@@ -12,12 +12,12 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A store in a directory, whose backups, changes and saved files leave the {@link DiskReserve}. The
- * other objects are always written: they are small, and a restore goes wrong without their marks
- * and leases.
+ * A store in a directory, whose backups, changes and saved files must not use the {@link
+ * DiskReserve}. The other objects are always written: they are small, and a restore goes wrong
+ * without their marks and leases.
  */
 record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore {
-  /** It has no figures, so that it is logged once. */
+  /** The message contains no numbers, so that it stays the same and is logged only once. */
   private static final String REFUSAL =
       "the rest of the disk is kept for etcd or the kubelet; free some space, or use a store on another disk";
 
@@ -37,11 +37,12 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
     if (reserve.isEmpty()) {
       return store.write(name, expectedBytes);
     }
-    // This frees what a killed writer has left, so it comes before the measurement.
+    // Starting the upload frees the files that a killed writer has left, so it comes before the
+    // measurement.
     Upload upload = store.write(name, expectedBytes);
     long held = folder.held();
     long left = backup ? 0 : folder.leftByChanges();
-    // Any other form may be compressed.
+    // Only a plain .db object has a known minimum size, because any other format may be compressed.
     long least = name.endsWith(".db") ? expectedBytes : 0;
     DiskReserve.SpaceCheck check =
         (bytes, written) -> {

@@ -9,8 +9,9 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * The store of {@code snapshot.restoreFrom}, and when it is read in place of the cluster's own. An
- * own store that cannot be read never counts as empty. Safe for several threads.
+ * The store of {@code snapshot.restoreFrom}, and the rule for when it is read instead of the
+ * cluster's own store. If the cluster's own store cannot be read, it never counts as empty. Safe
+ * for several threads.
  */
 public record RestoreSource(KnownStore own, KnownStore source) {
   public static final String KEY = "snapshot.restoreFrom";
@@ -31,8 +32,8 @@ public record RestoreSource(KnownStore own, KnownStore source) {
   }
 
   /**
-   * Whether a state is read from the source. That does not end with the cluster's first backup,
-   * because a slow initial member may still need it.
+   * Whether a state is read from the source. This continues after the cluster's first backup,
+   * because a slow initial member may still need that state.
    *
    * @param id ID or ID@REVISION; empty for the newest
    */

@@ -8,9 +8,9 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
-/** What a store in a directory takes of its disk, and what it may still take. Any thread. */
+/** How much of its disk a store in a directory uses, and how much more it may use. Any thread. */
 public final class StoreFolder {
-  /** For how long a measurement serves, because the store may have thousands of files. */
+  /** How long a measurement is cached, because the store may have thousands of files. */
   private static final long FRESH = Duration.ofSeconds(5).toNanos();
 
   private final Path newest;
@@ -34,7 +34,9 @@ public final class StoreFolder {
     return newest.getParent();
   }
 
-  /** The folder of the history may be a link to another disk. */
+  /**
+   * Returns the reserve on the disk of the history's folder, which may be a link to another disk.
+   */
   Optional<DiskReserve> reserve() {
     return local.reserve(newest.resolveSibling(names().folder()), local.database());
   }
@@ -75,7 +77,7 @@ public final class StoreFolder {
     return disks.size(newest.resolveSibling(name));
   }
 
-  /** Has the store measured again, after much was added or deleted. */
+  /** Discards the cached size, after much was added or deleted. */
   public void changed() {
     size = Optional.empty();
   }
@@ -89,21 +91,22 @@ public final class StoreFolder {
     expected = bytes;
   }
 
-  /** Notes that a backup needs at least so many bytes. */
+  /** Records that a backup needs at least this many bytes. */
   void backupExceeds(long bytes) {
     tooLittle = bytes;
   }
 
   /**
-   * What changes leave to the next backup, without which they could never be deleted. A store that
-   * has little more than its newest backup and the copy of that would gain nothing by it.
+   * Returns the space that changes must leave free for the next backup, without which they could
+   * never be deleted. A store that holds little more than its newest backup and the published copy
+   * would gain nothing from that.
    */
   long leftByChanges() {
     long surplus = held() - published() - nextBackup();
     return shortest ? Math.max(0, Math.min(2 * nextBackup(), 4 * surplus)) : 0;
   }
 
-  /** Notes whether space is missing that no old backup can make. */
+  /** Records whether space is lacking that cannot be freed by deleting an old backup. */
   public void noteShortest(boolean now) {
     shortest = now;
   }

@@ -21,9 +21,8 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.Spans;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Finds out what can be restored, how fast, and at what cost, but only when somebody asks. The
- * store and the other nodes are asked side by side, because either may hang. Safe for several
- * threads.
+ * Determines what can be restored, how fast, and at what cost, but only on request. The store and
+ * the other nodes are queried concurrently, because either may hang. Safe for several threads.
  */
 public final class StoreOutlook {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOutlook.class);
@@ -84,7 +83,7 @@ public final class StoreOutlook {
     }
   }
 
-  /** The last answer to a question, of which only one is open at a time. */
+  /** Caches the last result of a query. Only one query runs at a time. */
   private final class Answer<T> {
     private final Supplier<Optional<T>> question;
     private volatile Optional<T> last = Optional.empty();

@@ -18,11 +18,11 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Counts what this node has asked of its store in the last day, and keeps that in a file. Safe for
- * several threads.
+ * Counts this node's traffic with its store during the last day, and saves the counts in a file.
+ * Safe for several threads.
  *
- * <p>For a cloud's store each HTTP request counts, including parts, pages and repetitions, and for
- * a directory each operation. The bytes are the contents of objects, without headers, listings,
+ * <p>For a cloud's store each HTTP request counts, including parts, pages and retries, and for a
+ * directory each operation. The bytes are the contents of objects, without headers, listings,
  * repeated uploads and the copy to snapshot.file. A standby's requests to its primary's store are
  * not counted. The counts are saved every 5 minutes, and when the node stops.
  */
@@ -49,7 +49,7 @@ public final class StoreTraffic {
   }
 
   /**
-   * What nodes tell each other. Later versions may only add fields.
+   * The counts that nodes send each other. Later versions may only add fields.
    *
    * @param seconds how much of the day is covered
    */
@@ -88,7 +88,7 @@ public final class StoreTraffic {
     }
   }
 
-  /** Returns a store that counts, if it was opened with this node's URL. */
+  /** Wraps a store so that its traffic is counted, if it was opened with this node's URL. */
   Store counted(String opened, Store store) {
     if (!opened.equals(url)) {
       return store;
@@ -126,7 +126,10 @@ public final class StoreTraffic {
         clock.instant().getEpochSecond() - now.since());
   }
 
-  /** Forgets what is older than a day, and what a wrong clock has put into the future. */
+  /**
+   * Returns the current counts, after dropping those that are older than a day, or in the future
+   * because of a wrong clock.
+   */
   private synchronized Saved current() {
     long now = clock.instant().getEpochSecond();
     slots.keySet().removeIf(slot -> slot <= now - DAY_SECONDS || slot > now + SLOT_SECONDS);

@@ -61,7 +61,7 @@ public final class StoreWatchdog {
     }
   }
 
-  /** Whether the running work was interrupted for its silence. */
+  /** Whether the running work was interrupted for lack of progress. */
   public synchronized boolean wasInterrupted() {
     return interrupted;
   }

@@ -15,7 +15,7 @@ public final class Stores {
   private final List<StorageProvider> providers;
   private final BiFunction<String, Store, Store> wrapper;
 
-  /** The key of the configuration that errors name. */
+  /** The configuration key that error messages mention. */
   private final String key;
 
   public Stores() {
@@ -34,13 +34,16 @@ public final class Stores {
     return new Stores(providers, traffic::counted, key);
   }
 
-  /** Returns the same, with directories that leave space for etcd. */
+  /** Returns the same plugins, with directory stores that leave space for etcd. */
   public Stores sparing(LocalDisks disks) {
     return new Stores(
         providers, (url, store) -> disks.guarded(url, wrapper.apply(url, store)), key);
   }
 
-  /** Returns the same plugins for the store that this key names, to which nothing is written. */
+  /**
+   * Returns the same plugins in read-only form, for the store that the given configuration key
+   * specifies.
+   */
   public Stores readOnly(String namedBy) {
     return new Stores(providers, (url, store) -> new ReadOnlyStore(store), namedBy);
   }
@@ -72,7 +75,7 @@ public final class Stores {
     }
   }
 
-  /** Opens a store that a flag names. A wrong URL is a wrong argument then. */
+  /** Opens a store that a flag specifies. A wrong URL is reported as a wrong argument. */
   public Store openArgument(String flag, String url) throws E2dException {
     if (!serves(url)) {
       String message =
@@ -89,7 +92,7 @@ public final class Stores {
     }
   }
 
-  /** As {@link #open}, for a caller that says itself where the URL came from. */
+  /** Like {@link #open}, for a caller that adds the origin of the URL to errors itself. */
   public Store openUrl(String url) throws E2dException {
     for (StorageProvider provider : providers) {
       if (provider.accepts(url)) {

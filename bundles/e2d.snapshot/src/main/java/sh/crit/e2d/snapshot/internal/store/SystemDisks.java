@@ -31,7 +31,7 @@ final class SystemDisks implements Disks {
     return DiskReserve.mayBeEtcds(directory, ofEtcd);
   }
 
-  /** A pod does not see the processes of its machine. */
+  /** Always true in a pod, because a pod does not see the processes of its machine. */
   @Override
   public boolean mayRunEtcd() {
     return System.getenv("KUBERNETES_SERVICE_HOST") != null
@@ -44,7 +44,7 @@ final class SystemDisks implements Disks {
           .strip()
           .matches("etcd|k3s-server");
     } catch (IOException e) {
-      // It has ended.
+      // The process has exited.
       return false;
     }
   }

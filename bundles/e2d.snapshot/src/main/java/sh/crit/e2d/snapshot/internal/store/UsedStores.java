@@ -37,8 +37,8 @@ public final class UsedStores {
   }
 
   /**
-   * Remembers a store with backups, and checks an empty one. A file at the published name may be
-   * none; {@link #remember} is called when it has proven to be one.
+   * Remembers a store with backups, and checks an empty one. A file at the published name may not
+   * be a backup, so {@link #remember} is called once it has proven to be one.
    *
    * @return a message for the operator about a store that has become empty
    */
@@ -50,7 +50,7 @@ public final class UsedStores {
     try {
       return listing.nothing() && (remembered || read().contains(url)) ? lost() : Optional.empty();
     } catch (E2dException e) {
-      // It is unknown whether the store had any.
+      // It is unknown whether the store had backups.
       return Optional.of(e.getMessage());
     }
   }

@@ -24,14 +24,17 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     chunks = List.copyOf(chunks);
   }
 
-  /** Throws why it ends before its last chunk, if it does. */
+  /** Throws the reason why the chain ends before its last chunk, if it does. */
   public void requireWhole() throws E2dException {
     if (broken.isPresent()) {
       throw broken.get();
     }
   }
 
-  /** Why this node cannot read its end although that is not damaged; empty if it can. */
+  /**
+   * Returns the error if the end of the chain is intact but needs a newer e2d version; otherwise
+   * empty.
+   */
   public Optional<E2dException> newerVersion() {
     return broken.filter(e -> e.code() == ErrorCode.FAILED);
   }
@@ -48,17 +51,17 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     return new Chain(base, all, other.broken());
   }
 
-  /** Whether it has changes after that time. */
+  /** Whether the chain has changes after the given time. */
   public boolean leadsBeyond(Instant wanted) {
     return last().filter(chunk -> chunk.head().last().isAfter(wanted)).isPresent();
   }
 
-  /** Returns the IDs of the backups after which its changes were recorded. */
+  /** Returns the IDs of the backups after which the chain's changes were recorded. */
   public Set<String> bases() {
     return chunks.stream().map(chunk -> chunk.head().base()).collect(Collectors.toSet());
   }
 
-  /** Returns how many chunks were recorded, however they were merged since. */
+  /** Returns how many chunks were originally recorded, regardless of later merging. */
   public long length() {
     return chunks.stream().mapToLong(chunk -> chunk.ends().size()).sum();
   }
@@ -97,7 +100,7 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
         : new OwnMember.Position(last.term(), last.index(), last.revision());
   }
 
-  /** Returns the size of its changes before compression. */
+  /** Returns the size of the chain's changes before compression. */
   public long bytes() {
     return chunks.stream().mapToLong(Chunk::bytes).sum();
   }
@@ -110,7 +113,7 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     return chunks.isEmpty() ? Optional.empty() : Optional.of(chunks.get(chunks.size() - 1));
   }
 
-  /** Returns the SHA-256 that the next chunk must name. */
+  /** Returns the SHA-256 that the next chunk must specify as its predecessor. */
   public String tip() {
     return last().map(Chunk::sha256).orElse(base.stored().sha256());
   }

@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
- * Chooses the chain that the recorder's watch continues, and moves the watch on to the chain of
+ * Chooses the chain that the recorder's watch continues, and switches the watch to the chain of
  * each new backup. One thread at a time.
  */
 public final class ChainChoice {
@@ -36,15 +36,18 @@ public final class ChainChoice {
   private static final int MAX_OBJECTS = 5_000;
 
   /**
-   * Readers remember the end of each original, also after it was merged. This is more than one a
-   * second for a day.
+   * Limits the original chunks in a chain, because readers remember the end of each one even after
+   * merging. The limit exceeds one chunk per second for a day.
    */
   private static final int MAX_ORIGINALS = 100_000;
 
   /** How soon backups by other nodes are noticed. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
 
-  /** Requests cost money, and while nothing is written a new backup has no changes to get. */
+  /**
+   * The search interval while nothing is written. Requests cost money, and a new backup then has no
+   * changes to record.
+   */
   private static final Duration IDLE_SEARCH = Duration.ofMinutes(15);
 
   private final Recorder.Sources sources;
@@ -78,7 +81,7 @@ public final class ChainChoice {
     probe = new HistoryProbe(sources, Optional.of(file));
   }
 
-  /** Makes a search for a new backup due. Any thread. */
+  /** Requests a search for a new backup. May be called from any thread. */
   public void wantSearch() {
     searchWanted = true;
   }
@@ -137,7 +140,10 @@ public final class ChainChoice {
     return new ChainWatch(sources, clock, times, listing, newest);
   }
 
-  /** An upgrade is the usual occasion for a rollback, and needs a new backup anyway. */
+  /**
+   * Checks that etcd's history matches the chain. If that is unknown, a changed etcd version counts
+   * as a gap: rollbacks usually happen around upgrades, and an upgrade needs a new backup anyway.
+   */
   private void requireSameHistory(Catalog catalog, Listing listing, Chain chain)
       throws E2dException {
     OwnMember.Lineage found = probe.compare(catalog, listing, chain);
@@ -164,7 +170,8 @@ public final class ChainChoice {
   /**
    * Looks for a new backup.
    *
-   * @return false if the watch cannot go on, as when the store has lost a part of its chain
+   * @return false if the watch cannot continue, for example when the store has lost a part of its
+   *     chain
    */
   public boolean follow(Catalog catalog, ChainWatch watch) throws E2dException {
     ChainRecording current = watch.chain();
@@ -192,7 +199,8 @@ public final class ChainChoice {
     if (watch.next().isPresent()) {
       return false;
     }
-    // Merging frees names, so a recorder that has stood still may have missed that another went on.
+    // Merging frees chunk names, so a stalled recorder may have missed that another recorder
+    // continued the chain.
     Chain stored = sources.chains().follow(catalog, newest);
     if (stored.length() != current.chunks()) {
       return false;

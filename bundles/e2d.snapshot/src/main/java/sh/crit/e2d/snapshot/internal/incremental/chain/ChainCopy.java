@@ -66,7 +66,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
     }
   }
 
-  /** Checks that one chain begins with the other, however each of them is merged. */
+  /** Checks that one chain is a prefix of the other, regardless of how each is merged. */
   private void requireSame(Catalog from, Chain chain, Catalog there, Chain present)
       throws E2dException {
     long common = Math.min(chain.length(), present.length());
@@ -81,7 +81,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
     }
   }
 
-  /** Returns the hash of an original, which covers all before it. */
+  /** Returns the hash of an original chunk, which also covers all earlier chunks. */
   private String sha256(Catalog catalog, Chain chain, long number) throws E2dException {
     Chunk holder =
         chain.chunks().stream()
@@ -122,7 +122,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
         }
         if (attempt == ATTEMPTS) {
           store.delete(object);
-          // If the source has decayed, the error must name that.
+          // If the source chunk is corrupt, the error must report that.
           chunks.check(from.store(), chunk.object());
           throw e;
         }

@@ -15,7 +15,7 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /** Finds out where, and whether, the member can continue the chains in the store. */
 public record ChainEnds(Recorder.Sources sources) {
-  /** The chain of an older backup than these has ended long ago. */
+  /** How many backups are searched. The chains of older backups ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
   /** Reads the chain of a backup, which must be readable to its end. */
@@ -36,8 +36,9 @@ public record ChainEnds(Recorder.Sources sources) {
   }
 
   /**
-   * Returns the chain of a previous backup, if a recorder has ended before it moved on from that.
-   * It either lacks changes that a standby needs, or has some that etcd need not send again.
+   * Returns the chain of a previous backup, if a recorder stopped before it switched away from that
+   * chain. The chain either lacks changes that a standby needs, or has changes that etcd need not
+   * send again.
    *
    * @param newest the chain of the newest backup
    */
@@ -50,7 +51,10 @@ public record ChainEnds(Recorder.Sources sources) {
     return previous.filter(c -> c.reach() != newest.reach() && c.reach() <= revision);
   }
 
-  /** Returns the last chain with changes before a backup in its timeline, unless that is broken. */
+  /**
+   * Returns the last non-empty chain before a backup in the same timeline; empty if that chain is
+   * broken.
+   */
   public Optional<Chain> previous(Catalog catalog, Listing listing, Entry base)
       throws E2dException {
     List<Entry> formers =
@@ -95,7 +99,7 @@ public record ChainEnds(Recorder.Sources sources) {
       now = sources.member().status();
     }
     if (now.revision() < chain.reach()) {
-      // By the next backup, new writes may hide that.
+      // Report the rollback immediately, because new writes may hide it by the next backup.
       if (now.clusterId() == chain.base().origin().clusterId()) {
         rollback.accept(chain.base());
       }

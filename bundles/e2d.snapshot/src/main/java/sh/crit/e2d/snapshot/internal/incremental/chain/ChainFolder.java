@@ -17,9 +17,8 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The objects that hold the changes after one backup, as far as their names tell. A merged chunk
- * and its originals exist side by side for a while. Two objects never overlap unless one contains
- * the other.
+ * The objects that hold the changes after one backup, judged only by their names. A merged chunk
+ * and its originals coexist for a while. Two objects never overlap unless one contains the other.
  */
 public final class ChainFolder {
   private static final int LISTINGS = 5;
@@ -66,7 +65,8 @@ public final class ChainFolder {
   }
 
   /**
-   * Lists the chunks after all backups at once, by the ID of the backup. A gap proves nothing here.
+   * Lists the chunks of all backups at once, keyed by backup ID. A gap in this listing does not
+   * prove that a chunk is missing.
    */
   public static Map<String, ChainFolder> survey(Catalog catalog) throws E2dException {
     return listed(catalog.store(), catalog.names().changes()).stream()
@@ -84,7 +84,7 @@ public final class ChainFolder {
         .toList();
   }
 
-  /** The temporary failure of a reader whom merging overtakes again and again. */
+  /** Returns the temporary error for a reader that is repeatedly overtaken by merging. */
   public static E2dException changing(String url) {
     return Failures.about(
         ErrorCode.UNREACHABLE, "snapshot.delta", url, "kept changing while it was read; try again");

@@ -31,10 +31,13 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  */
 public final class ChainTail implements Replication.Tail {
 
-  /** The chain of an older backup than these has ended long ago. */
+  /** How many backups are searched. The chains of older backups ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
-  /** How long a chain that is behind a backup may stall, as for a change of the leader. */
+  /**
+   * How long a chain that has not reached a later backup may stall, for example during a leader
+   * change.
+   */
   private static final Duration LATE = Duration.ofSeconds(30);
 
   private final Catalog.Opening opening;
@@ -44,7 +47,10 @@ public final class ChainTail implements Replication.Tail {
   private final InheritedEncryption inheritance;
   private Optional<Chunk> last = Optional.empty();
 
-  /** The backup whose chain is read, and the newest one. Changes of users are noted beside them. */
+  /**
+   * The backup whose chain is read, and the newest backup. Changes of users are recorded next to
+   * these backups.
+   */
   private volatile List<Entry> watched = List.of();
 
   /** Whether the last chunk was so old that the next one may have been merged. */
@@ -82,7 +88,8 @@ public final class ChainTail implements Replication.Tail {
                 revision + 1,
                 before.place().last() + 1);
         if (catalog.store().find(catalog.names().chunk(next)).isPresent()) {
-          // After a failure the search finds out whether a backup goes beyond it.
+          // Forget the last chunk, so that after a failed read the search checks whether a backup
+          // is past it.
           last = Optional.empty();
           return read(catalog, next, before.sealed(), Optional.of(before.sha256()), revision);
         }
@@ -125,7 +132,8 @@ public final class ChainTail implements Replication.Tail {
     }
     List<Entry> bases = bases(listing, revision);
     watch(watched.stream().filter(any -> last.isPresent()).findFirst().orElse(newest), newest);
-    // Before the search, because a later chain begins only after the previous one has reached it.
+    // Check this before the search, because the chain of a later backup begins only after the
+    // previous chain has reached that backup.
     boolean late =
         newest.origin().revision() > revision && isLate(catalog, listing, bases, revision);
     String problem = "";
@@ -169,7 +177,7 @@ public final class ChainTail implements Replication.Tail {
 
   /**
    * Whether the changes up to a later backup may still arrive: the primary records changes, has not
-   * gone on after that backup, and has stored something a moment ago.
+   * started the chain of that backup, and has stored something very recently.
    */
   private boolean isLate(Catalog catalog, Listing listing, List<Entry> bases, long revision)
       throws E2dException {
@@ -220,7 +228,7 @@ public final class ChainTail implements Replication.Tail {
     return found;
   }
 
-  /** Reads a whole chunk before any of it is used, because only its end proves it. */
+  /** Reads a whole chunk before any of it is used, because it can only be verified at its end. */
   private Optional<Changes> read(
       Catalog catalog, Place place, boolean sealed, Optional<String> previous, long revision)
       throws E2dException {
@@ -234,7 +242,7 @@ public final class ChainTail implements Replication.Tail {
 
           @Override
           public void lease(long id, long ttlSeconds) {
-            // A later original in a merged chunk may no longer know the time to live.
+            // A later original in a merged chunk may lack the lease's TTL, so keep the highest.
             changes.ttls().merge(id, ttlSeconds, Math::max);
           }
         };

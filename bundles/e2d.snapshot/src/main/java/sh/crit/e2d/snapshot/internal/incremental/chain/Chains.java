@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 public final class Chains {
   private static final String OPERATION = "snapshot.delta";
 
-  /** The memory for the chunks of all chains but the one that is being read. */
+  /** The cache limit for the chunks of all chains except the one that is being read. */
   private static final long REMEMBERED_BYTES = 6 << 20;
 
   private static final long CHUNK_BYTES = 400;
@@ -92,14 +92,17 @@ public final class Chains {
     return chain;
   }
 
-  /** Returns how far the chain of a backup led, if its last reading ended at damage. */
+  /**
+   * Returns how far the chain of a backup reached, if the last read of it stopped at a damaged
+   * chunk.
+   */
   public Optional<Entry.LastGood> beforeDamage(Entry base) {
     return Optional.ofNullable(beforeDamage.get(base.id()));
   }
 
   /**
-   * Reads only the part of a chain that leads beyond a revision. A recorder goes on behind a
-   * damaged chunk until it notices the next backup, and those changes continue that backup.
+   * Reads only the part of a chain after a revision. A recorder keeps writing after a damaged chunk
+   * until it notices the next backup, and those changes continue that backup.
    *
    * @return empty if the chunk with the next revision is itself missing or damaged
    */
@@ -199,7 +202,7 @@ public final class Chains {
       }
     }
 
-    /** Goes on with other objects that hold the changes of a chunk that cannot be read. */
+    /** Continues with other objects that hold the changes of an unreadable chunk. */
     private void replace(ChainFolder.Listed chunk, E2dException why) throws E2dException {
       String object = chunk.object().name();
       if (why.code() == ErrorCode.NOT_FOUND
@@ -215,7 +218,7 @@ public final class Chains {
       through(sources);
     }
 
-    /** Adds the chunks before that number which the store has, although it does not list them. */
+    /** Adds the chunks before the given number that exist in the store but are not listed. */
     void throughUnlisted(long number, boolean merged) throws E2dException {
       while (asksByName && expected() < number) {
         Optional<ChainFolder.Listed> found =
@@ -303,7 +306,10 @@ public final class Chains {
     return known.containsKey(new Key(object.name(), object.version()));
   }
 
-  /** Reads a chain from the store again, because a chunk can decay without a new version. */
+  /**
+   * Reads a chain from the store again, because a chunk can become corrupt while its object version
+   * stays the same.
+   */
   public Chain reread(Catalog catalog, Entry base) throws E2dException {
     forget(catalog, base);
     return follow(catalog, base);
@@ -317,7 +323,7 @@ public final class Chains {
     }
   }
 
-  /** Whether an error tells that a chain ends at a damaged chunk. */
+  /** Whether an error reports that a chain ends at a damaged chunk. */
   public static boolean isBreak(E2dException e) {
     return e.code() == ErrorCode.SNAPSHOT_DAMAGED && e.operation().equals(OPERATION);
   }
@@ -333,7 +339,7 @@ public final class Chains {
     return chunk;
   }
 
-  /** The new end of a chain, with the next chunk alone. */
+  /** Returns the new end of a chain, as a chain that contains only the next chunk. */
   private static Chain next(Catalog catalog, Chain chain, Chunk chunk) throws E2dException {
     Chunk.Head head = chunk.head();
     // If a backup's sidecar cannot be read, the first chunk after it describes the backup.
@@ -359,8 +365,8 @@ public final class Chains {
   }
 
   private static E2dException ended(Chain chain, E2dException why) {
-    // What a newer version wrote is not damaged: with a code for damage the nodes would go on
-    // without it.
+    // A chunk from a newer e2d version is not damaged. If it were reported as damaged, the nodes
+    // would continue without it.
     boolean newer = why.code() == ErrorCode.SNAPSHOT_UNSUPPORTED;
     return new E2dException(
         newer ? ErrorCode.FAILED : ErrorCode.SNAPSHOT_DAMAGED,

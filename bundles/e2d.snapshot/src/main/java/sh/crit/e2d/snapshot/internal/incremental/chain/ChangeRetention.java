@@ -16,13 +16,14 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.incremental.replay.TimedPoints;
 
 /**
- * Which backups must stay, with their chains, so that any second and revision can be restored.
+ * Decides which backups and chains must be kept for point-in-time recovery to any second and
+ * revision.
  *
- * @param period how far back; zero keeps none
+ * @param period how far back recovery must reach; zero keeps none
  */
 public record ChangeRetention(Duration period, Points points) {
 
-  /** Returns their IDs. */
+  /** Returns the IDs of the backups that must be kept. */
   public Set<String> needed(Catalog catalog, Listing listing, Instant now) throws E2dException {
     if (period.isZero()) {
       return Set.of();
@@ -44,8 +45,8 @@ public record ChangeRetention(Duration period, Points points) {
   }
 
   /**
-   * Returns the backups from which the first second is restored: the last good one before it, of
-   * each timeline that had not ended by then.
+   * Returns the backups from which the start of the period is restored: the last good backup before
+   * the start, in each timeline that had not ended by then.
    */
   private static List<Entry> anchors(Listing listing, Instant begin) {
     List<Entry> before = listing.entries().stream().filter(e -> !e.time().isAfter(begin)).toList();
@@ -61,8 +62,9 @@ public record ChangeRetention(Duration period, Points points) {
   }
 
   /**
-   * Whether changes follow a backup, or nothing changed until a later one. Other backups hold only
-   * one moment, and may be made every few minutes, as while the recording fails.
+   * Whether a backup is followed by changes, or nothing changed until a later backup. Other backups
+   * cover only a single moment, and may be taken every few minutes, for example while recording
+   * fails.
    */
   private static boolean coversTime(
       Entry backup, Listing listing, Map<String, ChainFolder> folders) {

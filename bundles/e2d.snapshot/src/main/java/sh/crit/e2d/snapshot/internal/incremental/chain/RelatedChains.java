@@ -22,16 +22,19 @@ public record RelatedChains(Chains chains) {
   /** Some stores report the time when an upload began, others when it was completed. */
   private static final Duration SLACK = Duration.ofMinutes(10);
 
-  /** The chain of an older backup than these has ended long ago. */
+  /** How many earlier backups are checked. The chains of older backups ended long ago. */
   private static final int EARLIER_ASKED = 2;
 
-  /** A listing lacks only recent objects, so the ends of older chains are taken from it. */
+  /**
+   * Limits the chains that are checked by name. A listing lacks only recent objects, so the ends of
+   * older chains are taken from the listing.
+   */
   private static final int MAX_ASKED = 20;
 
   /**
-   * Returns the backups of the same timeline whose changes may be later than that one: by their
-   * revisions, and by the store's clock, because the last ones may begin before it. A copied store
-   * has other times. Each comes with its last chunk.
+   * Returns the backups of the same timeline that may have changes after the given backup, each
+   * with its last chunk. This is judged by revisions, and also by the store's timestamps, because
+   * the last chunks may begin before that backup. A copied store has different timestamps.
    *
    * @param asksByName whether to ask for chunks that the store does not list yet
    */
@@ -46,7 +49,7 @@ public record RelatedChains(Chains chains) {
     Map<String, ChainFolder> folders = ChainFolder.survey(catalog);
     List<Entry> described = new ArrayList<>(listing.entries());
     for (String id : asksByName ? folders.keySet() : Set.<String>of()) {
-      // The changes after a backup are of use also if its object is lost.
+      // The changes after a backup are useful even if the backup's object is lost.
       if (listing.entry(id).isEmpty()) {
         catalog.description(id).ifPresent(described::add);
       }
@@ -69,7 +72,7 @@ public record RelatedChains(Chains chains) {
     return recorded;
   }
 
-  /** Returns the backups whose chains may have grown since the listing's state. */
+  /** Returns the backups whose chains may have grown since the state that the listing shows. */
   private static List<Entry> recent(List<Entry> others, Entry base) {
     long later =
         others.stream().filter(e -> e.origin().revision() > base.origin().revision()).count();

@@ -12,18 +12,18 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * How far the store has followed a cluster. This goes by the names of chunks and reads only last
- * ones, so that every node can ask often.
+ * How far the store has caught up with a cluster. This relies on chunk names and reads only the
+ * last chunks, so that every node can check often.
  *
- * @param backup the cluster's newest backup, if that is verified
+ * @param backup the cluster's newest backup, if it is verified
  * @param changes a revision that the recorded changes reach; 0 for none
  */
 public record StoredReach(Optional<Entry> backup, long changes) {
-  /** A recorder has moved on from older backups than these. */
+  /** How many backups are searched. The recorder has already left the chains of older backups. */
   private static final int BACKUPS_SEARCHED = 10;
 
   /**
-   * Looks at the store.
+   * Determines the reach from the store.
    *
    * @param wanted a revision beyond which the exact reach does not matter
    */
@@ -56,7 +56,7 @@ public record StoredReach(Optional<Entry> backup, long changes) {
           : chunks.check(catalog.store(), catalog.names().chunk(last)).head().to();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED || Failures.isAboutKey(e)) {
-        // A node with a newer version or another key may have written it.
+        // A node with a newer version or another key may have written the chunk.
         return last.from();
       }
       Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND);

@@ -5,14 +5,14 @@ import java.util.List;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
 /**
- * A chunk of changes that was read and is complete. A merged one begins like its first original,
- * and ends like its last, whose hash it has.
+ * A chunk of changes that was read and is complete. A merged chunk takes its start from its first
+ * original, and its end and hash from its last original.
  *
  * @param object its name in the store
- * @param sha256 of its content, hexadecimal
+ * @param sha256 the hash of its content, hexadecimal
  * @param sealed whether it was encrypted
- * @param bytes its size when it is unpacked
- * @param ends one for each original that it holds
+ * @param bytes its unpacked size
+ * @param ends one entry for each original that it holds
  */
 public record Chunk(
     String object, Head head, String sha256, boolean sealed, long bytes, List<End> ends) {
@@ -20,7 +20,7 @@ public record Chunk(
   /** The last revision of an original, its time, and the position in the raft log. */
   public record End(long revision, long millis, long term, long index) {}
 
-  /** Describes the object that holds these neighbours. */
+  /** Describes the merged object that holds these adjacent chunks. */
   public static Chunk merged(String object, List<Chunk> parts) {
     Head first = parts.get(0).head();
     Chunk end = parts.get(parts.size() - 1);

@@ -9,17 +9,17 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Keeps the chunks that are checked to find the state for a restore, so that the restore need not
- * download, unpack and hash them again. Nothing depends on a copy: one that is missing is
+ * Caches the chunks that are checked while searching for the state to restore, so that the restore
+ * need not download, unpack and hash them again. The copies are optional: a missing one is
  * downloaded. Safe for several threads.
  *
- * <p>A node that looks for a state to restore keeps the changes that it has checked, so that it
- * downloads them only once. They take at most a quarter of the free space, in a file without a
- * name. If no restore follows, they are freed within about ten minutes.
+ * <p>The copies take at most a quarter of the free space, in an unnamed file. If no restore
+ * follows, they are freed within about ten minutes.
  */
 public final class ChunkCopies {
   /**
-   * They take at most this part of the spare space, because the node may join a cluster instead.
+   * The copies take at most 1/SHARE of the spare space, because the node may join a cluster instead
+   * of restoring.
    */
   private static final int SHARE = 4;
 
@@ -93,12 +93,12 @@ public final class ChunkCopies {
     return taken;
   }
 
-  /** Frees their space. */
+  /** Frees the space of the copies. */
   public void drop() {
     take().close();
   }
 
-  /** Frees their space unless there was a search since the last call. */
+  /** Frees the space of the copies unless there was a search since the last call. */
   public synchronized void tidy() {
     if (kept != null && !used && searches == 0) {
       drop();

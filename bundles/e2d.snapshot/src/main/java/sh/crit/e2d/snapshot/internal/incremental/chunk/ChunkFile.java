@@ -31,7 +31,7 @@ public final class ChunkFile implements AutoCloseable {
   private final long mostBytes;
   private final Deque<Integer> free = new ArrayDeque<>();
 
-  /** Not a channel, which the interruption of one thread would close for all. */
+  /** Not a FileChannel, because interrupting one thread would close a channel for all threads. */
   private RandomAccessFile file;
 
   private int blocks;
@@ -43,7 +43,7 @@ public final class ChunkFile implements AutoCloseable {
     this.mostBytes = mostBytes;
   }
 
-  /** Downloads and checks a chunk, a second time if it seems damaged. */
+  /** Downloads and checks a chunk, and retries once if it seems damaged. */
   public Copy download(ChunkStore chunks, Store store, String object) throws E2dException {
     return Failures.rereadIfDamaged(() -> {
       Copy copy = new Copy();
@@ -91,7 +91,7 @@ public final class ChunkFile implements AutoCloseable {
     }
   }
 
-  /** A chunk that was checked, with its content unless the disk has refused that. */
+  /** A chunk that was checked, with its content unless writing that to disk failed. */
   public final class Copy implements ChunkReader.Sink {
     private final List<Integer> used = new ArrayList<>();
     private long size;
@@ -139,7 +139,9 @@ public final class ChunkFile implements AutoCloseable {
       return (long) used.get((int) (position / BLOCK)) * BLOCK + position % BLOCK;
     }
 
-    /** Passes its content on, once, and leaves its space to other chunks. */
+    /**
+     * Passes the content to a sink, and frees its space for other chunks. Can be called only once.
+     */
     public void drainTo(ChunkReader.Sink sink, Path spool) throws E2dException {
       try {
         if (!isWhole()) {

@@ -33,8 +33,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
  * Finds recorded changes by revision or time. A {@link Chain} is read from its beginning, whereas
- * this goes by the names of the chunks, and reads and checks only those that are asked for. So it
- * also finds the changes behind a damaged chunk. Used by one thread.
+ * this index relies on chunk names, and reads and checks only the requested chunks. It therefore
+ * also finds the changes after a damaged chunk. Used by one thread.
  */
 public final class ChunkIndex {
   private static final int MAX_TIMED = 4;
@@ -46,10 +46,13 @@ public final class ChunkIndex {
   private final Map<String, ChainFolder> folders;
   private final Set<String> problems = new TreeSet<>();
 
-  /** By their first revisions. Those of different chains may overlap. */
+  /** The chunks, sorted by first revision. Chunks of different chains may overlap. */
   private final List<Piece> pieces = new ArrayList<>();
 
-  /** The times of the last few objects, because a search compares revisions of several. */
+  /**
+   * Caches the revision times of the last few objects, because a search compares revisions of
+   * several objects.
+   */
   private final List<Times> timed = new ArrayList<>();
 
   private record Piece(Entry base, ChainFolder.Listed listed, long to) {
@@ -84,7 +87,10 @@ public final class ChunkIndex {
     this.folders = ChainFolder.survey(catalog);
   }
 
-  /** Adds the changes after these backups if all is below a revision, and returns whether it is. */
+  /**
+   * Adds the changes after these backups if all backups and changes are below a revision. Returns
+   * whether they are.
+   */
   public boolean addIfBelow(List<Entry> timeline, long revision) throws E2dException {
     List<Piece> more = new ArrayList<>();
     for (Entry base : timeline) {
@@ -102,7 +108,10 @@ public final class ChunkIndex {
     return true;
   }
 
-  /** A name tells only where a chunk begins, so one without a successor has to be read. */
+  /**
+   * A chunk's name shows only where it begins, so a chunk without a successor must be read to find
+   * its end.
+   */
   private List<Piece> pieces(Entry base, ChainFolder folder) throws E2dException {
     Set<BackupObjectNames.Place> places = new HashSet<>(folder.places());
     List<ChainFolder.Listed> all =
@@ -154,9 +163,12 @@ public final class ChunkIndex {
     return way;
   }
 
-  /** Ends early at a chunk that is of no use, after dropping it. */
+  /**
+   * Delivers the chunks in order. At an unusable chunk, drops it from the index and returns early.
+   */
   private void deliver(List<Piece> way, Delivery delivery) throws E2dException {
-    // The file holds only the few chunks that are read ahead, which an undelete needs on any disk.
+    // The file holds only the few chunks that are read ahead. An undelete needs that much space
+    // however full the disk is.
     long space = Math.max(DiskReserve.TO_RUN, DiskReserve.forRepair(chunks.spool()).balance(0));
     try (ChunkFile file = new ChunkFile(chunks.spool(), space);
         var ahead =
@@ -205,7 +217,10 @@ public final class ChunkIndex {
     }
   }
 
-  /** A failure of the store is passed on, because it says nothing about the chunk. */
+  /**
+   * Drops an unusable chunk. A failure of the store is rethrown, because it says nothing about the
+   * chunk.
+   */
   private void drop(Piece piece, E2dException why) throws E2dException {
     if (!Failures.isDamage(why) && !Failures.isAboutKey(why)) {
       Failures.rethrowUnless(why, ErrorCode.NOT_FOUND);
@@ -260,9 +275,10 @@ public final class ChunkIndex {
     }
   }
 
-  /** See {@link StoredHistory.Reading#revisionAt}. It bisects the revisions. */
+  /** See {@link StoredHistory.Reading#revisionAt}. Uses a binary search over the revisions. */
   public long revisionAt(Instant wanted) throws E2dException {
-    // Revisions that a clock which was ahead has stored would lead the search astray.
+    // Start after the last backup before that time, because revisions recorded while a clock was
+    // ahead would mislead the search.
     long backup =
         pieces.stream()
             .map(Piece::base)

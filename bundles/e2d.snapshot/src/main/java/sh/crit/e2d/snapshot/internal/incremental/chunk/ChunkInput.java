@@ -70,7 +70,10 @@ final class ChunkInput extends InputStream {
     return taken;
   }
 
-  /** Reads a key or a value. A damaged length allocates no memory for bytes that are missing. */
+  /**
+   * Reads a key or a value. If the length is corrupt, no memory is allocated for bytes that do not
+   * exist.
+   */
   Bytes take(int length) throws IOException {
     if (length <= limit - position) {
       position += length;

@@ -40,7 +40,7 @@ public final class ChunkReader {
   public interface Sink {
     void revision(Revision revision) throws E2dException;
 
-    /** Whether it is to receive a revision. The others are only checked. */
+    /** Whether the sink wants a revision. Unwanted revisions are only checked. */
     default boolean wants(long revision) {
       return true;
     }
@@ -100,14 +100,14 @@ public final class ChunkReader {
     }
   }
 
-  /** Reads records of consecutive revisions that have no chunk around them yet. */
+  /** Reads records of consecutive revisions that are not yet wrapped in a chunk. */
   public void readRevisions(long first, Sink sink) throws IOException, E2dException {
     for (long next = first; in.read() == ChunkWriter.REVISION; next++) {
       revision(next, sink);
     }
   }
 
-  /** Hashes all that was read, and nothing later. Returns the number of those bytes. */
+  /** Hashes everything read so far, and then stops hashing. Returns the number of hashed bytes. */
   private long endHashing() {
     long read = plain.settle();
     plain.passTo((bytes, offset, length) -> {});
@@ -139,12 +139,15 @@ public final class ChunkReader {
         Sha256.hex(plain.exactly(ChunkWriter.DIGEST_BYTES)));
   }
 
-  /** The failure of a chunk that only a newer version reads. */
+  /** Returns the error for a chunk that only a newer e2d version can read. */
   static UnusableObjectException newer(String url) {
     return new UnusableObjectException(ErrorCode.SNAPSHOT_UNSUPPORTED, url, Entry.NEWER_VERSION);
   }
 
-  /** Whether the rest ends with the SHA-256 of all before, as in every version. */
+  /**
+   * Whether the remaining input ends with the SHA-256 of everything before it, as in every format
+   * version.
+   */
   private boolean isWhole() throws IOException {
     endHashing();
     byte[] bytes = plain.readNBytes(BLOCK);

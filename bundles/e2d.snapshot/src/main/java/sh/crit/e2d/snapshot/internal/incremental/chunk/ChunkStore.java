@@ -40,8 +40,8 @@ import sh.crit.e2d.spi.storage.Upload;
 /**
  * Stores chunks, encrypted if backups are. Safe for several threads.
  *
- * @param form that of backups, which new chunks follow; existing ones are recognised by their
- *     content
+ * @param form the format of backups, which new chunks also use; existing chunks are recognised by
+ *     their content
  * @param spool the directory for revisions that are too large for the heap
  */
 public record ChunkStore(
@@ -62,7 +62,8 @@ public record ChunkStore(
   }
 
   /**
-   * Whether chunks are to be encrypted with another key than the backup that they follow, or not.
+   * Whether new chunks would differ from the given backup in whether they are encrypted, or in
+   * their key.
    */
   public boolean hasOtherFormThan(Entry base) throws E2dException {
     return encrypted() != base.seal().isPresent()
@@ -70,11 +71,12 @@ public record ChunkStore(
   }
 
   /**
-   * Writes a chunk. After an encrypted backup it is encrypted too, as others would not count.
+   * Writes a chunk. A chunk after an encrypted backup is always encrypted, because readers would
+   * reject it otherwise.
    *
-   * @param base the backup that it follows
-   * @return its SHA-256
-   * @throws E2dException PRECONDITION_FAILED when another node has written one with that name
+   * @param base the backup that the chunk follows
+   * @return the chunk's SHA-256
+   * @throws E2dException PRECONDITION_FAILED when another node has written a chunk with that name
    */
   public String write(
       Catalog catalog,
@@ -97,8 +99,8 @@ public record ChunkStore(
   }
 
   /**
-   * Opens the layers around a chunk. The stored format has gzip around every chunk that is not
-   * padded, so gzip of level 0 wraps what it is not to compress.
+   * Opens the compression and encryption layers around a chunk. The stored format requires gzip
+   * around every unpadded chunk, so gzip level 0 is used where gzip should not compress.
    */
   private FinishingOutputStream pack(String url, Entry base, boolean full, OutputStream upload)
       throws IOException, E2dException {
@@ -116,8 +118,9 @@ public record ChunkStore(
   }
 
   /**
-   * A full chunk means that etcd is busy, and zstd takes a fraction of gzip's CPU time. A quiet
-   * node saves the memory of zstd's library.
+   * Without configured compression, uses zstd only for full chunks. A full chunk means that etcd is
+   * busy, and zstd takes a fraction of gzip's CPU time. A quiet node saves the memory of the zstd
+   * library.
    */
   private CompressionSettings unencryptedPacking(boolean full) {
     return switch (form.packing().compression()) {
@@ -127,7 +130,7 @@ public record ChunkStore(
     };
   }
 
-  /** Encrypts if this node does, or if readers expect it. */
+  /** Encrypts the stream if this node encrypts backups, or if readers expect encryption. */
   public FinishingOutputStream seal(String url, boolean expected, OutputStream to)
       throws IOException, E2dException {
     return encrypted() || expected
@@ -135,7 +138,7 @@ public record ChunkStore(
         : Codecs.pack(CompressionSettings.NONE, url, to, 1);
   }
 
-  /** Reads and checks a chunk, also one that has been merged into another since it was listed. */
+  /** Reads and checks a chunk, even if it has been merged into another since it was listed. */
   public Chunk read(Store store, String object, ChunkReader.Sink sink) throws E2dException {
     String url = store.url(object);
     try (InputStream stored = new CountedInput(MergedChunks.open(store, object), url)) {
@@ -157,7 +160,7 @@ public record ChunkStore(
     }
   }
 
-  /** Reads a chunk only to check it; a second time if it seems damaged. */
+  /** Reads a chunk only to check it, and retries once if it seems damaged. */
   public Chunk check(Store store, String object) throws E2dException {
     return Failures.rereadIfDamaged(() -> read(store, object, only(0, revision -> {})));
   }
@@ -179,8 +182,8 @@ public record ChunkStore(
   }
 
   /**
-   * Whether the header has no version that a newer program may write, or proves to be one of a
-   * known version with another number in it.
+   * Whether the header is corrupt: its version is not one that a newer e2d could write, or it
+   * authenticates once its version number is replaced by a known one.
    */
   private boolean isAltered(Path key, String url, byte[] header) throws IOException, E2dException {
     int found = ByteBuffer.wrap(header).getInt(SealFormat.SEALED.magic().length);
@@ -210,7 +213,7 @@ public record ChunkStore(
     return Optional.ofNullable(last.get());
   }
 
-  /** A sink for one revision; for none if that is 0. */
+  /** Returns a sink that wants only the given revision, or no revision if that is 0. */
   private static ChunkReader.Sink only(long wanted, Consumer<Revision> receiver) {
     return new ChunkReader.Sink() {
       @Override

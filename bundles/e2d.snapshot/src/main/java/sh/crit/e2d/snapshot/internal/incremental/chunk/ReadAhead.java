@@ -22,10 +22,13 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 public final class ReadAhead<T, R> implements AutoCloseable {
   private static final int MAX_OBJECTS = 32;
 
-  /** Beyond this the CPUs are the limit, and more threads would only take them from etcd. */
+  /**
+   * Limits the bytes in flight. Beyond this the CPUs are the bottleneck, and more threads would
+   * only take CPU time from etcd.
+   */
   private static final long MAX_BYTES = 32 << 20;
 
-  /** So many are read at a time whatever their size. */
+  /** This many objects are read concurrently, whatever their size. */
   private static final int MIN_OBJECTS = 4;
 
   private static final long END_SECONDS = 5;
@@ -48,8 +51,9 @@ public final class ReadAhead<T, R> implements AutoCloseable {
   private record Begun<R>(Future<R> result, long bytes) {}
 
   /**
-   * @param url names the store in messages
-   * @param atHand whether an object is read without the store, which is not worth a thread
+   * @param url identifies the store in messages
+   * @param atHand whether an object can be read without accessing the store, and so is not worth a
+   *     thread
    */
   public ReadAhead(
       String url,
@@ -100,7 +104,7 @@ public final class ReadAhead<T, R> implements AutoCloseable {
     }
   }
 
-  /** Ends the readings whose results are not wanted, so that the store can be closed. */
+  /** Cancels the reads whose results are not needed, so that the store can be closed. */
   @Override
   public void close() {
     threads.shutdownNow();

@@ -17,9 +17,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A small text in a store, which is encrypted where backups are.
+ * A small text in a store, which is encrypted if backups are.
  *
- * @param text empty if it is not encrypted although it has to be
+ * @param text empty if the object is unencrypted although encryption is required
  */
 public record SealedText(String text, boolean sealed) {
   private static final String OPERATION = "snapshot.note";
@@ -56,7 +56,7 @@ public record SealedText(String text, boolean sealed) {
     }
   }
 
-  /** Writes it, encrypted if it is to be sealed or if this node encrypts. */
+  /** Writes the text, encrypted if {@code sealed} is set or if this node encrypts. */
   public void write(ChunkStore chunks, Store store, String object, Condition condition)
       throws E2dException {
     String url = store.url(object);

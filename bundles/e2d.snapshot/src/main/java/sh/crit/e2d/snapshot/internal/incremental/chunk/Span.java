@@ -17,7 +17,10 @@ public record Span(Instant from, long firstRevision, Instant to, long lastRevisi
     return new Span(backup.time(), revision, backup.time(), revision);
   }
 
-  /** A backup or a change counts from the first whole second after it. */
+  /**
+   * Returns the first restorable second. A backup or a change takes effect at the first whole
+   * second after it.
+   */
   public String firstSecond() {
     return HumanText.time(from.plusSeconds(1).minusNanos(1));
   }

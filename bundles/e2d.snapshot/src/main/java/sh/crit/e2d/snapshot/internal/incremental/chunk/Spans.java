@@ -13,15 +13,15 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 
 /**
- * Finds stretches of history that have no gap. It goes by names and last chunks, so it knows of
- * damage only where this node has found it, or a command has noted it in a backup's description.
- * Safe for several threads.
+ * Finds stretches of history that have no gap. It relies on chunk names and last chunks, so it only
+ * knows of damage that this node has found, or that a command has recorded in a backup's
+ * description. Safe for several threads.
  */
 public record Spans(Chains chains) {
 
   /**
-   * Returns the latest one of the current timeline; empty without a good backup. What a clock that
-   * was ahead has stored counts as a gap.
+   * Returns the latest span of the current timeline; empty without a good backup. Anything stored
+   * while a clock was ahead counts as a gap.
    */
   public Optional<Span> latest(Catalog catalog, Listing listing, Instant now) throws E2dException {
     WrongTimes times = new WrongTimes(listing, now);

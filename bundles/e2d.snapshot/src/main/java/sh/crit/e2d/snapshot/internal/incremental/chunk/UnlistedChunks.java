@@ -21,8 +21,8 @@ public final class UnlistedChunks {
    * Returns the chunk that continues the chain of a backup.
    *
    * @param last the end of that chain so far; empty at its beginning
-   * @param merged whether to ask for each merged chunk that can begin there too, which takes up to
-   *     twelve more requests
+   * @param merged whether to also ask for each merged chunk that could begin there, which takes up
+   *     to twelve more requests
    */
   public static Optional<ChainFolder.Listed> next(
       Catalog catalog, Entry base, Optional<Chunk> last, boolean merged) throws E2dException {
@@ -39,7 +39,10 @@ public final class UnlistedChunks {
     return Optional.empty();
   }
 
-  /** Returns the merged chunk that holds a deleted one, whose neighbours the folder still shows. */
+  /**
+   * Returns the merged chunk that contains a deleted chunk, whose neighbours the folder still
+   * lists.
+   */
   public static Optional<ChainFolder.Listed> holder(Store store, ChainFolder folder, Place wanted)
       throws E2dException {
     for (long count = 2; count <= MergePlan.MAX_ORIGINALS; count *= 2) {

@@ -30,16 +30,16 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Merges small chunks as they age. It writes a merged chunk, reads it back, and only then deletes
- * what that contains. All state that matters is in the store, so any node can go on after any step.
- * One thread at a time.
+ * the chunks that it contains. All relevant state is in the store, so any node can continue after
+ * any step. One thread at a time.
  *
- * <p>If the store refuses to delete, merging goes on and the originals stay.
+ * <p>If the store refuses deletions, merging continues and the originals stay.
  */
 public final class ChunkMerger {
   /** The time between two rounds. */
   public static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** Younger chunks stay as they are, because standbys and recorders find them by name. */
+  /** Younger chunks are not merged, because standbys and recorders find them by name. */
   public static final Duration AGE = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkMerger.class);
@@ -52,7 +52,7 @@ public final class ChunkMerger {
   private final Set<String> finished = new HashSet<>();
   private Optional<Refusal> refusal = Optional.empty();
 
-  /** The store did not let a chunk be deleted. */
+  /** A refusal of the store to delete a chunk. */
   private record Refusal(Instant time, String why) {}
 
   public ChunkMerger(Chains chains, ChunkStore chunks, InstantSource clock) {
@@ -114,7 +114,8 @@ public final class ChunkMerger {
       return (skipped || !merge(catalog, folder, base)) && quiet;
     } catch (E2dException e) {
       if (Failures.isDamage(e)) {
-        // A source may have decayed since it was checked. Then the recorder must learn of it.
+        // A source chunk may have become corrupt since it was checked. Clear the cache so that the
+        // recorder notices.
         chains.forget(catalog, base);
       }
       if (!Failures.isAboutKey(e)) {
@@ -125,7 +126,10 @@ public final class ChunkMerger {
     }
   }
 
-  /** Judges by the listing, so that a new leader need not read the changes of a whole week. */
+  /**
+   * Whether a chain is already merged. This is judged from the listing alone, so that a new leader
+   * need not read a whole week of changes.
+   */
   private static boolean isTidy(ChainFolder folder) {
     long small =
         folder.all().stream()
@@ -165,8 +169,8 @@ public final class ChunkMerger {
   }
 
   /**
-   * Returns the chunks that an old original follows. That one stays, so a missing merged chunk
-   * always leaves a gap, and never looks like the end of the chain.
+   * Returns the chunks that are followed by an old original chunk. That original is kept, so a
+   * missing merged chunk always leaves a gap, and never looks like the end of the chain.
    */
   private List<Chunk> aged(Chain chain, Map<String, ChainFolder.Listed> listed) {
     for (int i = chain.chunks().size() - 1; i > 0; i--) {
@@ -178,7 +182,10 @@ public final class ChunkMerger {
     return List.of();
   }
 
-  /** Returns what the new object must turn out to be. One that has its name already is damaged. */
+  /**
+   * Writes a merged chunk, and returns what reading it back must yield. An existing object with
+   * that name is damaged, and is overwritten.
+   */
   private static Chunk write(
       Catalog catalog, List<Chunk> group, Map<String, ChainFolder.Listed> listed)
       throws E2dException {
@@ -199,9 +206,9 @@ public final class ChunkMerger {
   }
 
   /**
-   * Reads a merged chunk back, and deletes what it contains. One that seems damaged is not deleted,
-   * because another node may have found it intact. Readers use its sources, and the next round
-   * writes it again.
+   * Reads a merged chunk back, and deletes the chunks that it contains. A merged chunk that seems
+   * damaged is not deleted, because another node may have found it intact. Readers then use its
+   * sources, and the next round writes it again.
    */
   private void replace(Catalog catalog, ChainFolder folder, Chunk merged) throws E2dException {
     Store store = catalog.store();

@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
 
 /**
- * Decides which chunks become one. A merged chunk holds a block of originals whose count is a power
- * of two, and which begins after a multiple of that count. So whatever two nodes merge at the same
- * time, one result contains the other, or they do not overlap.
+ * Decides which chunks are merged. A merged chunk holds a block of originals whose count is a power
+ * of two, and which begins after a multiple of that count. So if two nodes merge at the same time,
+ * either one result contains the other, or they do not overlap.
  */
 public final class MergePlan {
   /**
-   * A block that can still grow is merged only at powers of this, so that a change is uploaded few
-   * times.
+   * A block that can still grow is merged only at powers of this number, so that each change is
+   * uploaded only a few times.
    */
   static final int FAN = 16;
 
@@ -41,8 +41,8 @@ public final class MergePlan {
   }
 
   /**
-   * Plans blocks of that many originals; {@code largest} says that no larger one will ever hold
-   * them.
+   * Plans blocks of {@code count} originals. {@code largest} means that no larger block will ever
+   * hold them.
    */
   private void divide(List<Chunk> chunks, long count, boolean largest) {
     Map<Long, List<Chunk>> blocks =

@@ -34,8 +34,8 @@ import sh.crit.e2d.spi.storage.Upload;
  */
 public final class MergedChunks {
   /**
-   * No merged chunk holds more than a full original, stored or unpacked, so readers need no more
-   * memory.
+   * A merged chunk is never larger than a full original, stored or unpacked, so readers need no
+   * extra memory for it.
    */
   static final int MAX_BYTES = 4 << 20;
 
@@ -104,7 +104,7 @@ public final class MergedChunks {
   }
 
   /**
-   * Opens the stored bytes of a chunk, also if it has been merged into a larger one since it was
+   * Opens the stored bytes of a chunk, even if it has been merged into a larger one since it was
    * listed.
    *
    * @throws E2dException NOT_FOUND if no object holds it
@@ -185,7 +185,7 @@ public final class MergedChunks {
     }
   }
 
-  /** The next bytes of a stream, which stays open. */
+  /** A view of the next bytes of a stream. Closing the view leaves the stream open. */
   private static final class Original extends InputStream {
     private final String url;
     private final InputStream in;

@@ -11,8 +11,8 @@ import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 
 /**
- * Notes in the store that users or roles have changed, before any key that was written afterwards
- * gets there. One thread at a time.
+ * Records in the store that users or roles have changed, before any key that was written after the
+ * change is stored. One thread at a time.
  */
 final class AuthChangeRecorder {
   private static final int KEPT = 64;
@@ -20,16 +20,19 @@ final class AuthChangeRecorder {
   private final MemberUsers users;
   private final Catalog.Opening store;
 
-  /** For each version of the users, the last revision that is known to have had it. */
+  /** For each auth version, the last revision that is known to have had it. */
   private final TreeMap<Long, Long> until = new TreeMap<>();
 
-  /** For each backup, the version that is noted beside it. */
+  /** For each backup, the auth version that is recorded next to it. */
   private final Map<String, Long> noted = new HashMap<>();
 
   private Optional<Entry> followed = Optional.empty();
   private long version;
 
-  /** The first version that was seen after that backup, which stands in if it names none. */
+  /**
+   * The first auth version seen after the followed backup. It is used if the backup has no auth
+   * version of its own.
+   */
   private long first;
 
   AuthChangeRecorder(MemberUsers users, Catalog.Opening store) {
@@ -37,14 +40,16 @@ final class AuthChangeRecorder {
     this.store = store;
   }
 
-  /** Reads the version that includes all changes which the watch has collected. */
+  /**
+   * Reads an auth version that is at least as recent as all changes that the watch has collected.
+   */
   void look(ChainWatch watch) {
     Entry base = watch.restorable().base();
     if (followed.filter(base::sameTimeline).isEmpty()) {
       until.clear();
     }
     long reach = watch.chain().reach();
-    // A watch goes on when authentication is enabled, even if that keeps this node out.
+    // A watch continues when authentication is enabled, even if that locks this node out.
     long told = users.member().askAuthVersion(watch.source(), base.origin().authVersion());
     long settled = told != 0 ? told : users.versionAfter(reach, 0);
     if (settled != 0 && watch.chain().isConfirmed()) {

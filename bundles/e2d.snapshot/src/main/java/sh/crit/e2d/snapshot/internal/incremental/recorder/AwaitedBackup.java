@@ -10,14 +10,14 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 
 /**
- * Keeps the changes while the backup is made that they will follow. A large backup takes so long
- * that etcd may have compacted them by then. If keeping them fails, etcd is asked for them later.
- * One thread at a time.
+ * Buffers changes while the backup that they will follow is being taken. A large backup takes so
+ * long that etcd may have compacted them by its end. If buffering fails, the changes are requested
+ * from etcd later. One thread at a time.
  */
 public final class AwaitedBackup {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitedBackup.class);
 
-  /** Limits the space that changes take which wait for a backup that does not come. */
+  /** Limits the space that buffered changes take if the backup never arrives. */
   private static final int MAX_CHUNKS = 1_000;
 
   private final Recorder.Sources sources;
@@ -31,7 +31,7 @@ public final class AwaitedBackup {
     this.times = times;
   }
 
-  /** Begins to keep changes, unless it does already. This must precede the backup. */
+  /** Starts buffering changes, unless already started. Must be called before the backup begins. */
   void start() {
     if (watch.isEmpty()) {
       try (Catalog catalog = sources.store().open()) {
@@ -42,7 +42,7 @@ public final class AwaitedBackup {
     }
   }
 
-  /** Keeps changes for some time, and returns the pause before the next turn. */
+  /** Buffers changes for the given time, and returns the pause before the next turn. */
   Duration turn(Duration time) {
     start();
     if (watch.isEmpty()) {
@@ -65,7 +65,7 @@ public final class AwaitedBackup {
     return time;
   }
 
-  /** Hands its watch over, if that has the changes after this backup. */
+  /** Hands over the watch, if it has the changes after this backup. */
   public Optional<ChainWatch> takeFor(Entry backup) throws E2dException {
     return watch.isPresent() && watch.get().covers(backup) ? take() : Optional.empty();
   }
@@ -76,12 +76,14 @@ public final class AwaitedBackup {
     return taken;
   }
 
-  /** Stops, and deletes what it has stored. */
+  /** Stops buffering, and deletes the stored chunks. */
   void discard() {
     take().ifPresent(ChainWatch::abandon);
   }
 
-  /** Stops without using the store. Pruning deletes what is left there. */
+  /**
+   * Stops buffering without accessing the store. Pruning deletes the chunks that are left there.
+   */
   void end() {
     take().ifPresent(ChainWatch::close);
   }

@@ -19,7 +19,10 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 public final class BackupRequests {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRequests.class);
 
-  /** By then a restored cluster has the marker that names its backup. */
+  /**
+   * After this time a restored cluster has the marker that identifies the backup it was restored
+   * from.
+   */
   static final Duration SETTLED = Duration.ofSeconds(5);
 
   private final InstantSource clock;
@@ -46,14 +49,15 @@ public final class BackupRequests {
     this.problem = problem;
   }
 
-  /** Requests a backup while the recording goes on. */
+  /** Requests a backup while recording continues. */
   public void want(BackupCause cause) {
     backupWanted.accept(cause);
   }
 
   /**
-   * After a restore the newest backup belongs to the previous cluster, and a store may lose all
-   * that it had. So a first backup is requested, because the next scheduled one may be far away.
+   * Requests a first backup, because the next scheduled one may be far away. This is needed after a
+   * restore, when the newest backup belongs to the previous cluster, and when a store has lost all
+   * its content.
    */
   void wantFirst(long cluster) {
     if (!firstSeen.equals(OptionalLong.of(cluster))) {
@@ -79,7 +83,8 @@ public final class BackupRequests {
    * temporary.
    */
   void giveUp(String base, String why) {
-    // A large backup outlasts the pause, and needs no second one after it.
+    // A large backup takes longer than the pause, so a repeated request must not cause a second
+    // backup.
     boolean again = pause.filter(previous -> previous.subject().equals(base)).isPresent();
     pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
     LOG.warn(
@@ -95,7 +100,7 @@ public final class BackupRequests {
     }
   }
 
-  /** Whether this backup has ended the wait after a chain that was given up. */
+  /** Whether this is the new backup that was awaited after a chain was given up. */
   boolean isAwaited(String newest) {
     return pause.filter(r -> !r.subject().equals(newest)).isPresent();
   }

@@ -71,8 +71,8 @@ public final class ChainRecording {
   }
 
   /**
-   * @param chain in the store
-   * @param overlap its last revision, which etcd must have as well; empty without a chunk
+   * @param chain the chain in the store
+   * @param overlap the chain's last revision, which etcd must have as well; empty without a chunk
    * @param now the member's position in the log, so that the first chunk has a new leader's term
    */
   public ChainRecording(Chain chain, Optional<Revision> overlap, Optional<OwnMember.Position> now) {
@@ -90,7 +90,7 @@ public final class ChainRecording {
     return base;
   }
 
-  /** Returns the revision that it takes next. */
+  /** Returns the revision that this recording expects next. */
   long from() {
     return overlap.isEmpty() ? reach() + 1 : reach;
   }
@@ -105,7 +105,7 @@ public final class ChainRecording {
     return reach;
   }
 
-  /** Whether it has that revision, and has not stored it yet. */
+  /** Whether the revision was received but is not stored yet. */
   boolean isPending(long revision) {
     return reach < revision && revision <= reach();
   }
@@ -114,7 +114,7 @@ public final class ChainRecording {
     return reach + pending.count();
   }
 
-  /** Says in one line how far the changes are stored. */
+  /** Describes in one line how far the changes are stored. */
   String summary() {
     return "changes are stored up to revision "
         + reach
@@ -123,7 +123,10 @@ public final class ChainRecording {
         + base.id();
   }
 
-  /** Whether etcd has used the last stored revision for other changes, and so has gone back. */
+  /**
+   * Whether etcd has reused the last stored revision for other changes, which means that it was
+   * rolled back.
+   */
   boolean hasDiverged() {
     return diverged;
   }
@@ -170,14 +173,15 @@ public final class ChainRecording {
   }
 
   /**
-   * Whether etcd has used a stored revision for other changes. A compaction only takes some away.
+   * Whether etcd has reused a stored revision for other changes. A compaction only removes changes,
+   * so missing ones are no contradiction.
    */
   static boolean contradicts(Revision sent, Revision stored) {
     return sent.number() == stored.number()
         && !Set.copyOf(stored.changes()).containsAll(sent.changes());
   }
 
-  /** Adds what another recording has not stored yet, and this one lacks. */
+  /** Adds the pending changes of another recording that this one lacks. */
   void takePending(ChainRecording other, RecentTimes times, Path spool) throws E2dException {
     leases.putAll(other.used());
     other.pending.passTo(

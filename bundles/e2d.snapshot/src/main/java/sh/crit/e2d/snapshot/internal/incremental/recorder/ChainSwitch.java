@@ -17,16 +17,19 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * Moves a recording to the chain of a new backup. That chain must begin with the revision at which
- * the backup began, which may be long ago. Those changes are copied from the previous chain, so
- * that etcd does not have to send them again. The copy is made in short steps, between which the
- * previous chain goes on. One thread at a time.
+ * Switches a recording to the chain of a new backup. That chain must begin with the revision at
+ * which the backup began, which may be long ago. The changes since then are copied from the
+ * previous chain, so that etcd does not have to send them again. The copy is made in short steps,
+ * and recording to the previous chain continues between them. One thread at a time.
  */
 public final class ChainSwitch {
-  /** After this time a step ends, so that the watch is read again. */
+  /** The time limit of a step, so that the watch is read again soon. */
   private static final Duration STEP = Duration.ofMillis(500);
 
-  /** The previous chain grows by one chunk between two steps, so the copy gains on it. */
+  /**
+   * The minimum number of chunks per step. The previous chain grows by one chunk between two steps,
+   * so the copy catches up.
+   */
   private static final int MIN_CHUNKS = 2;
 
   private final ChainRecording target;
@@ -58,10 +61,11 @@ public final class ChainSwitch {
   /**
    * Copies and stores some changes.
    *
-   * @return whether the new chain has all that the previous one has
+   * @return whether the new chain has caught up with the previous chain
    */
   boolean step(Catalog catalog, ChainRecording source) throws E2dException {
-    // A standby needs every revision, so the previous chain goes on until the next one begins.
+    // A standby needs every revision, so the previous chain continues until it reaches the start of
+    // the next one.
     if (!source.isConfirmed() || source.reach() < target.reach()) {
       return false;
     }
@@ -100,7 +104,7 @@ public final class ChainSwitch {
     while (first + 1 < places.size() && places.get(first + 1).from() <= target.from()) {
       first++;
     }
-    // Later ones are of another node, and were not compared with this member.
+    // Later chunks were written by another node, and were not compared with this member.
     return places.stream().skip(first).filter(p -> p.number() <= source.chunks()).toList();
   }
 

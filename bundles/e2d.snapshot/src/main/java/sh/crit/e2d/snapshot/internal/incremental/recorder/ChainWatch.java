@@ -29,13 +29,13 @@ import sh.crit.e2d.snapshot.internal.pipeline.Report;
  * One watch of etcd, and the chain that it fills. The watch outlasts backups: only its chain is
  * replaced. Must be closed. One thread at a time.
  *
- * <p>While there is no backup to follow, the chain is <em>provisional</em>: it keeps the changes
- * for the backup that is being made. Those that do not fit into memory are stored under an ID that
- * no backup has, where no restore finds them.
+ * <p>While there is no backup to follow, the chain is <em>provisional</em>: it buffers the changes
+ * for the backup that is being taken. Changes that do not fit into memory are stored under an ID
+ * that no backup has, where no restore finds them.
  *
- * <p>Watching again from the revision of a backup would fail after a compaction, and etcd would
- * hold up its writes for it. A chain may not begin later than its backup either, because earlier
- * versions would take it for damaged.
+ * <p>Opening a new watch at the revision of a backup would fail after a compaction, and would delay
+ * etcd's writes. Nor may a chain begin later than its backup, because earlier e2d versions would
+ * consider it damaged.
  */
 public final class ChainWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainWatch.class);
@@ -60,7 +60,7 @@ public final class ChainWatch implements AutoCloseable {
   /**
    * Opens the watch at the end of a chain.
    *
-   * @param listing what was in the store before
+   * @param listing the content of the store before the watch is opened
    */
   public ChainWatch(
       Recorder.Sources sources,
@@ -114,7 +114,7 @@ public final class ChainWatch implements AutoCloseable {
     return provisional ? next.orElseThrow().target() : chain;
   }
 
-  /** Returns the move to the chain of a new backup, while that is under way. */
+  /** Returns the switch to the chain of a new backup, while it is in progress. */
   public Optional<ChainSwitch> next() {
     return next;
   }
@@ -152,8 +152,8 @@ public final class ChainWatch implements AutoCloseable {
   }
 
   /**
-   * Whether this watch has seen, or will see, all changes after a backup. A watch ends with its
-   * etcd, so a backup that this node has made since it began has the same history.
+   * Whether this watch has seen, or will see, all changes after a backup. A watch ends when its
+   * etcd stops, so a backup that this node has taken since the watch began has the same history.
    */
   public boolean covers(Entry backup) throws E2dException {
     Origin first = chain.base().origin();
@@ -165,12 +165,12 @@ public final class ChainWatch implements AutoCloseable {
             || member.lineage(backup, member.status().version()) != OwnMember.Lineage.OTHER);
   }
 
-  /** Begins the move to the chain of a later backup. */
+  /** Starts the switch to the chain of a later backup. */
   public void switchTo(ChainRecording target) {
     next = Optional.of(new ChainSwitch(target, sources.chunks(), clock, times));
   }
 
-  /** Takes a step of that move, if one is under way. */
+  /** Performs one step of the switch to a new chain, if one is in progress. */
   void advance(Catalog catalog) throws E2dException {
     if (next.isPresent() && next.get().step(catalog, chain)) {
       discard();
@@ -192,7 +192,7 @@ public final class ChainWatch implements AutoCloseable {
     }
   }
 
-  /** Closes it, and deletes the chunks of a provisional chain. */
+  /** Closes the watch, and deletes the chunks of a provisional chain. */
   void abandon() {
     close();
     discard();

@@ -19,7 +19,8 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 public record FileRecorder(Recorder.Sources sources, MemberRemains member) {
 
   /**
-   * Whether the member has other changes at the end of a chain. After a compaction it cannot tell.
+   * Whether the member's changes at the last revision of a chain differ from the stored ones.
+   * Returns false if that revision is compacted, because it cannot be compared.
    */
   public boolean contradicts(Catalog catalog, Chain chain) throws E2dException {
     Optional<Revision> stored = sources.chunks().last(catalog.store(), chain);
@@ -55,7 +56,7 @@ public record FileRecorder(Recorder.Sources sources, MemberRemains member) {
       recording.take(next, times);
       noteLeases(next, recording);
       if (recording.isFull() || next.number() == end.revision()) {
-        // This comes after the reading, because a running etcd may compact during it.
+        // Check for a compaction after reading, because a running etcd may compact during the read.
         if (compacted() > recording.stored()) {
           return false;
         }

@@ -20,11 +20,11 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember.Lineage;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Finds out whether the member has the stored history, also when clients have written past its end
- * after a rollback. The last recorded change tells for any size and version of etcd. A hash holds
- * up writes, so it comes second. Any thread.
+ * Checks whether the member has the stored history, even if clients have written past its end after
+ * a rollback. The last recorded change is compared first, which works for any size and version of
+ * etcd. A hash delays writes, so it is compared second. Any thread.
  *
- * @param database the member's file, which tells the size of a backlog
+ * @param database the member's database file, from which the size of a backlog is measured
  */
 public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryProbe.class);
@@ -56,7 +56,8 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
       }
       LOG.debug("the last recorded change is not compared with the member", e);
     }
-    // A client may have repeated its last write.
+    // Compare the hash even if the last change matches, because a client may have repeated its last
+    // write.
     Lineage hashed = compareHash(chain);
     return hashed == Lineage.UNKNOWN && sameEnd ? Lineage.SAME : hashed;
   }

@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkWriter;
  * the old generation of the small heap, and cause a full garbage collection for almost every chunk.
  */
 public final class PendingRevisions {
-  /** A chunk of this size is written at once. */
+  /** A chunk that reaches this size is written immediately. */
   private static final long MAX_BYTES = 4 << 20;
 
   private final BlockBuffer buffer = new BlockBuffer();

@@ -31,17 +31,17 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
  * chain there. One thread at a time.
  *
  * <p>Recording costs one upload for each interval in which something changed, one more for every 4
- * MiB of changes, and up to 8 MiB of memory. At 5,000 chunks after one backup, of which a merged
- * one counts once, or after 100,000 uploads, the next full backup is made ahead of time. If the
- * recording falls more than 100,000 revisions behind, or has to begin more than 256 MiB behind, a
- * full backup is made instead of catching up, because sending so many changes would hold up etcd's
- * writes; a standby then starts over from that backup. A node that is stopped cleanly first stores
- * what it has recorded. Each new chunk is read back before it counts as stored, and the chunks
- * after the newest backup are checked by the listing every minute while keys are written, and
- * otherwise at least every 15 minutes.
+ * MiB of changes, and up to 8 MiB of memory. After 5,000 chunks in one chain (a merged chunk counts
+ * once) or 100,000 uploads, the next full backup is taken early. If recording falls more than
+ * 100,000 revisions behind, or has to begin more than 256 MiB behind, a full backup is taken
+ * instead of catching up, because sending so many changes would delay etcd's writes. A standby then
+ * starts over from that backup. A node that is stopped cleanly first stores what it has recorded.
+ * Each new chunk is read back before it counts as stored. The chunks after the newest backup are
+ * checked against the listing every minute while keys are written, and otherwise at least every 15
+ * minutes.
  *
- * <p>If a chunk is damaged or lost, a full backup is made and the status warns for a day. The time
- * between that chunk and the new backup may no longer be restorable.
+ * <p>If a chunk is damaged or lost, a full backup is taken and the status shows a warning for a
+ * day. The time between that chunk and the new backup may be impossible to restore.
  */
 public final class Recorder {
   private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
@@ -63,18 +63,18 @@ public final class Recorder {
   private String beginning = "";
   private String lastProblem = "";
   private boolean etcdFailed; // since the last good turn
-  private boolean etcdWasDown; // the last problem is that no session could begin at etcd
+  private boolean etcdWasDown; // the last problem: etcd failed before a session could begin
   private boolean takesOver; // from another node, and has stored nothing yet
   private volatile boolean restart;
   private volatile Consumer<String> loss = line -> {};
   private volatile Consumer<Entry> rollback = backup -> {};
   private volatile BooleanSupplier contradicted = () -> false;
-  private String storedAfter = ""; // the backup of the last report
+  private String storedAfter = ""; // the ID of the backup in the last report
   private long storedUpTo;
   private long failedAt = -1; // the stored revision when a turn last failed
 
   /**
-   * The services that it uses.
+   * The services that the recorder uses.
    *
    * @param member the source of the changes
    */
@@ -88,8 +88,8 @@ public final class Recorder {
   /**
    * @param interval the maximum delay before changes are stored
    * @param backupWanted called when the chain cannot be continued without a new backup
-   * @param listener receives up to which point changes are stored, and why they are not; one line
-   *     each, or empty
+   * @param listener receives how far changes are stored, and the reason if they are not being
+   *     stored; each is one line, or empty
    */
   public Recorder(
       Duration interval,
@@ -108,27 +108,41 @@ public final class Recorder {
     this.choice = new ChainChoice(sources, clock, times, waiting, requests);
   }
 
-  /** Tells a listener in one line when the store has lost changes. Any thread. */
+  /**
+   * Sets the listener that receives a one-line message when the store has lost changes. Any thread.
+   */
   public void onLoss(Consumer<String> listener) {
     this.loss = listener;
   }
 
-  /** Reports each backup whose writes or changes the cluster lacks. Any thread. */
+  /**
+   * Sets the listener that receives each backup whose writes or changes the cluster lacks. Any
+   * thread.
+   */
   public void onRollback(Consumer<Entry> listener) {
     this.rollback = listener;
   }
 
-  /** Makes a turn store nothing if the member has turned out to differ during it. Any thread. */
+  /**
+   * Makes a turn store nothing if the member's data was found to differ during that turn. Any
+   * thread.
+   */
   public void discardWhile(BooleanSupplier contradicted) {
     this.contradicted = contradicted;
   }
 
-  /** Makes it note changes of users and roles in the store. Must precede the first turn. */
+  /**
+   * Makes the recorder also record changes of users and roles in the store. Must be called before
+   * the first turn.
+   */
   public void watchUsers(MemberUsers ofMember) {
     users = Optional.of(new AuthChangeRecorder(ofMember, sources.store()));
   }
 
-  /** Names the member's file, which tells the size of a backlog. Must precede the first turn. */
+  /**
+   * Sets the member's database file, from which the size of a backlog is measured. Must be called
+   * before the first turn.
+   */
   public void measureBacklogIn(Path database) {
     choice.measureBacklogIn(database);
   }
@@ -143,7 +157,7 @@ public final class Recorder {
     reach.want(revision);
   }
 
-  /** Whether the member says that it does not lead, which is cheap to ask. Any thread. */
+  /** Whether the member reports that it is not the leader. This is a cheap request. Any thread. */
   public boolean readsFollower() {
     try {
       EtcdCluster.MemberStatus now = sources.member().status();
@@ -154,7 +168,7 @@ public final class Recorder {
     }
   }
 
-  /** Returns how far it has come. Any thread. */
+  /** Returns the recorder's progress. Any thread. */
   public RecorderReach reach() {
     return reach;
   }
@@ -178,7 +192,8 @@ public final class Recorder {
     }
     String url = sources.member().url();
     if (!url.equals(watched)) {
-      // A watch of a machine that is lost would only be silent.
+      // Close the old watch, because a watch of a lost machine does not fail but just delivers
+      // nothing.
       watched = url;
       end();
     }
@@ -202,7 +217,7 @@ public final class Recorder {
     }
   }
 
-  /** Returns the pause after which it notices that there is something to do. */
+  /** Returns the short pause after which the recorder checks again for work. */
   public Duration shortly() {
     return interval.compareTo(BackupRequests.SETTLED) < 0 ? interval : BackupRequests.SETTLED;
   }
@@ -228,7 +243,8 @@ public final class Recorder {
       session = Optional.of(choice.open(catalog, listing, chain, rollback));
       reach.reached(session.get().restorable().stored());
       if (takesOver) {
-        // These changes have waited already, and this node may not lead for a whole interval.
+        // Store these changes immediately: they have already waited, and this node may not stay
+        // leader for a whole interval.
         flush(sources.member().status().revision());
       }
       if (sources.chunks().hasOtherFormThan(base.get())) {
@@ -239,7 +255,10 @@ public final class Recorder {
     }
   }
 
-  /** A new session ends the wait for a backup or for etcd, but not a problem of the store. */
+  /**
+   * Reports a new session. It clears the wait for a backup or for etcd, but not a problem with the
+   * store.
+   */
   private void announce(ChainWatch watch, Chain chain, boolean awaited) {
     if (etcdWasDown) {
       lastProblem = "";
@@ -253,7 +272,10 @@ public final class Recorder {
     etcdWasDown = false;
   }
 
-  /** A chain that has lost its last chunks looks whole. Only who has stored them can tell. */
+  /**
+   * Detects that a chain has lost its last chunks. Such a chain looks complete, so only the
+   * recorder that stored them can notice.
+   */
   private void noticeLoss(Chain chain) {
     if (chain.base().id().equals(storedAfter) && chain.reach() < storedUpTo) {
       String what =
@@ -305,8 +327,9 @@ public final class Recorder {
   }
 
   /**
-   * When a companion's etcd ends, its data may be gone, and then only this node has the last
-   * changes. Elsewhere the next leader's node reads them from its own member.
+   * Collects changes. If a companion's etcd fails, stores the pending changes, because etcd's data
+   * may be gone and only this node has them. In other modes the next leader's node reads them from
+   * its own member.
    */
   private void collect(ChainWatch watch) throws E2dException {
     try {
@@ -332,7 +355,10 @@ public final class Recorder {
     }
   }
 
-  /** A store may be readable and still take nothing, so only a stored change ends a problem. */
+  /**
+   * Clears the last problem. Only a stored change does that, because a store may be readable and
+   * still reject writes.
+   */
   private void noteStored() {
     takesOver = false;
     requests.endPause();
@@ -380,7 +406,7 @@ public final class Recorder {
       }
       default -> {
         if (Failures.isOfEtcd(e) && (!etcdFailed || Thread.currentThread().isInterrupted())) {
-          etcdFailed = true; // it may only be restarting; the next turn tells
+          etcdFailed = true; // etcd may only be restarting; the next turn will show
           yield RETRY;
         }
         if (!e.getMessage().equals(lastProblem)) {
@@ -393,7 +419,7 @@ public final class Recorder {
     };
   }
 
-  /** Notes a failure, and returns whether nothing was stored since the last one. */
+  /** Records a failure, and returns whether nothing was stored since the previous failure. */
   private boolean failsAgain() {
     long before = failedAt;
     failedAt = session.map(watch -> watch.chain().stored()).orElse(0L);
@@ -401,8 +427,8 @@ public final class Recorder {
   }
 
   /**
-   * Recovers from a turn that has ended abruptly, as for lack of memory. If that happens twice at
-   * the same changes, a new backup is requested that has them.
+   * Recovers from a turn that ended abruptly, for example for lack of memory. If that happens twice
+   * at the same changes, requests a new backup, which will contain them.
    */
   public void recover() {
     String base = session.map(watch -> watch.chain().base().id()).orElse(beginning);
@@ -410,7 +436,7 @@ public final class Recorder {
     end();
     if (again) {
       choice.abandon(base);
-      // Once is enough: further backups follow when changes are found overdue.
+      // One request is enough, because further backups follow when changes are found to be overdue.
       if (!lastProblem.equals(BROKEN)) {
         lastProblem = BROKEN;
         requests.giveUp(base, BROKEN);

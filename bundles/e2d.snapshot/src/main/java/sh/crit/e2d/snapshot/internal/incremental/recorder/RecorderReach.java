@@ -3,7 +3,10 @@ package sh.crit.e2d.snapshot.internal.incremental.recorder;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** How far a recorder has come, and how far others want it to be. Safe for several threads. */
+/**
+ * The revision that a recorder has stored, and the revision that other threads are waiting for.
+ * Safe for several threads.
+ */
 public final class RecorderReach {
   private volatile long wanted;
   private long stored;
@@ -22,12 +25,15 @@ public final class RecorderReach {
     notifyAll();
   }
 
-  /** Returns the last revision that it has stored; 0 while it does not record. */
+  /** Returns the last revision that the recorder has stored; 0 while it is not recording. */
   public synchronized long stored() {
     return stored;
   }
 
-  /** Has it store a revision now, and waits at most that long for it, while it records. */
+  /**
+   * Asks the recorder to store a revision immediately, and waits up to the given time for that.
+   * Stops waiting if the recorder is not recording.
+   */
   public synchronized void await(long revision, Duration time) throws InterruptedException {
     want(revision);
     long end = System.nanoTime() + time.toNanos();

@@ -14,7 +14,7 @@ import sh.crit.e2d.common.concurrent.Backoff;
 record RetryPause(String subject, Instant until, int failures) {
   private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(10));
 
-  /** Counts only the failures with the same chain. */
+  /** Returns the pause after another failure. Only failures with the same subject are counted. */
   static RetryPause after(Optional<RetryPause> previous, String subject, Instant now) {
     int failures =
         1
@@ -29,7 +29,7 @@ record RetryPause(String subject, Instant until, int failures) {
     return PAUSES.after(failures);
   }
 
-  /** Also true when the clock was set back. */
+  /** Whether the pause is over. Also true when the clock was set back. */
   boolean isOver(Instant now) {
     return !now.isBefore(until) || now.isBefore(until.minus(length()));
   }

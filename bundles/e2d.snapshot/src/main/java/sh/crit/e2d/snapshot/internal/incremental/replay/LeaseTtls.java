@@ -14,9 +14,9 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainRecording;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /**
- * Asks etcd for the time to live of the leases that changes use. A client may revoke a lease and
- * grant another with the same ID, which no change tells. So a known lease is asked for again before
- * each chunk, unless its key shows that it has lived on. One thread at a time.
+ * Asks etcd for the TTL of the leases that changes use. A client may revoke a lease and grant
+ * another with the same ID, which the changes do not show. So a known lease is queried again before
+ * each chunk, unless its key shows that it has stayed alive. One thread at a time.
  */
 public final class LeaseTtls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -33,7 +33,7 @@ public final class LeaseTtls {
     this.sources = sources;
   }
 
-  /** Tells a chain of the leases of a revision that it does not know yet. */
+  /** Gives a chain the TTLs of the leases in a revision that the chain does not know yet. */
   public void take(Revision revision, ChainRecording chain) throws E2dException {
     if (lastPuts.size() > MAX_REMEMBERED) {
       lastPuts.clear();
@@ -51,7 +51,7 @@ public final class LeaseTtls {
     }
   }
 
-  /** Corrects the leases that may have been granted again. */
+  /** Updates the TTLs of the leases that may have been granted again. */
   public void confirm(ChainRecording chain) throws E2dException {
     for (long lease : doubtful) {
       ask(lease).ifPresent(seconds -> chain.lease(lease, seconds));

@@ -33,7 +33,7 @@ public record Point(Chain chain, long revision, boolean exact) {
     return new Point(copied, revision, exact);
   }
 
-  /** Returns the same state, for which a backup that is beyond its revision will do. */
+  /** Returns the same state, but accepts a backup that is already past its revision. */
   public Point orLater() {
     return revision > chain.base().origin().revision() ? new Point(chain, revision, false) : this;
   }

@@ -72,10 +72,10 @@ public final class Points {
   }
 
   /**
-   * The last state after a backup: the backup itself when no changes follow it.
+   * Returns the last state after a backup, or the backup itself when no changes follow it.
    *
-   * @throws E2dException FAILED where only a newer version reads the latest changes, which must not
-   *     be left out
+   * @throws E2dException FAILED if only a newer e2d version can read the latest changes, which must
+   *     not be left out
    */
   public Point furthest(Catalog catalog, Listing listing, Entry base) throws E2dException {
     if (base.isForeign()) {
@@ -96,7 +96,10 @@ public final class Points {
     return joined(catalog, listing, chains.follow(catalog, base), chain -> false, true);
   }
 
-  /** Reads the chain until it is long enough, and asks by name only if the listing falls short. */
+  /**
+   * Reads the chain until it is long enough. Asks for unlisted chunks by name only if the listed
+   * ones are not enough.
+   */
   Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
       throws E2dException {
     Chain own = chains.follow(catalog, base);
@@ -105,10 +108,10 @@ public final class Points {
   }
 
   /**
-   * Continues the chain of a backup with those of others.
+   * Continues the chain of a backup with the chains of other backups.
    *
    * @param enough whether the chain is long enough, so that the rest need not be read
-   * @param asksByName whether the chains of other backups may be longer than they are listed
+   * @param asksByName whether to ask for unlisted chunks in the chains of other backups
    */
   private Chain joined(
       Catalog catalog, Listing listing, Chain own, Predicate<Chain> enough, boolean asksByName)
@@ -134,8 +137,8 @@ public final class Points {
   }
 
   /**
-   * Adds the later changes after another backup. Its last chunk tells whether they are worth
-   * reading.
+   * Adds the later changes from the chain of another backup. The last chunk of that chain shows
+   * whether it is worth reading.
    */
   private Chain continued(Catalog catalog, Chain chain, Entry other, ChainFolder.Listed last)
       throws E2dException {
@@ -156,8 +159,8 @@ public final class Points {
   }
 
   /**
-   * Returns the other backups whose chains may lead further than that of this one. It reads only
-   * last chunks.
+   * Returns the other backups whose chains may reach further than the chain of the given backup.
+   * Reads only the last chunk of each chain.
    */
   public Set<String> continuing(Catalog catalog, Listing listing, Entry base) throws E2dException {
     long reach = new Spans(chains).listed(catalog, base).lastRevision();
@@ -181,16 +184,17 @@ public final class Points {
         .orElse(base.origin().revision());
   }
 
-  /** Returns the ID of the last state after a backup, as commands take it. */
+  /** Returns the ID of the last state after a backup, in the form that commands accept. */
   public String lastState(Catalog catalog, Listing listing, Entry base) throws E2dException {
     long reach = reach(catalog, listing, base);
     return reach > base.origin().revision() ? base.id() + "@" + reach : base.id();
   }
 
-  /** Returns the backups whose deletion would lose changes after that one. */
+  /** Returns the backups whose deletion would lose changes after the given backup. */
   public Set<String> needed(Catalog catalog, Listing listing, Entry base) throws E2dException {
     Optional<Chain> chain = readable(catalog, listing, base, false);
-    // Where changes that cannot be read go on, no backup is known not to be needed.
+    // If the chain continues with changes that only a newer version can read, any backup may be
+    // needed.
     return chain.flatMap(Chain::newerVersion).isPresent()
         ? listing.entries().stream().map(Entry::id).collect(Collectors.toSet())
         : chain.map(Chain::bases).orElse(Set.of());
@@ -199,8 +203,8 @@ public final class Points {
   /**
    * Returns the changes after a backup; empty if they were encrypted with a key that was replaced.
    *
-   * @param now whether to omit changes that cannot be read at the moment too, or that the store
-   *     does not list yet
+   * @param now whether to also omit changes that are currently unreadable, or that the store does
+   *     not list yet
    */
   public Optional<Chain> readable(Catalog catalog, Listing listing, Entry base, boolean now)
       throws E2dException {
@@ -228,8 +232,9 @@ public final class Points {
   /**
    * Returns the state with an ID.
    *
-   * @param base the backup that it names
-   * @throws E2dException NOT_FOUND when the chain ends before, or the reason why it is broken
+   * @param base the backup that the ID specifies
+   * @throws E2dException NOT_FOUND when the chain ends before that state, or the reason why the
+   *     chain is broken
    */
   public Point at(Catalog catalog, Listing listing, Entry base, PointId id) throws E2dException {
     if (id.revision().isEmpty()) {
@@ -256,7 +261,7 @@ public final class Points {
     return new Point(chain, revision, true);
   }
 
-  /** The error for an ID or a time that cannot be asked for. */
+  /** Returns the error for an invalid ID or time. */
   public static E2dException badUsage(String argument, String message) {
     return new E2dException(ErrorCode.BAD_USAGE, "snapshot.find", argument, message);
   }

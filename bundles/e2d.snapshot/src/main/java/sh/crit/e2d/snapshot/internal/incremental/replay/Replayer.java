@@ -26,15 +26,15 @@ import sh.crit.e2d.spi.storage.Store;
  * checked to its end before any of it is applied.
  */
 public record Replayer(ChunkStore chunks, ChunkCopies copies) {
-  /** For a lease that had expired before its time to live could be read. */
+  /** The TTL for a lease that expired before its real TTL could be read. */
   private static final long UNKNOWN_TTL_SECONDS = 60;
 
   /**
    * Changes to apply.
    *
-   * @param directory for chunks that wait for their turn, and for large revisions
-   * @param rules how the initial members have agreed to apply them
-   * @param progress receives the last revision that works: before the first change, and after each
+   * @param directory holds chunks that wait to be applied, and large revisions
+   * @param rules how the initial members have agreed to apply the changes
+   * @param progress receives the last good revision: before the first change, and after each
    *     revision
    */
   public record Job(

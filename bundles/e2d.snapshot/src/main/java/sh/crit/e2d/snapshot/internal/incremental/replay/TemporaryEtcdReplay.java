@@ -10,20 +10,20 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
  * Replays changes in a temporary etcd, for a database that cannot be written directly. That takes
- * about a millisecond for each revision, and leases can run out meanwhile.
+ * about a millisecond for each revision, and leases can expire meanwhile.
  *
- * <p>That is the case if the database has an unknown format, or a value of more than 11 MiB. If the
- * changes have used more than 1,000 leases, those without keys are left out, unless they are known
- * to be alive.
+ * <p>A database cannot be written directly if it has an unknown format, or a value of more than 11
+ * MiB. If the changes have used more than 1,000 leases, those without keys are left out, unless
+ * they are known to be alive.
  */
 public record TemporaryEtcdReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
   private static final Duration DEADLINE = EtcdRestore.TemporaryEtcd.NO_DEADLINE;
 
   /**
-   * Replays changes as {@link Replayer#replay} does, and then does the work while leases are kept
+   * Replays changes as {@link Replayer#replay} does, and then runs the work while leases are kept
    * alive.
    *
-   * @throws E2dException also REFUSED_FOR_NOW if a lease has run out meanwhile
+   * @throws E2dException also REFUSED_FOR_NOW if a lease has expired meanwhile
    */
   public <T> T replay(Replayer.Job job, String endpoint, Failures.Attempt<T> work)
       throws E2dException {

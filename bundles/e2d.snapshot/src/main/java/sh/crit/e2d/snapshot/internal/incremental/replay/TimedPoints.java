@@ -32,7 +32,8 @@ public final class TimedPoints {
   private final WrongTimes times;
 
   /**
-   * The times of the revisions around the last one that was found, which need no second reading.
+   * Caches the times of the revisions around the last one found, so that they need not be read
+   * again.
    */
   private final Map<Long, Instant> around = new HashMap<>();
 
@@ -45,11 +46,11 @@ public final class TimedPoints {
   }
 
   /**
-   * Finds the state.
+   * Finds the state at a time.
    *
-   * @param id the backup that it follows; empty for the last one before that time
-   * @param running the cluster to which the time refers; empty for that of the newest backup
-   * @throws E2dException NOT_FOUND, also if a clock that was wrong hides the state
+   * @param id the backup that the state follows; empty for the last backup before that time
+   * @param running the cluster to which the time refers; empty for the cluster of the newest backup
+   * @throws E2dException NOT_FOUND, also if a wrong clock makes the state impossible to determine
    */
   public Point find(String id, Instant time, OptionalLong running) throws E2dException {
     if (PointId.parse(id).revision().isPresent()) {
@@ -67,7 +68,7 @@ public final class TimedPoints {
     return found;
   }
 
-  /** Returns when the last revision of a state was written, which takes the reading of a chunk. */
+  /** Returns when the last revision of a state was written. This may require reading a chunk. */
   public Optional<Instant> written(Point state) throws E2dException {
     if (around.containsKey(state.revision())) {
       return Optional.of(around.get(state.revision()));
@@ -91,7 +92,10 @@ public final class TimedPoints {
     return Optional.ofNullable(found.get()).or(() -> state.chain().time(state.revision()));
   }
 
-  /** Says so if the state that was found for a time may be an earlier one. */
+  /**
+   * Returns a note if the state that was found for a time may be older than the real state at that
+   * time.
+   */
   public Optional<String> note(Point state, Instant time) throws E2dException {
     Chain chain = state.chain();
     Instant last = written(state).filter(chain.base().time()::isBefore).orElse(chain.base().time());
@@ -110,7 +114,10 @@ public final class TimedPoints {
     return next.flatMap(end -> new RecordingPause(last, end).note(time));
   }
 
-  /** Whether what came next has a wrong time, so that it may have come before the wanted one. */
+  /**
+   * Whether the next revision or backup has a wrong timestamp, so that it may really precede the
+   * requested time.
+   */
   private boolean isFollowedByWrongTime(Point state) {
     Entry base = state.chain().base();
     long next = state.revision() + 1;
@@ -137,7 +144,10 @@ public final class TimedPoints {
     return at(base, time);
   }
 
-  /** Names a revision after the last backup that precedes it, in the same history as for a time. */
+  /**
+   * Returns the ID of a revision, based on the last backup that precedes it. Searches the same
+   * history as for a time.
+   */
   public PointId idAt(long revision, OptionalLong running) throws E2dException {
 
     List<Entry> bases =
@@ -164,7 +174,10 @@ public final class TimedPoints {
     return new PointId((useEarlier ? earlier.get() : base).id(), OptionalLong.of(revision));
   }
 
-  /** A backup may contain the revisions that were written while it was taken. */
+  /**
+   * Whether a backup may be past a revision, because it can contain revisions that were written
+   * while it was taken.
+   */
   private boolean mayBeBeyond(Entry base, long revision) throws E2dException {
     Chain chain = points.after(catalog, listing, base, c -> c.reach() > revision);
     return revision == base.origin().revision()
@@ -190,8 +203,9 @@ public final class TimedPoints {
   }
 
   /**
-   * Returns the last backup before a time. Two may be made at once, of which the one with the lower
-   * revision may end later. A later timeline comes later, whatever the clocks said.
+   * Returns the last backup before a time. Two backups may be taken concurrently, and the one with
+   * the lower revision may finish later. A later timeline always counts as later, regardless of
+   * timestamps.
    */
   public static Optional<Entry> lastBefore(Instant time, Stream<Entry> of) {
     List<Entry> before = of.filter(e -> e.problem().isEmpty() && !e.time().isAfter(time)).toList();
@@ -205,7 +219,10 @@ public final class TimedPoints {
         .max(Entry.BY_REVISION);
   }
 
-  /** A restored cluster has a new ID, and earlier backups belong to its predecessor. */
+  /**
+   * Explains that there is no backup before a time. A restored cluster has a new ID, so earlier
+   * backups may belong to its predecessor.
+   */
   private String noneBefore(Optional<Entry> newest, Instant time) {
     Optional<Entry> other = lastBefore(time, listing.entries().stream());
     Optional<Long> cluster = newest.map(e -> e.origin().clusterId());
