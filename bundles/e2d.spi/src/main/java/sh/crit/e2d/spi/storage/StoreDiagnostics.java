@@ -7,10 +7,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The tests of a server and its bucket that {@code e2d snapshot check} cannot make through {@link
- * Store}.
+ * Server and bucket tests that {@code e2d snapshot check} cannot run through {@link Store}.
  *
- * <p>Lifecycle, threading, errors and cancellation are those of its {@link Store}.
+ * <p>Lifecycle, threading, errors and cancellation are the same as for its {@link Store}.
  */
 @ConsumerType
 public interface StoreDiagnostics {

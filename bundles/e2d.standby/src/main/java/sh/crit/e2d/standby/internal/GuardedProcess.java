@@ -26,8 +26,9 @@ final class GuardedProcess implements EtcdProcess {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedProcess.class);
 
   /**
-   * For a change of the role all members restart at once. An orderly end would wait seconds for a
-   * member to take the lead, and for watches to end; etcd has synced all that it has acknowledged.
+   * The stop timeout for a role change, in which all members restart at once. A graceful stop would
+   * wait seconds for a leader transfer and for watches to close. Skipping it is safe, because etcd
+   * has synced every write that it acknowledged.
    */
   private static final Duration AT_ONCE = Duration.ZERO;
 
@@ -47,7 +48,7 @@ final class GuardedProcess implements EtcdProcess {
     this.changingRole = changingRole;
   }
 
-  /** Keeps etcd from starting before the node has looked at its role, if that matters. */
+  /** Forbids an automatic restart of etcd if this node must check its role first. */
   synchronized void guard() {
     try {
       if (standby.guardsStart()) {

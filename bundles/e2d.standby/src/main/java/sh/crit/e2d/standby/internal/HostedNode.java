@@ -14,7 +14,10 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyHost;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
 
-/** The real node, where the simulator has a model: core, etcd and the system's clocks. */
+/**
+ * The production node, backed by core, etcd and the system clocks. The simulator uses a model
+ * instead.
+ */
 final class HostedNode implements StandbyNode {
   private static final Logger LOG = LoggerFactory.getLogger(HostedNode.class);
   private static final Duration STATUS = Duration.ofSeconds(10);

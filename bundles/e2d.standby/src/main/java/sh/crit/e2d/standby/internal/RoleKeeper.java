@@ -20,8 +20,9 @@ import sh.crit.e2d.standby.internal.state.StandbyStore;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Makes this node's etcd what the role of its cluster says: read-only or not, and with the leases
- * of a standby kept alive. It waits for no store once the cluster has a role. One thread at a time.
+ * Keeps this node's etcd in line with the cluster's role: read-only or writable, and on a standby
+ * with its leases kept alive. Once the cluster has a role, this class never waits for a store. One
+ * thread at a time.
  */
 final class RoleKeeper {
 
@@ -31,12 +32,15 @@ final class RoleKeeper {
   private static final Duration SELDOM = Duration.ofSeconds(30);
 
   /**
-   * The fence holds at once. The restart that follows ends watches, which would never get another
-   * change, and gives clients a plain reason.
+   * The delay before a fenced etcd restarts read-only. The fence itself takes effect at once. The
+   * restart closes watches, which would never get another change, and gives clients a clear error.
    */
   private static final Duration BEFORE_RESTART = Duration.ofSeconds(5);
 
-  /** The other nodes read the new role meanwhile; afterwards they would wait for an election. */
+  /**
+   * The delay before a restart, in which the other nodes read the new role. After the restart they
+   * would have to wait for an election.
+   */
   private static final long OTHERS_READ_MILLIS = 200;
 
   private final StandbyParts parts;
@@ -53,7 +57,7 @@ final class RoleKeeper {
   }
 
   /**
-   * Takes a turn, and returns the pause before the next.
+   * Runs one iteration, and returns the delay before the next.
    *
    * @param woken whether etcd has started, or another node has changed something
    */
@@ -139,7 +143,7 @@ final class RoleKeeper {
     }
   }
 
-  /** Lets the leases run out. */
+  /** Stops renewing the leases, so that they expire. */
   void close() {
     leases.ifPresent(EtcdStandby.Leases::close);
     leases = Optional.empty();

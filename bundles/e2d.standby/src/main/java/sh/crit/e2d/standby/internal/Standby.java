@@ -30,7 +30,7 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.Succession;
 
 /**
- * A node's part in standbys: two loops, the operations, and what is decided before etcd starts. It
+ * The standby logic of a node: two loops, the operations, and the decisions before etcd starts. It
  * has no threads of its own, so that a simulator can run it.
  */
 final class Standby {
@@ -39,10 +39,13 @@ final class Standby {
   private static final Duration RETRY = Duration.ofMillis(500);
   private static final Duration WITHOUT_STORE = Duration.ofSeconds(30);
 
-  /** How long a start waits for the bundle that reads stores, which starts after core. */
+  /** How long starting etcd waits for the bundle that reads stores, which starts after core. */
   private static final Duration START_BUNDLE = Duration.ofMinutes(1);
 
-  /** How long it then tries to read the store, whose plugin or network may be later still. */
+  /**
+   * How long starting etcd then tries to read the store, whose plugin or network may come up later
+   * still.
+   */
   private static final Duration START_CHECK = Duration.ofSeconds(10);
 
   private final StandbyParts parts;
@@ -61,7 +64,7 @@ final class Standby {
     this.leading = new PrimaryDuties(parts);
   }
 
-  /** A turn of the loop that looks at etcd; returns the pause before the next. */
+  /** Runs one iteration of the loop that polls etcd, and returns the delay before the next. */
   Duration keepRole(boolean woken) {
     try {
       return keeper.turn(woken);
@@ -74,7 +77,9 @@ final class Standby {
     }
   }
 
-  /** A turn of the loop that looks at stores; returns the pause before the next. */
+  /**
+   * Runs one iteration of the loop that polls the stores, and returns the delay before the next.
+   */
   Duration watchStore(boolean woken) {
     try {
       if (!parts.memory().get().standby()) {
@@ -96,13 +101,13 @@ final class Standby {
     }
   }
 
-  /** Whether etcd must not start before {@link #isReadOnlyAtStart} was asked. */
+  /** Whether {@link #isReadOnlyAtStart} must be called before etcd may start. */
   boolean guardsStart() {
     StandbyMemory.Content known = parts.memory().get();
     return known.standby() || known.isStopped() || known.seen().hasStandby(node.now());
   }
 
-  /** Notes the backup that this node is about to start with. */
+  /** Records the backup that this node is about to start from. */
   void restoring(String backup, Path database, Optional<Instant> asOf) throws E2dException {
     if (!Standbys.isFollowed(backup)) {
       leading.restoring();
@@ -110,7 +115,7 @@ final class Standby {
       return;
     }
     if (isStandby() && parts.memory().get().origin() == null) {
-      // Every node takes part in starting over, so the rest outlasts a change of the leader.
+      // Every node takes part in reinitializing, so the cooldown survives a leader change.
       following.catchUp().rest();
     }
     long millis = asOf.map(Instant::toEpochMilli).orElse(0L);
@@ -122,11 +127,12 @@ final class Standby {
   }
 
   /**
-   * Decides how etcd starts. A primary with standbys first reads its store, because one of them may
-   * have taken over while it was off; if that fails, it serves.
+   * Decides whether etcd starts read-only. A primary with standbys first reads its store, because a
+   * standby may have taken over while it was down. If the store cannot be read, etcd starts
+   * writable.
    *
    * @param others the client URLs of the cluster that this node joins
-   * @param current whether the node has just looked at its role
+   * @param current whether the node has just checked its role
    */
   boolean isReadOnlyAtStart(EtcdLaunch.Mode mode, List<String> others, boolean current)
       throws E2dException {
@@ -145,7 +151,10 @@ final class Standby {
     return known.standby() || known.isStopped();
   }
 
-  /** A standby that was just restored has no role yet. */
+  /**
+   * Adopts the role of the cluster that this node joins. A standby that was just restored has no
+   * role yet, so the node stays read-only if the cluster is likely to be one.
+   */
   private void join(List<String> others) throws E2dException {
     Optional<ClusterRole> role = Optional.empty();
     try {

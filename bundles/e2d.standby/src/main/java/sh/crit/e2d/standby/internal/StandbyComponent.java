@@ -17,7 +17,10 @@ import sh.crit.e2d.internal.standby.StandbyControl;
 import sh.crit.e2d.internal.standby.StandbyHost;
 import sh.crit.e2d.internal.standby.Standbys;
 
-/** Offers {@link Standbys}. It has no configuration: core passes on the keys of its own. */
+/**
+ * Provides {@link Standbys}. It has no configuration of its own, because core passes on the keys
+ * that it needs.
+ */
 @Component(service = Standbys.class, immediate = true)
 public final class StandbyComponent implements Standbys {
   private final StandbyService.Services services;

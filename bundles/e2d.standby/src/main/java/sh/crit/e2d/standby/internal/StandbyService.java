@@ -29,7 +29,9 @@ import sh.crit.e2d.standby.internal.state.StandbyMemory;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
-/** Runs the two loops of {@link Standby}, and wakes them when etcd or another node has news. */
+/**
+ * Runs the two loops of {@link Standby}, and wakes them when etcd or another node reports a change.
+ */
 final class StandbyService implements StandbyControl {
 
   private static final Logger LOG = LoggerFactory.getLogger(StandbyService.class);
@@ -112,7 +114,10 @@ final class StandbyService implements StandbyControl {
     wakeLoops();
   }
 
-  /** Nobody waits for the answer: a node that misses this looks by itself a little later. */
+  /**
+   * Wakes a peer without waiting for its answer. A peer that misses the message polls a little
+   * later anyway.
+   */
   private void wake(NodeInfo peer) {
     var _ = services.questions().ask(peer, WAKE, "", WAKE_DEADLINE);
   }

@@ -15,7 +15,10 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
-/** The real threads and waits of a node. Once this is closed, calls and pauses are CANCELLED. */
+/**
+ * The production threads and waits of a node. Once this is closed, calls and pauses fail with
+ * CANCELLED.
+ */
 final class StandbyThreads implements StandbyStore.Timer, AutoCloseable {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(DaemonThreads.named("e2d-standby"));
@@ -40,7 +43,7 @@ final class StandbyThreads implements StandbyStore.Timer, AutoCloseable {
   /**
    * Waits for a result.
    *
-   * @param late what is said about the subject when the time is over
+   * @param late the text that follows the subject in the timeout message
    */
   <T> T await(Future<T> result, Duration limit, String subject, String late) throws E2dException {
     try {

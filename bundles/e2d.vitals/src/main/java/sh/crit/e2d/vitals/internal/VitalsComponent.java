@@ -33,7 +33,10 @@ import sh.crit.e2d.vitals.internal.links.LinkMonitor;
 import sh.crit.e2d.vitals.internal.local.EtcdAsker;
 import sh.crit.e2d.vitals.internal.local.LocalMeasurements;
 
-/** Starts the measurements and collects their figures. They begin again when a service changes. */
+/**
+ * Starts the measurements and collects their values. They restart when a referenced service
+ * changes.
+ */
 @Component(
     immediate = true,
     configurationPid = "sh.crit.e2d.vitals",

@@ -18,7 +18,7 @@ import sh.crit.e2d.common.json.Gsons;
  */
 record Answer(int code, String type, String body) {
 
-  /** Shorter bodies fit into one packet anyway. */
+  /** The minimum size to compress. Shorter bodies fit into one packet anyway. */
   private static final int COMPRESSED_FROM = 1200;
 
   static final int OK = 200;
@@ -37,7 +37,7 @@ record Answer(int code, String type, String body) {
     send(exchange, body.getBytes(UTF_8));
   }
 
-  /** Sends it with gzip if the client takes that. */
+  /** Sends the response, with gzip if the client accepts it. */
   void sendCompressed(HttpExchange exchange) throws IOException {
     String accepted = exchange.getRequestHeaders().getFirst("Accept-Encoding");
     if (body.length() < COMPRESSED_FROM

@@ -23,7 +23,10 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 final class Answers {
   private static final String NOT_READY = "the e2d core is not active";
 
-  /** A member that leaves gives load balancers only seconds to notice, and no etcd is asked. */
+  /**
+   * How long the readiness response is cached. It is short, because a member that leaves gives load
+   * balancers only seconds to notice, and computing it does not query etcd.
+   */
   private static final Duration READY_CACHED = Duration.ofMillis(100);
 
   private final Sources sources;
@@ -32,8 +35,8 @@ final class Answers {
   private final Map<String, CachedAnswer> byPath = new HashMap<>();
 
   /**
-   * @param cached for how long all clients get the same answer: they must not be able to ask etcd
-   *     as often as they like
+   * @param cached how long all clients get the same response, so that they cannot query etcd as
+   *     often as they like
    */
   Answers(Sources sources, String version, Duration cached) {
     this.sources = sources;
@@ -42,7 +45,7 @@ final class Answers {
     paths().forEach(path -> byPath.put(path, new CachedAnswer()));
   }
 
-  /** One request computes it for all. */
+  /** A cached response, which one request computes for all. */
   private final class CachedAnswer {
     private Answer last;
     private long atNanos;
@@ -97,9 +100,9 @@ final class Answers {
   }
 
   /**
-   * Ready means that clients may use this node's etcd. A learner is not ready: it rejects writes.
-   * Nor is a member whose data is wrong, or a standby that refuses clients. No etcd is asked,
-   * because a member that hangs would make the probes of all others time out.
+   * Ready means that clients may use this node's etcd. A learner is not ready, because it rejects
+   * writes. Neither is a member whose data is wrong, or a standby that refuses clients. No etcd is
+   * queried, because a member that hangs would make the probes of all others time out.
    */
   private Answer ready() {
     Optional<NodeStatusView> status = sources.nodeService().map(NodeService::localStatus);
@@ -127,8 +130,8 @@ final class Answers {
   }
 
   /**
-   * A changed password or an old disk degrades all nodes at once, and must not take etcd from its
-   * clients.
+   * Whether the node counts as serving. A changed password or an old disk degrades all nodes at
+   * once, so neither may cut the clients off from etcd.
    */
   private static boolean serves(NodeStatusView status) {
     return status.state() == NodeStatus.RUNNING

@@ -10,13 +10,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
-/** Sends one page its overviews as server-sent events. */
+/** Streams the overviews to one open page as server-sent events. */
 final class EventStream {
-  /** The server ends any answer after {@link WebServer#MAX_ANSWER}; the browser then asks again. */
+  /**
+   * How long a stream lasts. The server aborts any response after {@link WebServer#MAX_ANSWER}; the
+   * browser then reconnects.
+   */
   private static final Duration LIFE = WebServer.MAX_ANSWER.minusSeconds(10);
 
   /**
-   * By these the page knows that the node lives, and its time; and the node that the page is open.
+   * The heartbeat interval. Heartbeats show the page that the node is alive and what its time is,
+   * and show the node that the page is still open.
    */
   private static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
@@ -47,7 +51,10 @@ final class EventStream {
     }
   }
 
-  /** JSON has no line ends within its strings, so no text can end an event or begin one. */
+  /**
+   * Writes the events. JSON has no line breaks within its strings, so no text can end an event or
+   * begin one.
+   */
   private static void write(OutputStream out, Viewers viewers, Supplier<NameFilter> names)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + LIFE.toNanos();

@@ -24,14 +24,14 @@ final class Forwarding {
     return "ssh -N -L " + quoted(local.port() + ":" + local) + " " + sshHost(advertisedHost);
   }
 
-  /** The brackets of an IPv6 address are a pattern to a shell. */
+  /** Quotes an IPv6 address, because a shell treats its brackets as a glob pattern. */
   private static String quoted(String word) {
     return word.contains("[") ? "'" + word + "'" : word;
   }
 
   /**
-   * A node that serves only its own machine knows no address for others, but the machine has a
-   * name.
+   * Returns the host for ssh. A node that advertises only loopback has no address for other
+   * machines, so the machine's hostname is used.
    */
   private static String sshHost(String advertisedHost) {
     String host = advertisedHost;

@@ -46,7 +46,7 @@ final class HealthProblemMetrics {
     }
   }
 
-  /** The sentence is no label, because each change of its figures would begin another series. */
+  /** The summary is not a label, because each change of its numbers would start a new series. */
   private void healthProblems(List<HealthProblem> healthProblems) {
     healthProblems.stream()
         .map(each -> Map.entry(each.member(), each.cause()))

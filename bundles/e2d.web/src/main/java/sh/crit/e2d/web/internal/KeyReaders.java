@@ -14,18 +14,18 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * Knows which certificates may read all keys in etcd. Any thread; may block while etcd is asked.
+ * Knows which certificates may read all keys in etcd. Thread-safe; may block while etcd is queried.
  *
  * <p>A certificate may read all keys if its user has the role root, or a role that may read the
- * empty prefix. While etcd has no quorum to tell, none may.
+ * empty prefix. While etcd has no quorum to answer, no certificate may.
  */
 final class KeyReaders {
   private static final Logger LOG = LoggerFactory.getLogger(KeyReaders.class);
 
-  /** A visitor must not be able to ask etcd as often as they like. */
+  /** How long a verdict is cached, so that a visitor cannot query etcd as often as they like. */
   static final Duration CACHED = Duration.ofSeconds(10);
 
-  /** An open page gives up on a node that is silent for twice as long. */
+  /** The timeout for etcd. An open page gives up on a node that sends nothing for twice as long. */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final Sources sources;
@@ -39,7 +39,7 @@ final class KeyReaders {
     this.nanos = nanos;
   }
 
-  /** Returns false also if etcd does not tell. */
+  /** Whether the certificate may read all keys; false if etcd does not answer. */
   boolean includes(X509Certificate client) {
     long now = nanos.getAsLong();
     verdicts.values().removeIf(each -> now - each.atNanos() >= CACHED.toNanos());

@@ -29,7 +29,7 @@ final class MetricsText {
     point(name, help, Labels.of(label, text), value);
   }
 
-  /** Takes the names and values of its labels in turns. */
+  /** Adds a gauge whose labels are given as alternating names and values. */
   void labelled(String name, String help, double value, String... labels) {
     point(name, help, Labels.of(labels), value);
   }
@@ -41,7 +41,7 @@ final class MetricsText {
             GaugeSnapshot.GaugeDataPointSnapshot.builder().labels(labels).value(value).build());
   }
 
-  /** Adds texts as labels: names and values in turns. */
+  /** Adds an info metric whose labels are given as alternating names and values. */
   void info(String name, String help, String... labels) {
     others.add(
         InfoSnapshot.builder()

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Tells the addresses of the status page, and sends a test alert. */
+/** Prints the addresses of the status page, and sends a test alert. */
 @Component
 @CommandSpec(
     name = "page",

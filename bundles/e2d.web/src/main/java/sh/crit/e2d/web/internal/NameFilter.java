@@ -5,15 +5,18 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * Hides the names of keys from a visitor. Sentences pass it on their way out, so it also covers
- * what other nodes have said, and what was recorded while names were shown.
+ * Hides key names from a visitor. It filters text on its way out, so it also covers what other
+ * nodes have reported, and what was recorded while names were shown.
  *
- * @param shown whether answers may name keys
+ * @param shown whether responses may contain key names
  */
 record NameFilter(boolean shown) {
   private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
-  /** Takes the strings one by one, because one may have been cut off within a name. */
+  /**
+   * Filters each JSON string separately, because a string may have been truncated within a key
+   * name.
+   */
   String apply(String json) {
     return shown
         ? json

@@ -19,8 +19,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Decides who sees the page: on loopback everybody, with TLS whoever has a certificate or a token
- * of the cluster, otherwise nobody. Any thread.
+ * Decides who may see the page: on loopback everybody, over TLS anybody with a certificate or a
+ * token of the cluster, and otherwise nobody. Thread-safe.
  */
 final class PageAccess {
   private static final Pattern HOST =
@@ -28,7 +28,7 @@ final class PageAccess {
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1");
   private static final Pattern IN_QUERY = Pattern.compile("(?:^|&)token=([^&]*)");
 
-  /** With this prefix browsers take the cookie only from this host, and only with TLS. */
+  /** With this prefix browsers accept the cookie only from this host, and only over TLS. */
   private static final String COOKIE = "__Host-e2d";
 
   private static final Pattern IN_COOKIE = Pattern.compile("(?:^|;) *" + COOKIE + "=([^;]*)");
@@ -50,8 +50,9 @@ final class PageAccess {
   }
 
   /**
-   * Decides whether an answer may name keys. A token comes from somebody who runs commands on a
-   * node, whereas every application has a certificate. Health is also served to strangers.
+   * Decides whether a response may contain key names. A token is enough, because it comes from
+   * somebody who runs commands on a node. A certificate alone is not, because every application has
+   * one. Health is also served to unauthenticated clients.
    */
   NameFilter names(HttpExchange exchange) {
     if (exchange instanceof HttpsExchange secure) {
@@ -66,7 +67,7 @@ final class PageAccess {
             && isOwnHost(exchange));
   }
 
-  /** The answer for a request that does not get what it asks for; empty for one that does. */
+  /** Returns the refusal or redirect for a request; empty if the request may proceed. */
   Optional<Answer> check(HttpExchange exchange) {
     boolean local = isLocal(exchange.getLocalAddress(), exchange.getRemoteAddress());
     if (!local && !(exchange instanceof HttpsExchange)) {
@@ -89,7 +90,10 @@ final class PageAccess {
     return server.getAddress().isLoopbackAddress() && client.getAddress().isLoopbackAddress();
   }
 
-  /** Otherwise any web site could point a name of its own at this address, and read the page. */
+  /**
+   * Whether the Host header refers to this node. Without this check any website could point its own
+   * name at this address, and read the page.
+   */
   private static boolean isOwnHost(HttpExchange exchange) {
     List<String> headers = exchange.getRequestHeaders().getOrDefault("Host", List.of());
     Matcher host = HOST.matcher(headers.size() == 1 ? headers.get(0).toLowerCase(Locale.ROOT) : "");
@@ -122,7 +126,7 @@ final class PageAccess {
     Optional<String> linked =
         token(IN_QUERY, Stream.ofNullable(exchange.getRequestURI().getRawQuery()));
     if (linked.isPresent()) {
-      // Into a cookie, so that it is neither on the screen nor on a printed report.
+      // Move the token into a cookie, so that it is neither on the screen nor on a printed report.
       exchange
           .getResponseHeaders()
           .set(
@@ -159,7 +163,10 @@ final class PageAccess {
         .filter(tokens::accepts);
   }
 
-  /** The handshake has verified it, but a session may outlive it. */
+  /**
+   * Returns the client certificate if it is still valid. The handshake has verified it, but a
+   * session may outlive it.
+   */
   private static Optional<X509Certificate> certificate(SSLSession session) {
     try {
       X509Certificate client = (X509Certificate) session.getPeerCertificates()[0];

@@ -19,7 +19,7 @@ final class PageFiles {
 
   private PageFiles() {}
 
-  /** The file at a path of a request; empty if there is none. */
+  /** Returns the file for a request path; empty if there is none. */
   static Optional<Answer> at(String path) throws IOException {
     Matcher name = NAME.matcher(path.equals("/") ? "/index.html" : path);
     if (!name.matches()) {

@@ -22,7 +22,7 @@ import sh.crit.e2d.transport.tls.TlsClient;
  * <p>It has a port of its own, because health and metrics at {@code listen.web} stay plain.
  */
 final class PageTls extends HttpsConfigurator {
-  /** How long a client may resume a session, also after its CA was replaced. */
+  /** How long a client may resume a session, even after its CA was replaced. */
   private static final Duration SESSIONS = Duration.ofMinutes(5);
 
   private PageTls(SSLContext context) {
@@ -49,7 +49,9 @@ final class PageTls extends HttpsConfigurator {
     }
   }
 
-  /** A client without a certificate may have a token. */
+  /**
+   * Requests a client certificate without requiring one, because a client may have a token instead.
+   */
   @Override
   public void configure(HttpsParameters connection) {
     SSLParameters parameters = getSSLContext().getDefaultSSLParameters();

@@ -22,10 +22,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
 
 /**
- * Tokens that open the page of every node for some hours: their end, signed with a key that is
- * derived from the CA's. Nothing is stored. Any thread.
+ * Tokens that open the page of every node for some hours. A token is its expiry time, signed with a
+ * key that is derived from the CA key. Nothing is stored. Thread-safe.
  *
- * <p>A program can send the token as Authorization: Bearer TOKEN.
+ * <p>An application can send the token as Authorization: Bearer TOKEN.
  */
 final class PageTokens {
   private static final Logger LOG = LoggerFactory.getLogger(PageTokens.class);
@@ -39,7 +39,7 @@ final class PageTokens {
   private final InstantSource clock;
 
   /**
-   * @param caKey its file; empty if the node has none, and so no tokens
+   * @param caKey the file of the CA key; empty if the node has none, and thus no tokens
    */
   PageTokens(Supplier<Optional<ClusterKeys>> keys, String caKey, InstantSource clock) {
     this.keys = keys;
@@ -47,7 +47,7 @@ final class PageTokens {
     this.clock = clock;
   }
 
-  /** A token that is valid until then; empty without a key. */
+  /** Returns a token that is valid until the given time; empty without a key. */
   Optional<String> issue(Instant end) {
     return secrets().stream().findFirst().map(secret -> sign(secret, end.getEpochSecond()));
   }
@@ -64,7 +64,9 @@ final class PageTokens {
                 MessageDigest.isEqual(sign(secret, end).getBytes(UTF_8), token.getBytes(UTF_8)));
   }
 
-  /** Read each time, so that tokens end with the key that signed them. */
+  /**
+   * Reads the keys each time, so that tokens become invalid when the key that signed them is gone.
+   */
   private List<byte[]> secrets() {
     Optional<ClusterKeys> service = keys.get();
     try {

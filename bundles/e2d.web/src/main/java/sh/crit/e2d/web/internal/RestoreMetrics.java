@@ -8,7 +8,10 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** The metrics of restores: of one that is under way, and of one that would begin now. */
 final class RestoreMetrics {
-  /** Each answer costs requests to the store, and a scrape never waits for them. */
+  /**
+   * How long the outlook is cached. Each refresh costs requests to the store, and a scrape never
+   * waits for them.
+   */
   private static final Duration AGE = Duration.ofMinutes(5);
 
   private RestoreMetrics() {}

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.web.internal.monitor.Monitor;
 
-/** Answers requests. All paths only read. Any thread. */
+/** Answers requests. All paths are read-only. Thread-safe. */
 final class Routes {
   private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 

@@ -18,10 +18,10 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * Tells the page what fills the database. Any thread.
+ * Serves the page's breakdown of what fills the database. Thread-safe.
  *
- * <p>The page asks for a prefix by a random ID from an earlier answer. So a visitor can neither
- * make up prefixes to be counted, nor try out hidden names. {@link KeyUsage#recent} limits the
+ * <p>The page requests a prefix by a random ID from an earlier response. So a visitor can neither
+ * make up prefixes to be counted, nor guess at hidden names. {@link KeyUsage#recent} limits the
  * counting.
  */
 final class UsageAnswers {
@@ -43,8 +43,8 @@ final class UsageAnswers {
    *
    * @param id empty if it cannot be opened
    * @param prefix empty if names are hidden, like resource and namespace
-   * @param growth bytes a second
-   * @param writes in a second
+   * @param growth bytes per second
+   * @param writes writes per second
    */
   record Part(
       String id,
@@ -57,7 +57,7 @@ final class UsageAnswers {
       double growth,
       double writes) {}
 
-  /** One level of the picture; see {@link UsageView}. */
+  /** One level of the usage chart; see {@link UsageView}. */
   record Level(
       boolean named,
       String time,
@@ -75,7 +75,7 @@ final class UsageAnswers {
   /**
    * Returns a level, or a notice of why there is none yet.
    *
-   * @param id that of a part; empty for all keys
+   * @param id the ID of a part; empty for all keys
    */
   Answer of(String id, NameFilter names) {
     Optional<String> prefix = prefixOf(id);

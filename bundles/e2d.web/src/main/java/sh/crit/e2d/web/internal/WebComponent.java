@@ -36,8 +36,8 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * Serves health, metrics and the status page, and sends alerts. It stays while other services come
- * and go.
+ * Serves health, metrics and the status page, and sends alerts. It stays active while other
+ * services come and go.
  */
 @Component(
     service = {WarningSource.class, Monitoring.class},
@@ -76,7 +76,10 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile Questions questions;
 
-  /** Only a reference: a node that needs no tokens must not load the cryptography for them. */
+  /**
+   * Only a service reference, so that a node that needs no tokens does not load the cryptography
+   * for them.
+   */
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile ServiceReference<ClusterKeys> keys;
 
@@ -85,7 +88,7 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Activate
   void activate(BundleContext context, WebConfig config) {
     String version = Optional.ofNullable(context.getProperty("e2d.version")).orElse("");
-    // An earlier version of e2d.config does not name the directory.
+    // An earlier version of e2d.config does not set the directory.
     String dataDir =
         config.dataDir().isEmpty() ? context.getProperty("e2d.dataDir") : config.dataDir();
     service =

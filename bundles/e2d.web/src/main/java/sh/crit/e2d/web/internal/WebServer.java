@@ -31,7 +31,7 @@ final class WebServer implements AutoCloseable {
 
   static final Duration MAX_ANSWER = Duration.ofMinutes(1);
 
-  /** The JDK's server has no timeouts by default, and checks those that it gets every second. */
+  /** The JDK's server has no timeouts by default, and checks configured timeouts every second. */
   private static final Map<String, Long> PROPERTIES =
       Map.of(
           "sun.net.httpserver.maxReqTime",
@@ -41,7 +41,7 @@ final class WebServer implements AutoCloseable {
           "sun.net.httpserver.timerMillis",
           5000L);
 
-  /** Beside those of open pages. Threads end when they are idle. */
+  /** The number of threads in addition to those for open pages. Idle threads exit. */
   private static final int THREADS = 16;
 
   private static final int WAITING_CONNECTIONS = 50;
@@ -69,8 +69,8 @@ final class WebServer implements AutoCloseable {
   }
 
   /**
-   * @param key of the configuration, for messages
-   * @param retry how long until it tries again
+   * @param key the configuration key, for messages
+   * @param retry the delay before it tries again
    */
   WebServer(String key, Opener opener, HttpHandler handler, Duration retry) {
     this.key = key;
@@ -85,7 +85,10 @@ final class WebServer implements AutoCloseable {
     return () -> HttpServer.create(free(address), WAITING_CONNECTIONS);
   }
 
-  /** For an address that nobody has asked for, and that another node of this machine may have. */
+  /**
+   * Falls back to a free port. This is for an address that nobody has configured, and that another
+   * node on this machine may be using.
+   */
   static Opener plainOrFreePort(HostPort address) {
     return () -> {
       try {
@@ -107,7 +110,8 @@ final class WebServer implements AutoCloseable {
   }
 
   /**
-   * Tries an address first, because the JDK's server leaves its socket open when it cannot bind.
+   * Test-binds an address first, because the JDK's server leaves its socket open when it cannot
+   * bind.
    */
   private static InetSocketAddress free(HostPort address) throws IOException {
     InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
@@ -151,7 +155,7 @@ final class WebServer implements AutoCloseable {
 
   /**
    * Interrupts an exchange after {@link #MAX_ANSWER}, which closes its connection. The JDK's own
-   * timeout cannot end a blocked TLS write: it waits for the write, and holds up all new requests
+   * timeout cannot abort a blocked TLS write: it waits for the write, and holds up all new requests
    * meanwhile.
    */
   private void runWithDeadline(Runnable exchange) {

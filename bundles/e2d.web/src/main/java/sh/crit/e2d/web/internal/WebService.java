@@ -32,7 +32,7 @@ import sh.crit.e2d.web.internal.monitor.Monitor;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * The monitor and its servers, as one configuration asks for them. Any thread.
+ * The monitor and its servers for one configuration. Thread-safe.
  *
  * <p>If port 7979 is taken, the page is served on a free port, which {@code e2d page} prints.
  */
@@ -50,7 +50,10 @@ final class WebService implements Monitoring, AutoCloseable {
   private final List<WebServer> plain = new ArrayList<>();
   private final List<WebServer> secure = new ArrayList<>();
 
-  /** Starts them. A server that cannot listen tries again, and is a warning until then. */
+  /**
+   * Starts the monitor and the servers. A server that cannot listen retries, and causes a warning
+   * until it succeeds.
+   */
   WebService(
       WebConfig config,
       NodeFiles files,

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * The commands of the command line, or those of the shell.
  *
- * <p>The program may declare a command of the node too, without a summary. It then gets the call
- * first, and the command line also takes the flags that it declares there.
+ * <p>The launcher may also declare one of the node's commands, without a summary. The launcher then
+ * gets the call first, and the command line also accepts the flags of that declaration.
  */
 public final class CommandCatalog {
   private static final Map<String, String> ALIASES =
@@ -61,17 +61,20 @@ public final class CommandCatalog {
     }
   }
 
-  /** Of two declarations with one name, e2d's own counts, and otherwise the first. */
+  /**
+   * Returns the catalog of the command line. Of two declarations with the same name, e2d's own
+   * wins, and otherwise the first.
+   */
   public static CommandCatalog ofCommandLine(List<Declaration> declared) {
     return new CommandCatalog(declared, false);
   }
 
-  /** Like {@link #ofCommandLine}, but the commands of the program are only known by their names. */
+  /** Like {@link #ofCommandLine}, but the launcher's commands are known only by their names. */
   public static CommandCatalog ofShell(List<Declaration> declared) {
     return new CommandCatalog(declared, true);
   }
 
-  /** Reads what the build has collected from the manifests of an e2d process's own jars. */
+  /** Reads the declarations that the build has collected from the manifests of e2d's own jars. */
   public static List<Declaration> shipped(Path home) throws IOException {
     List<Declaration> found = new ArrayList<>();
     for (String header : Files.readAllLines(home.resolve("lib").resolve("commands"))) {
@@ -80,7 +83,7 @@ public final class CommandCatalog {
     return found;
   }
 
-  /** What is typed before the name of a command. */
+  /** Returns the prefix that is typed before the name of a command. */
   public String caller() {
     return shell ? "e2d:" : "e2d ";
   }
@@ -102,12 +105,12 @@ public final class CommandCatalog {
     return Optional.ofNullable(ofNode.get(name));
   }
 
-  /** The part of a command that the called program carries out. */
+  /** The part of a command that the launcher carries out. */
   public Optional<Declaration> ofProgram(String name) {
     return Optional.ofNullable(ofProgram.get(name));
   }
 
-  /** Whether this is the catalog of the shell, and only the called program has the command. */
+  /** Whether this is the catalog of the shell, and only the launcher has the command. */
   boolean isOutside(String name) {
     return shell && ofProgram.containsKey(name) && !ofNode.containsKey(name);
   }
@@ -136,7 +139,7 @@ public final class CommandCatalog {
         .toList();
   }
 
-  /** The words that the commands of the node begin with, also those that are not listed. */
+  /** Returns the first words of the node's commands, including the unlisted ones. */
   public List<String> ofNodeByFirstWord() {
     return ofNode.values().stream().map(Declaration::firstWord).distinct().toList();
   }
@@ -171,7 +174,7 @@ public final class CommandCatalog {
     return flags;
   }
 
-  /** Finds a flag of any command that begins with these letters. */
+  /** Finds a flag among all commands whose names begin with the given prefix. */
   Optional<Flag> anyFlag(String word, String start) {
     for (Declaration command : all.values()) {
       for (Flag flag : command.name().startsWith(start) ? flags(command) : List.<Flag>of()) {

@@ -13,8 +13,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Parses a command for the command line and for the shell. Flags may stand anywhere, and {@code --}
- * ends them. Its errors suggest the probable correction.
+ * Parses a command for the command line and for the shell. Flags may appear anywhere, and {@code
+ * --} ends them. Error messages suggest the probable correction.
  */
 public final class CommandParser {
   private final CommandCatalog catalog;
@@ -29,8 +29,8 @@ public final class CommandParser {
   }
 
   /**
-   * Parses a whole call. One with {@code --help} need not be complete, and the name is empty if the
-   * words have none.
+   * Parses a whole call. A call with {@code --help} need not be complete. The name is empty if the
+   * words contain no command.
    *
    * @throws E2dException BAD_USAGE if the words are invalid
    */
@@ -65,7 +65,7 @@ public final class CommandParser {
         readFlag(word, known);
       } else {
         arguments.add(word);
-        // The following words are in the language of another shell.
+        // The remaining words are a line for another shell, so they are not parsed as flags.
         ended |= command.argument(0).equals("LINE");
       }
     }
@@ -165,7 +165,8 @@ public final class CommandParser {
       throw usage(
           called() + " takes " + taken + ", but got " + arguments.get(wanted.size()) + " as well");
     } else if (call.argument().isBlank() && !first.equals("LINE")) {
-      // It comes from a variable that a script forgot to set, and is not a missing argument.
+      // An empty argument comes from a variable that a script forgot to set, so it does not count
+      // as omitted.
       throw withUsage(": " + first + " is empty");
     } else if (call.has("--all")) {
       throw usage(called() + " takes " + first + " or --all, not both");
@@ -198,7 +199,7 @@ public final class CommandParser {
     return usage(called() + what + "; " + Help.usage(catalog, command));
   }
 
-  /** The error for a call that is wrong in itself. */
+  /** Returns the error for an invalid call. */
   public static E2dException usage(String message) {
     return new E2dException(ErrorCode.BAD_USAGE, "cli.parse", "arguments", message);
   }

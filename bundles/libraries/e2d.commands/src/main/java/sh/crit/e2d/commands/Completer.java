@@ -7,9 +7,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Finds what Tab offers, for the shell of a node and for those of the operating system.
+ * Computes tab completions, for the shell of a node and for the shells of the operating system.
  *
- * @param arguments gives the arguments that a command offers by itself
+ * @param arguments returns the arguments that a command itself suggests
  */
 public record Completer(CommandCatalog catalog, Function<Call, List<String>> arguments) {
 
@@ -17,16 +17,16 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
   public record Offer(String word, String help) {}
 
   /**
-   * What may come next.
+   * The completions at the cursor.
    *
-   * @param path whether the name of a file or a directory may
+   * @param path whether the name of a file or a directory may come next
    */
   public record Offers(List<Offer> words, boolean path) {}
 
   /**
-   * Returns the words that begin with the one at the cursor.
+   * Returns the completions of the word at the cursor.
    *
-   * @param before the words before that one, from the command's name on
+   * @param before the words before that word, starting with the command's name
    */
   public Offers complete(List<String> before, String begun) {
     Offers all;
@@ -42,7 +42,7 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
         all.words().stream().filter(offer -> offer.word().startsWith(begun)).toList(), all.path());
   }
 
-  /** The name of the command that these words begin; empty if they begin none. */
+  /** Returns the name of the command that these words start with; empty if there is none. */
   public String command(List<String> words) {
     try {
       return CommandParser.partial(catalog, words).name();

@@ -9,10 +9,11 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * A {@link CommandSpec} as it stands in a manifest. Every call of e2d reads all declarations, so an
- * attribute is only parsed when it is needed.
+ * A {@link CommandSpec} as it is written in a manifest. Every call of e2d reads all declarations,
+ * so an attribute is only parsed when it is needed.
  *
- * @param className the class that carries it out; empty if only its subcommands do something
+ * @param className the class that implements the command; empty if only its subcommands do
+ *     something
  * @param attributes as they are written, such as {@code section=KEYS}
  */
 public record Declaration(String name, String className, List<String> attributes) {
@@ -36,12 +37,15 @@ public record Declaration(String name, String className, List<String> attributes
     return all;
   }
 
-  /** A command that only stands for its subcommands. */
+  /** Returns a command that only groups its subcommands. */
   static Declaration parent(String name) {
     return new Declaration(name, "", List.of());
   }
 
-  /** The value without its quotes; empty if it was not given. No name begins with another one. */
+  /**
+   * Returns an attribute's value without its quotes; empty if it was not given. A prefix match is
+   * enough, because no attribute name begins with another.
+   */
   private static String written(List<String> attributes, String name) {
     for (String each : attributes) {
       if (each.stripLeading().startsWith(name)) {
@@ -82,7 +86,7 @@ public record Declaration(String name, String className, List<String> attributes
     return className().startsWith("sh.crit.e2d.");
   }
 
-  /** Whether the called program carries it out, and not the running node. */
+  /** Whether the launcher carries it out, rather than the running node. */
   public boolean ofProgram() {
     return className().startsWith("sh.crit.e2d.launcher.");
   }
@@ -112,7 +116,7 @@ public record Declaration(String name, String className, List<String> attributes
     return constant("section", Section.values(), Section.PLUGINS);
   }
 
-  /** As in the usage line. */
+  /** Returns the arguments as they appear in the usage line. */
   List<String> arguments() {
     return text("arguments").isEmpty() ? List.of() : List.of(text("arguments").split(" ", -1));
   }
@@ -127,7 +131,7 @@ public record Declaration(String name, String className, List<String> attributes
     return written.replace("[", "").replace("]", "").replace("...", "");
   }
 
-  /** The flags that it declares, without those of all commands. */
+  /** Returns the flags that it declares, without those that all commands share. */
   public List<Flag> flags() {
     List<Flag> flags = new ArrayList<>();
     for (String line : list("flags")) {

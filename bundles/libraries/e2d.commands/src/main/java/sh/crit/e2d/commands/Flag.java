@@ -18,7 +18,10 @@ public record Flag(String shortName, String longName, String value, String help)
       of(
           "-c, --config FILE: the node's configuration file, whose dataDir identifies the running node");
 
-  /** The command line passes it on, so that the line that confirms a plan reaches the same node. */
+  /**
+   * The command line passes this flag on, so that the printed command that confirms a plan reaches
+   * the same node.
+   */
   static final Flag PASSED_CONFIG = of("--config FILE");
 
   static final Flag TIMEOUT =
@@ -47,7 +50,10 @@ public record Flag(String shortName, String longName, String value, String help)
     return name.equals("FILE") || name.equals("DIR");
   }
 
-  /** The words that an argument or a value with this name can be; none if it can be any. */
+  /**
+   * Returns the allowed words for an argument or a value with this name; none if any word is
+   * allowed.
+   */
   static List<String> choices(String name) {
     return name.contains("|") ? List.of(name.split("\\|", -1)) : List.of();
   }
@@ -63,7 +69,8 @@ public record Flag(String shortName, String longName, String value, String help)
         if (!choices(value).isEmpty()) {
           yield choices(value).contains(text);
         }
-        // What looks like a flag is one, whose value was forgotten. "-c -" is standard input.
+        // A word that looks like a flag is the next flag, and the value was forgotten. The
+        // exception is "-c -", which means standard input.
         yield !text.isBlank() && (longName.equals(CONFIG.longName) || !text.startsWith("-"));
       }
     };

@@ -32,8 +32,8 @@ public final class Frame {
   public static final int FILE = 5;
 
   /**
-   * From the node, the words of a change in the configuration file. The client answers with no
-   * words if it has made the change, and otherwise with an error's code and message.
+   * The node sends the words that describe a change to the configuration file. The client answers
+   * with no words if it has made the change, and otherwise with an error's code and message.
    */
   public static final int EDIT = 6;
 
@@ -60,7 +60,7 @@ public final class Frame {
         WINDOW, ByteBuffer.allocate(2 * Integer.BYTES).putInt(columns).putInt(rows).array());
   }
 
-  /** A frame of kind {@link #EDIT}. No word may contain a zero. */
+  /** Returns a frame of kind {@link #EDIT}. No word may contain a NUL character. */
   public static Frame edit(List<String> words) {
     return new Frame(EDIT, String.join("\0", words).getBytes(StandardCharsets.UTF_8));
   }

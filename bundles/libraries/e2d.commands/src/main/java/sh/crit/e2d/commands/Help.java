@@ -6,7 +6,7 @@ import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** The help of the command line and of the shell. Every text ends with a line end. */
+/** The help of the command line and of the shell. Every text ends with a newline. */
 public final class Help {
   private static final String TIME =
       """
@@ -42,7 +42,7 @@ public final class Help {
     return text.toString();
   }
 
-  /** The name of a command, which the user may have written as in the shell. */
+  /** Strips the shell's {@code e2d:} prefix from the name of a command, if the user typed it. */
   public static String withoutScope(String name) {
     return name.startsWith("e2d:") ? name.substring("e2d:".length()) : name;
   }

@@ -16,13 +16,16 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Permissions;
 
-/** The file of {@code report}. Only its owner can read it, and it never replaces another one. */
+/**
+ * The file that {@code report} writes. Only its owner can read it, and it never replaces an
+ * existing file.
+ */
 public record ReportFile(Path path) {
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("'e2d-report-'yyyyMMdd'T'HHmmss'Z.zip'").withZone(ZoneOffset.UTC);
 
   /**
-   * Checks the place before any node is asked.
+   * Checks the location before any node is contacted.
    *
    * @param place the absolute path of the file, or of a directory for it
    */

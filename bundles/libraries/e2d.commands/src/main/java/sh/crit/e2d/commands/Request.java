@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The first message of a client of the control socket. Programs and nodes of different versions
- * talk to each other, so its format does not change.
+ * The first message of a client of the control socket. Clients and nodes of different versions talk
+ * to each other, so its format does not change.
  *
  * @param json whether the answer should be JSON
  * @param words the name of the command and its arguments; one text for {@link Mode#LINES}; none for

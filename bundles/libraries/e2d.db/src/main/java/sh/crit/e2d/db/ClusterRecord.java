@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The appliance's record of its own cluster, which programs can watch like any other table. It is
- * in the table {@code cluster} of the passing namespace {@value #NAMESPACE}, is written while a
- * node's e2db service is in use, and is cleared after a restore, which creates another cluster.
+ * e2d's record of its own cluster, which applications can watch like any other table. It is in the
+ * table {@code cluster} of the passing namespace {@value #NAMESPACE}, is written while a node's
+ * e2db service is in use, and is cleared after a restore, which creates another cluster.
  *
- * @param id of the cluster, hexadecimal
- * @param requiredClusterSize how many members it should have
+ * @param id the cluster ID, in hexadecimal
+ * @param requiredClusterSize how many members the cluster should have
  * @param members the cluster's members, by name
  * @param since when this record was first written
  */

@@ -117,11 +117,11 @@ public interface E2db extends AutoCloseable {
 
   /**
    * Encrypts a table with the first of the secrets that it was opened with, while it is in use.
-   * Every program that uses the table must already know that secret. If this is interrupted, the
-   * next program that opens the table continues.
+   * Every application that uses the table must already know that secret. If this is interrupted,
+   * the next application that opens the table continues.
    *
    * @return false if it was already encrypted with that secret, or has no encrypted fields
-   * @throws E2dbException WRONG_SECRET if another program began to use a third secret meanwhile
+   * @throws E2dbException WRONG_SECRET if another application began to use a third secret meanwhile
    */
   boolean rotate(E2dbTable<?> table);
 

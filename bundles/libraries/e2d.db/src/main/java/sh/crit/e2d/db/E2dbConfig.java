@@ -30,10 +30,10 @@ import sh.crit.e2d.db.internal.model.ConvertedTypes;
  *     --max-txn-ops}
  * @param byteLimit maximum size of one transaction, the value of etcd's {@code --max-request-bytes}
  * @param codec how rows are stored
- * @param user for clusters with etcd's authentication; without one etcd may take the common name of
- *     the client's certificate
- * @param converters by the program's own types; see {@link #withConverter}
- * @param listener is told of each finished call
+ * @param user for clusters with etcd's authentication; without a user, etcd may use the common name
+ *     of the client's certificate
+ * @param converters by the application's own types; see {@link #withConverter}
+ * @param listener is notified of each finished call
  * @param fixed whether members are only reached by these endpoints; see {@link #withFixedEndpoints}
  */
 public record E2dbConfig(
@@ -78,8 +78,8 @@ public record E2dbConfig(
   /**
    * How fields of a type are stored.
    *
-   * @param type the program's own type
-   * @param stored a type that e2db stores itself, with a single value
+   * @param type the application's own type
+   * @param stored a single-valued type that e2db supports natively
    */
   public record Converter<T, S>(
       Class<T> type, Class<S> stored, Function<T, S> write, Function<S, T> read) {
@@ -246,8 +246,8 @@ public record E2dbConfig(
 
   /**
    * Returns a copy that stores a type as another one. Rows are found and sorted by the stored form,
-   * so equal values need the same one. Programs without the converter use the stored type for the
-   * same fields.
+   * so equal values must have the same stored form. Applications without the converter use the
+   * stored type for the same fields.
    *
    * @throws E2dbException BAD_CONFIGURATION
    */
@@ -258,14 +258,17 @@ public record E2dbConfig(
     return with(copy -> copy.converters = all);
   }
 
-  /** Returns a copy with a listener for metrics, traces or logs, in place of a former one. */
+  /**
+   * Returns a copy with a listener for metrics, traces or logs, which replaces any previous
+   * listener.
+   */
   public E2dbConfig withListener(E2dbListener other) {
     return with(copy -> copy.listener = other);
   }
 
   /**
-   * Returns a copy that uses the given endpoints alone, for example because they are those of a
-   * proxy. Otherwise e2db also uses the members that etcd names, if they answer, unless it would
+   * Returns a copy that uses only the given endpoints, for example because they are those of a
+   * proxy. Otherwise e2db also uses the members that etcd lists, if they answer, unless it would
    * send them a password without TLS.
    *
    * <p>The proxy should forward TCP connections. A gRPC proxy can hide a restore, so a write after
@@ -281,7 +284,7 @@ public record E2dbConfig(
     return copy.config();
   }
 
-  /** The components of a copy, of which some are changed. */
+  /** A mutable copy of the components, for changing some of them. */
   private static final class Copy {
     private final List<String> endpoints;
     private String namespace;

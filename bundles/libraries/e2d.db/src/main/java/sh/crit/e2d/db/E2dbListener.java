@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Is told of each finished call that reads or writes rows, for metrics, traces and logs. */
+/** Is notified of each finished call that reads or writes rows, for metrics, traces and logs. */
 @FunctionalInterface
 @ConsumerType
 public interface E2dbListener {
@@ -20,7 +20,7 @@ public interface E2dbListener {
     /** Reads a row by its key. */
     GET,
     /**
-     * Reads or counts the rows of a query, a cache or a watch. A stream is only told of when it
+     * Reads or counts the rows of a query, a cache or a watch. A stream is reported only when it
      * begins.
      */
     QUERY,
@@ -33,11 +33,11 @@ public interface E2dbListener {
   /**
    * A finished call.
    *
-   * @param table its name; for a transaction the names of all its tables, sorted and separated by
-   *     commas
+   * @param table the table's name; for a transaction the names of all its tables, sorted and
+   *     separated by commas
    * @param attempts 1, and one more for each conflict
    * @param rows how many rows were read, counted or written, if that is known
-   * @param failure what the caller gets instead of a result
+   * @param failure the exception that the caller gets instead of a result
    */
   record Call(
       String table,

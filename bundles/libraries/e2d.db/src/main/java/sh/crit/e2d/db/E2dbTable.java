@@ -22,8 +22,8 @@ public interface E2dbTable<T> {
   /**
    * Adds a row.
    *
-   * @return the row with its number, if it gets one; for a class the given object, for a record a
-   *     new one
+   * @return the row with its generated number, if it gets one; for a class the given object, for a
+   *     record a new one
    * @throws E2dbException DUPLICATE_KEY, NOT_UNIQUE, BAD_VALUE
    */
   T insert(T row);
@@ -37,10 +37,10 @@ public interface E2dbTable<T> {
   T update(T row);
 
   /**
-   * Changes a row, so that no change by others in between is lost: the function may be called
+   * Changes a row without losing concurrent changes by others, so the function may be called
    * several times. What it writes to other rows is stored together with the change, or not at all.
    *
-   * @param key the value of the primary key; of a composite one the list of its values
+   * @param key the value of the primary key; for a composite key the list of its values
    * @return the new row
    * @throws E2dbException NOT_FOUND, NOT_UNIQUE, BAD_VALUE
    */
@@ -90,18 +90,18 @@ public interface E2dbTable<T> {
   <V> long deleteBy(Property<T, V> field, V value);
 
   /**
-   * Deletes all rows; returns their number. Outside of a transaction it takes as many as it needs.
-   * {@link Increment} continues where it was.
+   * Deletes all rows; returns their number. Outside of a transaction it uses as many transactions
+   * as it needs. {@link Increment} continues where it was.
    */
   long deleteAll();
 
   /**
    * Deletes the table with its rows, as {@link E2db#drop} does. This object stays usable: its next
-   * use creates the table anew.
+   * use creates the table again.
    *
-   * @return whether there was one
-   * @throws E2dbException BAD_QUERY inside of a transaction; SCHEMA_DIFFERS if the table has got
-   *     another model
+   * @return whether the table existed
+   * @throws E2dbException BAD_QUERY inside of a transaction; SCHEMA_DIFFERS if the table has
+   *     another model by now
    */
   boolean drop();
 
@@ -122,7 +122,7 @@ public interface E2dbTable<T> {
    * Keeps one row in memory and up to date, as live configuration. Reads it before it returns. Not
    * available inside of a transaction.
    *
-   * @param otherwise has the key of the row, and takes its place while there is none
+   * @param otherwise provides the key of the row, and is the default while the row does not exist
    * @throws E2dbException BAD_QUERY, BAD_VALUE
    */
   Live<T> live(T otherwise);

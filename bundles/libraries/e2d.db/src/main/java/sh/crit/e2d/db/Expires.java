@@ -8,9 +8,9 @@ import java.lang.annotation.Target;
 
 /**
  * The time after which a row is deleted, in a field of type {@link java.time.Instant}; null keeps
- * the row. Each program that has the table open deletes such rows every few seconds, once the time
- * has passed both by its own clock and by that of the program that set it. Until then they are
- * found like others.
+ * the row. Each application that has the table open deletes such rows every few seconds, once the
+ * time has passed both by its own clock and by that of the application that set it. Until then
+ * queries find them like any other row.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -12,8 +12,8 @@ import java.util.List;
  * @param ranges how many ranges of keys are read
  * @param sorted whether the rows found are sorted in memory
  * @param everyRow whether the whole table is read
- * @param sortedByEtcd whether etcd loads and sorts the rest of a range for each piece that it
- *     sends, as it does when it is read backwards without knowing how far
+ * @param sortedByEtcd whether etcd loads and sorts the rest of a range for each batch that it
+ *     sends, as it does when a range is read backwards without a known end
  */
 public record Explanation(
     List<String> indexes,

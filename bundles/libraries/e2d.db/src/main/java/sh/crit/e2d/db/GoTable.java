@@ -8,9 +8,9 @@ import sh.crit.e2d.db.internal.ArgumentChecks;
  * A table that e2db for Go has written, for {@link E2dbTable#importFrom}. Immutable.
  *
  * @param model the name of the Go type, such as {@code User}
- * @param namespace that of the Go program's configuration; may be empty
- * @param secretKey that of the Go program's configuration, for encrypted fields
- * @param tableKey that of the option {@code WithEncryption}, for encrypted tables
+ * @param namespace the namespace in the Go application's configuration; may be empty
+ * @param secretKey the secret key in the Go application's configuration, for encrypted fields
+ * @param tableKey the key of the option {@code WithEncryption}, for encrypted tables
  */
 public record GoTable(
     String model, String namespace, Optional<byte[]> secretKey, Optional<byte[]> tableKey) {

@@ -34,7 +34,7 @@ public interface Query<T> {
   /**
    * Reverses the order. With a limit or a page, etcd first counts keys to find the end of the
    * range. Without one, or with a filter that no index covers, etcd sorts all rows again for each
-   * batch, as {@link #explain} tells.
+   * batch, as {@link #explain} reports.
    */
   Query<T> reverse();
 
@@ -53,7 +53,7 @@ public interface Query<T> {
   /**
    * Returns all rows as a stream, which reads them page by page unless they have to be sorted.
    * Inside of a transaction it reads them at once. The stream throws COMPACTED if it lasts longer
-   * than etcd keeps old revisions, or if a restore takes back rows that it has read.
+   * than etcd keeps old revisions, or if a restore reverts rows that it has read.
    */
   Stream<T> stream();
 
@@ -76,9 +76,9 @@ public interface Query<T> {
    * Returns the next page of the same query, at the revision of the first page.
    *
    * @param token {@link Page#next}
-   * @throws E2dbException BAD_CURSOR if the token belongs to another query or version of e2db, or
-   *     inside of a transaction to another one, or if a restore has changed the earlier pages;
-   *     COMPACTED if etcd no longer has the revision: start again with the first page
+   * @throws E2dbException BAD_CURSOR if the token belongs to another query, another version of e2db
+   *     or, inside of a transaction, another transaction, or if a restore has changed the earlier
+   *     pages; COMPACTED if etcd has compacted the revision: start again with the first page
    */
   Page<T> page(int size, String token);
 

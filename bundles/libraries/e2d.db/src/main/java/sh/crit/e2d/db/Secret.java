@@ -21,7 +21,7 @@ public final class Secret {
   private static final int ID_BYTES = 6;
   private static final String HMAC = "HmacSHA256";
 
-  /** Makes the derived keys differ from those of other programs with the same secret. */
+  /** Makes the derived keys differ from those of other applications with the same secret. */
   private static final byte[] SALT = "e2db".getBytes(StandardCharsets.US_ASCII);
 
   private final byte[] root;
@@ -95,8 +95,8 @@ public final class Secret {
   }
 
   /**
-   * Derives a key of 32 bytes for one purpose, with HKDF and SHA-256. For e2db's own use: it
-   * decrypts what it encrypted.
+   * Derives a key of 32 bytes for one purpose, with HKDF and SHA-256. For e2db's own use, because
+   * the key decrypts what e2db has encrypted.
    */
   public byte[] derive(String purpose) {
     return mac(root, (purpose + "\u0001").getBytes(StandardCharsets.UTF_8));

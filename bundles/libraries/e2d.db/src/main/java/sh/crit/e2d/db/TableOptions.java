@@ -11,8 +11,8 @@ import sh.crit.e2d.db.internal.ArgumentChecks;
 /**
  * Options for opening a table.
  *
- * @param migrations by the version from which each migrates: changes a row's document and returns
- *     it
+ * @param migrations by the version from which each migrates; a migration changes a row's document
+ *     and returns it
  * @param secrets for {@link Encrypted} fields: the first one encrypts, the others still decrypt
  *     older rows
  * @param background whether the table can be used while its rows and indexes are migrated; see
@@ -68,10 +68,10 @@ public record TableOptions(
   }
 
   /**
-   * Makes {@link E2db#table} return before rows are migrated and indexes built: a thread of the
-   * {@link E2db} does that while the table is in use. Only the migration is tried with all rows
-   * before, which takes seconds for 100,000. {@link E2db#awaitMigration} waits for it and reports
-   * failures.
+   * Makes {@link E2db#table} return before rows are migrated and indexes are built: a thread of the
+   * {@link E2db} does that while the table is in use. Beforehand, the migration is only tested on
+   * all rows, which takes seconds for 100,000 rows. {@link E2db#awaitMigration} waits for the
+   * thread and reports failures.
    */
   public TableOptions inBackground() {
     return new TableOptions(migrations, secrets, true);

@@ -6,7 +6,7 @@ import sh.crit.e2d.db.lock.HeldLock;
 
 /**
  * Several operations that are applied together or not at all, isolated from all other transactions
- * (serializable). Usable until its work returns; threads that share it take turns.
+ * (serializable). Usable until its work returns; threads that share it run one at a time.
  */
 @ProviderType
 public interface Transaction {

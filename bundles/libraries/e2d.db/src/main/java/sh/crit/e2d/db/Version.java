@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 /**
  * Counts the changes of a row, in a field of type int or long. {@code update} then refuses a row
  * that somebody has changed since it was read (CONFLICT), so that no change is lost. All writes
- * return the row with its new number. A row that is deleted and inserted again starts at 1. A
- * program whose model lacks the field does not raise the number.
+ * return the row with its new number. A row that is deleted and inserted again starts at 1. An
+ * application whose model lacks the field does not raise the number.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -18,12 +18,15 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
-/** Finds out whether a standby may take over, and how. One object for each plan. */
+/** Determines whether a standby may take over, and how. Each plan needs a new instance. */
 public final class FailoverOperation {
 
   static final String FORCE = "e2d takeover --force";
 
-  /** A forced failover does not wait again for a store that has just failed. */
+  /**
+   * The timeout for a store that has just failed, so that a forced failover does not wait for it
+   * again.
+   */
   private static final Duration FAILING_STORE = Duration.ofMillis(500);
 
   private final StandbyParts parts;
@@ -33,7 +36,7 @@ public final class FailoverOperation {
   private final ClusterRole role;
   private final boolean force;
 
-  /** What speaks against a failover without force. */
+  /** The objections to a failover without force. */
   private final List<String> doubts = new ArrayList<>();
 
   private Optional<Succession> record = Optional.empty();
@@ -89,7 +92,10 @@ public final class FailoverOperation {
         List.copyOf(doubts));
   }
 
-  /** Not even force helps: the primary would be fenced, and neither cluster would take writes. */
+  /**
+   * Refuses the failover, even with force, if this cluster would reject writes. Otherwise the
+   * primary would be fenced, and neither cluster would accept writes.
+   */
   static MemberStatus requireWritable(StandbyNode node) throws E2dException {
     MemberStatus own = node.status();
     Optional<String> obstacle = StandbySpace.obstacle(own);
@@ -99,7 +105,10 @@ public final class FailoverOperation {
     return own;
   }
 
-  /** Force overrides only the request of another standby, which has taken no write yet. */
+  /**
+   * Refuses the failover if the record shows another one. Force overrides only the pending request
+   * of another standby, which has not accepted any write yet.
+   */
   static void requireFree(Succession found, State state, boolean force) throws E2dException {
     if (found.stage() == Stage.PRIMARY || (force && found.stage() == Stage.REQUESTED)) {
       return;
@@ -113,7 +122,7 @@ public final class FailoverOperation {
             : found.other() + " is the primary now; run e2d follow to follow it");
   }
 
-  /** Finds out whether the primary lives. A forced failover does not wait for that. */
+  /** Checks whether the primary is alive. A forced failover does not wait for its answer. */
   private void listen() {
     try {
       boolean asks = !force && doubts.isEmpty();

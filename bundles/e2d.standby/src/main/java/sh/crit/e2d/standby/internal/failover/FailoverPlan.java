@@ -8,14 +8,14 @@ import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
 
 /**
- * What a standby has found out before a failover.
+ * What a standby has determined before a failover.
  *
  * @param storeAnswers whether the record in the primary's store could be read
  * @param applier empty if the changes in that store cannot be read
- * @param heartbeat the last one of the primary
- * @param lives whether the primary was heard
- * @param outdatedUsers whether the primary has changed its users since this standby began
- * @param doubts what speaks against a failover without force
+ * @param heartbeat the primary's last heartbeat
+ * @param lives whether the primary is known to be alive
+ * @param outdatedUsers whether the primary has changed its users since this standby was initialized
+ * @param doubts the objections to a failover without force
  */
 record FailoverPlan(
     State state,

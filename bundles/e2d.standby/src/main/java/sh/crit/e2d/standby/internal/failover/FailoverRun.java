@@ -26,13 +26,18 @@ import sh.crit.e2d.standby.internal.state.Succession.Stage;
 final class FailoverRun implements PreparedOperation.Action {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverRun.class);
 
-  /** After this time the operation returns; the nodes go on. */
+  /**
+   * How long the operation waits for the outcome. After it returns, the nodes continue the
+   * failover.
+   */
   private static final Duration OUTCOME = Duration.ofMinutes(2);
 
-  /** For so long a step that fails is tried again. */
+  /** How long a failing step is retried. */
   private static final Duration RETRIES = Duration.ofSeconds(30);
 
-  /** Not if the changes are missing, damaged, or do not fit the keys. */
+  /**
+   * The errors that are not retried: the changes are missing, damaged, or do not match the keys.
+   */
   private static final Set<ErrorCode> HOPELESS =
       Set.of(ErrorCode.COMPACTED, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.PRECONDITION_FAILED);
 
@@ -59,7 +64,8 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Writes the role with what the plan accepts. Only a write shows what the other members refuse.
+   * Tests that the cluster accepts writes, because only a write shows what the other members
+   * reject. It writes the role, which records whether the plan accepts outdated users.
    */
   private void proveWritable() throws E2dException {
     FailoverOperation.requireWritable(node);
@@ -76,7 +82,7 @@ final class FailoverRun implements PreparedOperation.Action {
     }
   }
 
-  /** Writes this cluster into the record, if that is still free. */
+  /** Writes this cluster into the primary's record, unless another cluster has claimed it. */
   private Succession claim(Stage stage, long revision) throws E2dException {
     proveWritable();
     StandbyStore.Read read = parts.store().read(role.source());
@@ -103,7 +109,7 @@ final class FailoverRun implements PreparedOperation.Action {
     FailoverOperation.requireFree(found, plan.state(), plan.force());
   }
 
-  /** The nodes do the rest by themselves, also if this one fails. */
+  /** Requests a switchover. The nodes complete it automatically, even if this node fails. */
   private List<String> planned() throws E2dException {
     Handover handover = new Handover(parts, lag, role);
     handover.catchUp();
@@ -130,7 +136,10 @@ final class FailoverRun implements PreparedOperation.Action {
     return outcome(parts);
   }
 
-  /** Returns whether the cluster is no standby any more. From then on its etcds may restart. */
+  /**
+   * Tries to promote the cluster, and returns whether it has stopped being a standby. From then on
+   * its etcd members may restart.
+   */
   private boolean promote(long id, boolean last) throws E2dException {
     try {
       State now = parts.state();
@@ -148,7 +157,10 @@ final class FailoverRun implements PreparedOperation.Action {
     }
   }
 
-  /** Applies what the store has, for as long as that goes on. Only force leaves some of it. */
+  /**
+   * Applies all changes in the store, for as long as there is progress. Only a forced failover may
+   * leave some unapplied.
+   */
   private void drain() throws E2dException {
     long moved = node.nanos();
     for (boolean more = plan.applier().isPresent(); more; ) {
@@ -169,7 +181,10 @@ final class FailoverRun implements PreparedOperation.Action {
     }
   }
 
-  /** Returns whether to go on. A primary that lives would never let the changes end. */
+  /**
+   * Applies one batch, and returns whether to continue. With a running primary there is a limit,
+   * because new changes would never stop arriving.
+   */
   private boolean drainSome(ChangeApplier changes) throws E2dException {
     State now = parts.state();
     Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
@@ -220,7 +235,7 @@ final class FailoverRun implements PreparedOperation.Action {
     return lines;
   }
 
-  /** Waits until this node's etcd takes writes. */
+  /** Waits until this node's etcd accepts writes. */
   static List<String> outcome(StandbyParts parts) throws E2dException {
     StandbyNode node = parts.node();
     for (long begun = node.nanos(); !node.isOver(begun, OUTCOME); node.pause(LOOK_MILLIS)) {

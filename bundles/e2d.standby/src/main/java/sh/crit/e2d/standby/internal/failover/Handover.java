@@ -15,8 +15,8 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 
 /**
- * What the order for a planned failover waits for: first for the standby to catch up while the
- * primary takes writes, then for the last changes. The loops of the nodes do the work.
+ * The two waits of the switchover command: first for the standby to catch up while the primary
+ * accepts writes, then for the last changes. The loops of the nodes do the actual work.
  *
  * <p>Once the primary has stopped, the standby has 20 seconds to apply the last changes, or up to a
  * minute if they keep arriving. Both limits are extended by twice the primary's deltaInterval. If
@@ -25,8 +25,9 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 
   /**
-   * The standby goes on catching up afterwards. Only the order ends, so that the primary does not
-   * stop hours later, when nobody is there to move its clients.
+   * How long the command waits for the standby to catch up. The standby continues afterwards, but
+   * the command gives up, so that the primary does not stop hours later, when nobody is there to
+   * move its clients.
    */
   static final Duration CATCH_UP = Duration.ofMinutes(2);
 
@@ -37,7 +38,10 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
   private static final long LOOK_MILLIS = 50;
   private static final int LOOKS_PER_READ = 10;
 
-  /** Returns when so few changes are left that the primary may stop for them. */
+  /**
+   * Waits until so few changes are left that the primary may stop accepting writes while they are
+   * applied.
+   */
   void catchUp() throws E2dException {
     long begun = parts.node().nanos();
     while (!lag.isNear()) {
@@ -58,7 +62,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
     }
   }
 
-  /** Returns when the nodes have decided on a request, unless they have withdrawn it. */
+  /** Waits until the nodes have decided on a request, and throws if they have withdrawn it. */
   void await(long id) throws E2dException {
     long begun = parts.node().nanos();
     Duration timeout = lag.watch().last().timeout(DECIDED);
@@ -90,7 +94,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
     }
   }
 
-  /** Which side keeps the changes of a living primary from arriving. */
+  /** Explains which side keeps the changes of a running primary from arriving. */
   String hindrance() {
     return ownFault().orElseGet(this::whereTheChangesAre);
   }

@@ -16,8 +16,8 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Asks a primary through its store whether it lives. The standby says again in the record that it
- * exists, and each node of the primary answers that with a heartbeat.
+ * Asks a primary through its store whether it is alive. The standby registers again in the record,
+ * and each node of the primary answers with a heartbeat.
  *
  * <p>A primary that is cut off from its store, or on which no e2d runs, counts as lost, even though
  * it may still be accepting writes.
@@ -26,19 +26,25 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
 
   private static final Logger LOG = LoggerFactory.getLogger(PrimaryQuestion.class);
 
-  /** A node that has ever had to do with a standby reads the record at least every 10 seconds. */
+  /**
+   * The time to answer once the primary has had a standby. Each of its nodes then reads the record
+   * at least every 10 seconds.
+   */
   private static final Duration ANSWER = Duration.ofSeconds(20);
 
-  /** Before that, only the leader's node does. It may be down, and the others take 70 seconds. */
+  /**
+   * The time to answer before the primary has had a standby. Only the leader's node then reads the
+   * record that often. It may be down, and the other nodes take 70 seconds.
+   */
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(80);
 
   private static final int ATTEMPTS = 5;
   private static final long LOOK_MILLIS = 250;
 
   /**
-   * Whether the primary lives; false only if it was asked and had time to answer.
+   * Whether the primary is alive; false only if it was asked and had time to answer.
    *
-   * @throws E2dException if that cannot be told
+   * @throws E2dException if that cannot be determined
    */
   boolean isAnswered() throws E2dException {
     PrimaryMonitor watch = lag.watch();
@@ -62,7 +68,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
     return false;
   }
 
-  /** At least so long a primary with this last heartbeat is waited for. */
+  /** Returns the minimum time to wait for a primary with this last heartbeat. */
   static Duration timeToAnswer(Heartbeat last) {
     return last.exists() ? ANSWER : FIRST_ANSWER;
   }

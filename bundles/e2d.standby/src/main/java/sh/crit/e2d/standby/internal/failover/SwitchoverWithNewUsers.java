@@ -15,8 +15,9 @@ import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /**
- * A switchover of a standby with outdated users. It starts over only once, because it would never
- * end if the primary's users change all the time. The primary accepts writes until then.
+ * A switchover of a standby with outdated users. The standby reinitializes only once, because the
+ * switchover would never finish if the primary's users kept changing. The primary accepts writes
+ * during the restore.
  *
  * @param previous the role for which the plan was made
  */
@@ -38,7 +39,7 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole pr
     return new FailoverRun(parts, lag, plan).run();
   }
 
-  /** Returns when this node or the leader's has begun the restore. */
+  /** Returns when this node or the leader's node has begun the restore. */
   private void beginRestore() throws E2dException {
     String obstacle = "";
     for (long begun = parts.node().nanos(); !parts.node().isOver(begun, Handover.CATCH_UP); ) {

@@ -19,7 +19,7 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Plans and carries out the operator's decision that a fenced cluster is the one that counts.
+ * Plans and carries out the operator's decision to make a fenced cluster the primary again.
  *
  * <p>The operation is refused for 90 seconds after e2d follow, and while the database is at its
  * quota.
@@ -59,7 +59,7 @@ public final class TakeBackOperation {
             .map(StandbyStore.Read::record)
             .orElse(Succession.NONE);
     requireFree(theirs, state);
-    // What the other cluster lacks begins where it began before.
+    // The revision after which the other cluster lacks this cluster's changes stays the same.
     Optional<ClusterRole> before = ClusterRole.of(state);
     long shared =
         FollowOperation.since(record, before)
@@ -71,7 +71,10 @@ public final class TakeBackOperation {
         () -> run(own, role, shared));
   }
 
-  /** An operation to follow that is under way would replace what the cluster acknowledges. */
+  /**
+   * Refuses while a follow operation is in progress, because its restore would discard writes that
+   * the cluster acknowledges.
+   */
   private void requireNoRestore(Succession record) throws E2dException {
     if (parts.restores().isRestoring(record)) {
       throw StandbyParts.refused(
@@ -119,7 +122,9 @@ public final class TakeBackOperation {
     return effects;
   }
 
-  /** The record goes first, or the other nodes would raise the fence again. */
+  /**
+   * Writes the record before it lifts the fences, or the other nodes would fence the cluster again.
+   */
   private List<String> run(Optional<StandbyStore.Read> own, ClusterRole role, long shared)
       throws E2dException {
     StandbyNode node = parts.node();

@@ -15,39 +15,53 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /**
- * Lets a standby that is far behind restore its primary's newest state, where that is clearly
- * quicker than applying the changes. A restore interrupts the standby's readers, so in any doubt
- * the changes are applied. One thread at a time, except for {@link #rest}.
+ * Lets a standby that is far behind restore its primary's newest state, if that is clearly quicker
+ * than applying the changes. A restore interrupts the standby's readers, so in case of doubt the
+ * changes are applied. One thread at a time, except for {@link #rest}.
  *
- * <p>There is no restore after an unplanned failover was confirmed, or while a member is missing or
- * paused, or a node has no space. A planned failover that still waits for the standby ends without
- * a change when the members stop.
+ * <p>There is no restore after an unplanned failover was confirmed, while a member is missing or
+ * paused, or while a node lacks disk space. A planned failover that is still waiting for the
+ * standby is cancelled, with nothing changed, when the members stop.
  *
- * <p>A standby restores itself at most once an hour, and only while it hears its primary, because
- * it must stay ready to take over. If the primary is lost but its store is safe, {@code e2d follow}
- * does the same restore. If the store is lost during a restore, the standby waits for it, and its
- * previous data is still in {@code DATADIR/e2d/aside}.
+ * <p>A standby restores itself at most once an hour, and only while it receives its primary's
+ * heartbeats, because it must stay ready to take over. If the primary is lost but its store is
+ * safe, {@code e2d follow} does the same restore. If the store is lost during a restore, the
+ * standby waits for it, and its previous data is still in {@code DATADIR/e2d/aside}.
  */
 public final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
-  /** The pace is the better one of two such periods, so that one slow step decides nothing. */
+  /**
+   * The period over which the apply rate is measured. The faster of two periods counts, so that one
+   * slow step does not trigger a restore.
+   */
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
-  /** A standby that is always slower than its primary must still serve most of the time. */
+  /**
+   * The minimum time between restores. A standby that is always slower than its primary must still
+   * serve most of the time.
+   */
   private static final Duration REST = Duration.ofHours(1);
 
-  /** What a restore must save to be prepared, and to be carried out once it is prepared. */
+  /**
+   * The time that a restore must save to be worth preparing, and to be worth carrying out once it
+   * is prepared.
+   */
   private static final Duration WORTH_PREPARING = Duration.ofMinutes(2);
 
   private static final Duration WORTH_STOPPING = Duration.ofMinutes(1);
 
-  /** A cautious guess at the speed of a restore. Preparing it then shows the real one. */
+  /**
+   * A conservative estimate of the restore speed. Preparing the restore then shows the real speed.
+   */
   private static final double BYTES_PER_SECOND = 25e6;
 
   private static final double REVISIONS_PER_SECOND = 25e3;
 
-  /** The old data stays on the disk, and a restore that is really needed must still fit there. */
+  /**
+   * The free space that is required, in database sizes. The old data stays on the disk, and a
+   * restore that is really needed must still fit there.
+   */
   private static final int FREE_COPIES = 6;
 
   private static final Duration NEXT_HEARTBEAT = Duration.ofSeconds(6);
@@ -64,7 +78,7 @@ public final class CatchUp {
   private long periodNanos;
   private Heartbeat periodHeartbeat = Heartbeat.NONE;
 
-  /** Seconds for each revision in the period before; 0 if there was none. */
+  /** The seconds per revision in the previous period; 0 if there was none. */
   private double lastPace;
 
   private String lastRefusal = "";
@@ -76,19 +90,20 @@ public final class CatchUp {
     this.restNanos = parts.node().longAgo();
   }
 
-  /** Makes no attempt for a while. */
+  /** Starts the cooldown, during which no restore is attempted. */
   public void rest() {
     restNanos = node.nanos();
   }
 
-  /** Forgets the pace, because this node has not applied changes all the time. */
+  /** Forgets the measured rate, because this node has not been applying changes continuously. */
   void interrupted() {
     periodRevision = 0;
     lastPace = 0;
   }
 
   /**
-   * Notes that the leader's node has applied changes up to a revision, and restores if that pays.
+   * Records that the leader's node has applied changes up to a revision, and restores if that saves
+   * enough time.
    */
   void applied(State state, ClusterRole role, long revision) throws E2dException {
     double pace = measure(revision);
@@ -121,8 +136,8 @@ public final class CatchUp {
   }
 
   /**
-   * Returns the seconds that a revision takes at the end of a period in which the primary was
-   * heard, and otherwise 0.
+   * Returns the seconds per revision at the end of a period in which the primary sent a heartbeat,
+   * and otherwise 0.
    */
   private double measure(long revision) {
     double before = lastPace;
@@ -143,7 +158,10 @@ public final class CatchUp {
     return (node.nanos() - nanos) / 1e9;
   }
 
-  /** A restore counts twice, as a margin for the nodes that repeat this one's work. */
+  /**
+   * Whether a restore saves enough time. Its duration counts twice, as a margin for the other
+   * nodes, which repeat this node's work.
+   */
   private static boolean saves(Duration least, double applySeconds, double restoreSeconds) {
     return applySeconds - 2 * restoreSeconds > least.toSeconds();
   }
@@ -187,7 +205,10 @@ public final class CatchUp {
     }
   }
 
-  /** The store may have less than the primary, and other nodes apply changes meanwhile. */
+  /**
+   * Checks again that the restore saves time. The store may have fewer revisions than the primary,
+   * and other nodes apply changes meanwhile.
+   */
   private void requireQuicker(Backups.Offer offer, double pace, long begun) throws E2dException {
     long skipped = offer.revision() - parts.state().position().revision();
     if (!saves(WORTH_STOPPING, skipped * pace, secondsSince(begun))) {
@@ -195,7 +216,10 @@ public final class CatchUp {
     }
   }
 
-  /** Without its primary, a standby must stay ready to take over, and may soon lose the store. */
+  /**
+   * Requires a new heartbeat. A standby whose primary is down must stay ready to take over, and may
+   * soon lose the store too.
+   */
   private void requirePrimary(ClusterRole role) throws E2dException {
     long cluster = role.history().clusterId();
     Heartbeat before = parts.store().heartbeat(role.source(), cluster);

@@ -21,9 +21,9 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /**
- * Brings the changes of one primary from its store into this cluster. One thread at a time.
+ * Applies the changes in one primary's store to this cluster. One thread at a time.
  *
- * <p>The standby starts over if changes could not be applied for a minute. If a lease has expired
+ * <p>The standby reinitializes if changes could not be applied for a minute. If a lease has expired
  * while no e2d ran, it does so at most once in 10 minutes. Each lease gets a lifetime of at least
  * 10 seconds, so that a busy standby can renew it in time. This minimum grows by a second for every
  * 500 leases and for every 128 MiB of the database, up to a minute.
@@ -39,7 +39,10 @@ public final class ChangeApplier {
 
   private static final Duration FIRST_LIMIT = Duration.ofMinutes(2);
 
-  /** A chunk can take minutes to apply. Between two steps the node hears its primary again. */
+  /**
+   * The most revisions in one step. A chunk can take minutes to apply, and the node reads its
+   * primary's heartbeat only between steps.
+   */
   private static final int STEP_REVISIONS = 2000;
 
   /** How often the users are compared while no keys change. */
@@ -52,7 +55,8 @@ public final class ChangeApplier {
   private final AtomicBoolean reading = new AtomicBoolean();
 
   /**
-   * For reading changes. It doubles when it was too short, so that any chunk is read in the end.
+   * The timeout for reading changes. It doubles whenever it is exceeded, so that every chunk is
+   * eventually read.
    */
   private Duration limit = FIRST_LIMIT;
 
@@ -75,7 +79,9 @@ public final class ChangeApplier {
     this.mirror = parts.etcd().mirror(parts.node().clientUrl());
   }
 
-  /** Why the standby is not what its primary was; empty if it is. Changes nothing. */
+  /**
+   * Returns how the standby has diverged from its primary; empty if it has not. Changes nothing.
+   */
   public Optional<ClusterRole.Divergence> divergence(State state, ClusterRole role)
       throws E2dException {
     return role.divergence() != null
@@ -95,7 +101,7 @@ public final class ChangeApplier {
       throws E2dException {
     StandbyStore.Call<Optional<Replication.Changes>> call =
         () -> {
-          // A call that has taken too long may still be under way.
+          // An earlier call that timed out may still be running.
           if (!reading.compareAndSet(false, true)) {
             throw new E2dException(
                 ErrorCode.UNREACHABLE, "standby.follow", "", role.source() + " does not answer");
@@ -114,7 +120,10 @@ public final class ChangeApplier {
     }
   }
 
-  /** Whether the primary has changed its users, at the latest before the changes that were read. */
+  /**
+   * Whether the primary has changed its users. This detects every such change that precedes the key
+   * changes read so far.
+   */
   public boolean hasOutdatedUsers(ClusterRole role) throws E2dException {
     if (role.users().outdated()) {
       return true;
@@ -131,16 +140,16 @@ public final class ChangeApplier {
   }
 
   /**
-   * Applies the next changes, or records in the role why that ends.
+   * Applies the next changes, or records in the role why no more can be applied.
    *
-   * @return the revision that they lead to, which stays the same if the role had to change first;
-   *     empty if there were none
+   * @return the revision reached, which stays the same if the role had to change first; empty if
+   *     there were no changes
    */
   public OptionalLong step(State state, ClusterRole role, boolean search) throws E2dException {
     try {
       return take(state, role, search);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      // The same changes may cause it again, and then only a newer backup leads past them.
+      // The same changes may cause this error again, and then only a newer backup can skip them.
       String what =
           "the changes after revision " + state.position().revision() + " cannot be applied: " + e;
       throw new E2dException(ErrorCode.FAILED, "standby.follow", role.source(), what, e);
@@ -150,7 +159,7 @@ public final class ChangeApplier {
   private OptionalLong take(State state, ClusterRole role, boolean search) throws E2dException {
     Optional<EtcdStandby.LocalChange> local =
         role.divergence() == null ? mirror.localChange(state) : Optional.empty();
-    // A local change stays in the history until the role tells of it.
+    // Do not compact a local change until the role has recorded it.
     space.keep(local.map(change -> change.revision() - 1).orElse(state.revision()));
     if (role.divergence() != null || local.isPresent()) {
       stop(state, role, local.map(ChangeApplier::describe).orElse(role.divergence()));
@@ -184,7 +193,9 @@ public final class ChangeApplier {
     }
   }
 
-  /** Negative if the revision is not among them. */
+  /**
+   * Returns the index of the revision among the changes, or a negative number if it is not there.
+   */
   private static int indexOf(long revision, Replication.Changes changes) {
     long index = revision - changes.revisions().get(0).number();
     return index >= 0 && index < changes.revisions().size() ? (int) index : -1;

@@ -20,12 +20,12 @@ import sh.crit.e2d.standby.internal.state.StandbyStore;
 import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
-/** Plans and carries out that a running cluster becomes a standby, or starts over as one. */
+/** Plans and carries out turning a running cluster into a standby, or reinitializing a standby. */
 public record FollowOperation(StandbyParts parts) {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowOperation.class);
 
-  /** What the cluster is when it gets the operation. */
+  /** The role of the cluster when it receives the command. */
   private enum Position {
     PRIMARY,
     STANDBY,
@@ -36,7 +36,7 @@ public record FollowOperation(StandbyParts parts) {
   /**
    * Makes the plan.
    *
-   * @param named the store to follow; empty for the obvious one
+   * @param named the store to follow; empty for the default
    */
   public PreparedOperation prepare(String named) throws E2dException {
     StandbyNode node = parts.node();
@@ -77,7 +77,7 @@ public record FollowOperation(StandbyParts parts) {
     return superseded ? Position.SUPERSEDED : Position.PRIMARY;
   }
 
-  /** The store whose data replaces the cluster's, if the operation names none. */
+  /** Returns the store whose data replaces the cluster's, if the command specifies none. */
   private String defaultSource(Position position, Succession own, Optional<ClusterRole> role)
       throws E2dException {
     return switch (position) {
@@ -104,7 +104,10 @@ public record FollowOperation(StandbyParts parts) {
     return effects;
   }
 
-  /** What a standby follows next: the successor of its primary, or what is configured. */
+  /**
+   * Returns the store that a standby follows next: that of its primary's successor, or the
+   * configured one.
+   */
   private String nextOf(ClusterRole role) throws E2dException {
     boolean configured = role.supersedes() == 0 && !parts.node().follow().isEmpty();
     String source = configured ? parts.node().follow() : role.source();
@@ -144,7 +147,10 @@ public record FollowOperation(StandbyParts parts) {
     return offer.id();
   }
 
-  /** The record tells all nodes, also later ones, where the backup is. */
+  /**
+   * Writes the source into the cluster's own record, and then restores. From the record all nodes,
+   * including those that start later, learn where the backup is.
+   */
   private List<String> follow(State state, String source, String backup) throws E2dException {
     StandbyStore.Read read = parts.store().read(parts.node().ownStore());
     Succession before = read.record();

@@ -24,8 +24,8 @@ import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
  * The backups that nodes without data restore: those of the followed store for a standby, and the
- * cluster's own otherwise. The ID of a followed one has a prefix, so that all initial members agree
- * on what they found.
+ * cluster's own otherwise. The ID of a followed backup has a prefix, so that all initial members
+ * agree on what kind of cluster they bootstrap.
  */
 public final class FollowedBackups implements Backups {
 
@@ -33,14 +33,15 @@ public final class FollowedBackups implements Backups {
 
   private static final String MAKE = "run e2d snapshot on the primary to take one";
 
-  /** Within this time a primary that has, or has just been, a standby writes a heartbeat. */
+  /** A cluster that has a standby, or has just been one, writes a heartbeat within this time. */
   private static final Duration BEATS = Duration.ofSeconds(10);
 
   private static final long LOOK_MILLIS = 500;
 
   /**
-   * The first call of a store loads its library, and the store's own client knows best when to give
-   * up. A failure here makes the node advise an empty cluster.
+   * The timeout for store calls. It is long, because the first call loads the store's library, and
+   * the store's own client knows best when to give up. After a failure here, the node suggests
+   * starting an empty cluster.
    */
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
@@ -57,9 +58,10 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * The store that a cluster follows which begins now; empty if it is no standby. Its own record
-   * outranks the configuration, which a failover and the way back leave as it is. A standby whose
-   * configuration has lost the key must not come back as a second primary.
+   * Returns the store that a cluster follows if it starts now; empty if it is not a standby. The
+   * cluster's own record takes precedence over the configuration, which failover and failback do
+   * not update. A standby whose configuration has lost the follow key must not come back as a
+   * second primary.
    */
   public static Optional<String> source(StandbyParts parts) throws E2dException {
     Succession own = ownRecord(parts);
@@ -77,7 +79,10 @@ public final class FollowedBackups implements Backups {
     return tookOver ? Optional.empty() : Optional.of(url);
   }
 
-  /** A cluster that never had to do with a standby is restored also where it may not read that. */
+  /**
+   * Reads the cluster's own record. A cluster that was never involved with a standby is restored
+   * even if it is not permitted to read the record.
+   */
   private static Succession ownRecord(StandbyParts parts) throws E2dException {
     try {
       parts.memory().see(parts.store().read(parts.node().ownStore()).record());
@@ -123,7 +128,7 @@ public final class FollowedBackups implements Backups {
         offer.follows());
   }
 
-  /** Whether a restore of this offer would go on with what a standby follows now. */
+  /** Whether restoring this offer would continue the history that the standby currently follows. */
   static boolean continues(StandbyParts parts, ClusterRole role, Offer offer) throws E2dException {
     return parts
             .store()
@@ -144,7 +149,10 @@ public final class FollowedBackups implements Backups {
     return RestoreTime.hasJumped(role.sourceTerm(), position, term, offer.revision());
   }
 
-  /** Whether another cluster than this one is reachable in the store. Waits only if one may be. */
+  /**
+   * Whether a cluster with another ID writes heartbeats to the store. Waits for a heartbeat only if
+   * that is possible.
+   */
   private static boolean isReplaced(
       StandbyParts parts, String url, Succession record, long clusterId) throws E2dException {
     Heartbeat before = parts.store().heartbeat(url);
@@ -232,7 +240,10 @@ public final class FollowedBackups implements Backups {
     return of(id).basis(plain(id), now, rewinds);
   }
 
-  /** A standby may have been upgraded before its primary. */
+  /**
+   * Prefers the cluster's own last etcd version, because a standby may have been upgraded before
+   * its primary.
+   */
   @Override
   public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
     Optional<LastEtcd> last = own.lastEtcd(plain(id));

@@ -11,21 +11,24 @@ import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
-/** Gives a standby the users of its primary, which only full backups hold, by starting it over. */
+/**
+ * Gives a standby the users of its primary by reinitializing it, because only full backups contain
+ * users.
+ */
 public record NewUsers(StandbyParts parts, ClusterRole role) {
   private static final Logger LOG = LoggerFactory.getLogger(NewUsers.class);
 
-  /** What the primary's newest full backup would bring. */
+  /** Which users the primary's newest full backup contains. */
   public enum Backup {
     NO_NEWER_USERS,
-    /** The users have changed again after it. */
+    /** The backup has newer users, but they have changed again since. */
     NEWER_USERS,
     CURRENT_USERS
   }
 
   public Backup backup() throws E2dException {
     Replication.Users stored = parts.store().users(role.source());
-    // A backup that does not tell its version is current unless a note says otherwise.
+    // A backup without a users version counts as current, unless the store records a later version.
     if (stored.latest() != 0 && stored.backedUp() <= parts.store().ownUsers()) {
       return Backup.NO_NEWER_USERS;
     }
@@ -33,7 +36,7 @@ public record NewUsers(StandbyParts parts, ClusterRole role) {
   }
 
   /**
-   * Begins the restore. The standby gives up its data only for a state that has all of it.
+   * Begins the restore. The standby replaces its data only with a state that contains all of it.
    *
    * @throws E2dException PRECONDITION_FAILED if that is not possible now
    */

@@ -33,7 +33,7 @@ record OnlyHereList(StandbyParts parts) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  /** One line for a plan. */
+  /** Returns a one-line summary for a plan. */
   String describe(long since) throws E2dException {
     List<String> first = new ArrayList<>();
     AtomicLong count = new AtomicLong();
@@ -56,7 +56,7 @@ record OnlyHereList(StandbyParts parts) {
     return whole ? found : found + INCOMPLETE;
   }
 
-  /** Writes one line of JSON for each key, and says where. */
+  /** Writes a file with one line of JSON for each key, and returns a message with its path. */
   String write(long since) throws E2dException {
     Path file =
         parts.node().home().resolve("only-here-" + TIME.format(parts.node().now()) + ".jsonl");
@@ -98,7 +98,9 @@ record OnlyHereList(StandbyParts parts) {
     }
   }
 
-  /** As text if it is UTF-8, and otherwise in Base64 under another name. */
+  /**
+   * Adds the bytes as text if they are UTF-8, and otherwise as Base64 under another property name.
+   */
   private static void add(JsonObject line, String name, Bytes bytes) {
     byte[] content = bytes.toArray();
     String text = new String(content, UTF_8);
@@ -109,7 +111,7 @@ record OnlyHereList(StandbyParts parts) {
     }
   }
 
-  /** A key for one line of a message. */
+  /** Quotes a key for use in a one-line message. */
   static String quoted(Bytes key) {
     return KeyNames.quote(key.toArray(), MAX_KEY_LENGTH);
   }

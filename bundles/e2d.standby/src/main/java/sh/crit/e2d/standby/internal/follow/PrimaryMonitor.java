@@ -9,18 +9,25 @@ import sh.crit.e2d.standby.internal.state.Heartbeat;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
 
 /**
- * What a node of a standby has heard of its primary. A primary lives if its heartbeat changes. The
- * time in a heartbeat is that of another machine, and proves nothing. Safe for several threads.
+ * Tracks the primary's heartbeats on a node of a standby. A primary is alive if its heartbeat
+ * changes. The timestamp in a heartbeat comes from another machine's clock, and proves nothing.
+ * Thread-safe.
  */
 public final class PrimaryMonitor {
 
-  /** A primary beats every two seconds, and a node looks every second. */
+  /**
+   * How recent a heartbeat must be. A primary writes one every two seconds, and a node polls every
+   * second.
+   */
   private static final Duration LATELY = Duration.ofSeconds(5);
 
-  /** With more time between two readings, it is not known when the heartbeat has changed. */
+  /** If two reads are further apart than this, it is not known when the heartbeat changed. */
   private static final Duration CLOSELY = Duration.ofSeconds(10);
 
-  /** An operator reads a plan before confirming it, and shall not wait for the primary again. */
+  /**
+   * How long an unanswered question stays valid. An operator reads a plan before confirming it, and
+   * should not have to wait for the primary again.
+   */
   private static final Duration QUESTION_STANDS = Duration.ofMinutes(5);
 
   private final StandbyNode node;
@@ -32,7 +39,7 @@ public final class PrimaryMonitor {
   /** A time after which the primary has written a heartbeat. */
   private OptionalLong lastSeenNanos = OptionalLong.empty();
 
-  /** What the primary's clock showed about then. */
+  /** The time on the primary's clock at about the moment when it was last seen. */
   private long lastSeenMillis;
 
   private OptionalLong unansweredNanos = OptionalLong.empty();
@@ -42,7 +49,7 @@ public final class PrimaryMonitor {
     this.changedNanos = node.nanos();
   }
 
-  /** Takes a heartbeat that was just read. */
+  /** Records a heartbeat that was just read. */
   synchronized void see(Heartbeat read) {
     if (last.filter(read::equals).isEmpty()) {
       if (last.isPresent() && read.exists() && isWithin(readNanos, CLOSELY)) {
@@ -57,13 +64,13 @@ public final class PrimaryMonitor {
     blind = false;
   }
 
-  /** Notes that the store has failed, so that the primary may have been unable to answer. */
+  /** Records that the store has failed, so the primary may have been unable to answer. */
   public synchronized void storeFailed() {
     blind = true;
     unansweredNanos = OptionalLong.empty();
   }
 
-  /** Whether the last reading of the store has failed. */
+  /** Whether the last read of the store failed. */
   public synchronized boolean isBlind() {
     return blind;
   }
@@ -72,17 +79,20 @@ public final class PrimaryMonitor {
     return last.orElse(Heartbeat.NONE);
   }
 
-  /** Whether the primary was heard just now. If not, only a {@link PrimaryQuestion} tells more. */
+  /**
+   * Whether the primary has just sent a heartbeat. If not, only a {@link PrimaryQuestion} can show
+   * whether it is alive.
+   */
   public synchronized boolean lives() {
     return lastSeenNanos.isPresent() && isWithin(lastSeenNanos.getAsLong(), LATELY);
   }
 
-  /** For at least so long the heartbeat has been the same. */
+  /** Returns how long the heartbeat has been unchanged, as a lower bound. */
   public synchronized Duration silence() {
     return Duration.ofNanos(node.nanos() - changedNanos);
   }
 
-  /** Notes that the primary was asked, and has let the time to answer pass. */
+  /** Records that the primary was asked, and did not answer in time. */
   public synchronized void unanswered() {
     unansweredNanos = OptionalLong.of(node.nanos());
   }
@@ -91,7 +101,10 @@ public final class PrimaryMonitor {
     return unansweredNanos.isPresent() && isWithin(unansweredNanos.getAsLong(), QUESTION_STANDS);
   }
 
-  /** What the primary's clock shows now. Until it was heard, this node's clock stands in for it. */
+  /**
+   * Estimates the current time on the primary's clock. Until a heartbeat was seen, this node's
+   * clock is used instead.
+   */
   synchronized long primaryMillis() {
     return lastSeenNanos.isPresent()
         ? lastSeenMillis + TimeUnit.NANOSECONDS.toMillis(node.nanos() - lastSeenNanos.getAsLong())

@@ -25,10 +25,10 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * What the nodes of a standby do with the store of its primary. Each reads the record and the
- * heartbeat. The leader's node applies the changes; the others join in when nothing moves.
+ * The work that the nodes of a standby do with its primary's store. Each node reads the record and
+ * the heartbeat. The leader's node applies the changes, and the others join in when that stalls.
  *
- * <p>Turns are taken by one thread at a time; any thread may ask for the view.
+ * <p>One thread at a time runs the iterations; any thread may request the view.
  */
 public final class StandbyDuties {
 
@@ -41,15 +41,24 @@ public final class StandbyDuties {
 
   private static final Duration STALLED = Duration.ofSeconds(5);
 
-  /** A new backup may be stored a moment before the changes that lead to it. */
+  /**
+   * How long a gap in the changes is tolerated. A new backup may be stored a moment before the
+   * changes that lead up to it.
+   */
   private static final Duration GAP = Duration.ofSeconds(10);
 
-  /** Any other failure at one revision is tried for so long, and so often, before a backup. */
+  /**
+   * How long and how often any other failure at one revision is retried before the standby restores
+   * a backup.
+   */
   private static final Duration HOPELESS = Duration.ofMinutes(1);
 
   private static final int ATTEMPTS = 3;
 
-  /** The primary takes no writes meanwhile. It waits longer only while its last changes arrive. */
+  /**
+   * The time limits of a switchover, during which the primary accepts no writes. The longer limit
+   * applies only while its last changes keep arriving.
+   */
   private static final Duration HANDOVER = Duration.ofSeconds(20);
 
   private static final Duration MAX_HANDOVER = Duration.ofMinutes(1);
@@ -82,7 +91,10 @@ public final class StandbyDuties {
   private long requestNanos;
   private long offeredNanos;
 
-  /** The backup of the last attempt to start over, until the standby has got beyond its state. */
+  /**
+   * The backup of the last attempt to reinitialize. It is cleared once the standby has passed that
+   * backup's revision.
+   */
   private String triedBackup = "";
 
   private long triedRevision;
@@ -111,7 +123,7 @@ public final class StandbyDuties {
   }
 
   /**
-   * Takes a turn, and returns the pause before the next.
+   * Runs one iteration, and returns the delay before the next.
    *
    * @param woken whether another node has changed something
    */
@@ -179,7 +191,10 @@ public final class StandbyDuties {
     return heartbeat.revision() != position;
   }
 
-  /** Nothing moves between two chunks of the primary, unless a failover has asked for the last. */
+  /**
+   * Whether applying has stalled. A pause between two chunks of the primary is normal, unless a
+   * failover has requested the last chunk.
+   */
   private boolean isStalled() {
     Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
     return node.isOver(levelNanos, STALLED) && (request != 0 || node.isOver(levelNanos, between));
@@ -192,7 +207,7 @@ public final class StandbyDuties {
       heartbeat = parts.store().heartbeat(role.source(), role.history().clusterId());
     } catch (E2dException e) {
       lag.watch().storeFailed();
-      // Nothing speaks against the changes while the whole store fails.
+      // A failure of the whole store does not count against the changes.
       failures = 0;
       throw e;
     }
@@ -208,7 +223,7 @@ public final class StandbyDuties {
     lag.observe(state, role, Optional.of(record));
   }
 
-  /** Goes on with a failover that a node of this cluster has begun. */
+  /** Continues a failover that a node of this cluster has begun. */
   private void handOver(State state, ClusterRole role, StandbyStore.Read from) throws E2dException {
     Succession record = from.record();
     Promotion promotion = new Promotion(parts);
@@ -253,7 +268,7 @@ public final class StandbyDuties {
     return applier.get();
   }
 
-  /** Returns whether there were changes. */
+  /** Applies the next changes, and returns whether there were any. */
   private boolean apply(State state, ClusterRole role) {
     Duration expected = OVERDUE.plusMillis(heartbeat.deltaMillis());
     boolean search =
@@ -282,7 +297,10 @@ public final class StandbyDuties {
     }
   }
 
-  /** Also a standby that is far behind, or stuck, makes its primary write heartbeats. */
+  /**
+   * Registers this standby in the primary's record, so that the primary writes heartbeats even if
+   * the standby is far behind or stuck.
+   */
   private void register(StandbyStore.Read from) throws E2dException {
     if (from.record().needsFollower(node.now())) {
       lookedNanos = parts.node().longAgo();
@@ -291,10 +309,11 @@ public final class StandbyDuties {
     }
   }
 
-  /** What is left to the leader's node when no more changes can be applied. */
+  /** Does the housekeeping of the leader's node when no more changes can be applied. */
   private void maintain(State state, ClusterRole role) throws E2dException {
     if (role.restoring() != 0 && !parts.restores().isRestoring(role)) {
-      // A node that starts later would wait for that restore again.
+      // Clear the expired reservation, or a node that starts later would wait for that restore
+      // again.
       parts.set(state, role.restoringAt(Instant.EPOCH));
     } else if (needsBackup(role)) {
       startOver(state, role);
@@ -305,7 +324,10 @@ public final class StandbyDuties {
     announce(role);
   }
 
-  /** A backup whose users are outdated too would only make a failover impossible for a while. */
+  /**
+   * Reinitializes once a backup has the primary's current users. Restoring one whose users are also
+   * outdated would only block failover for a while.
+   */
   private void renewUsers(State state, ClusterRole role) throws E2dException {
     if (!role.refusesClients()
         || parts.restores().isRestoring(role)
@@ -329,7 +351,10 @@ public final class StandbyDuties {
     }
   }
 
-  /** A full database is no fault of the changes, and a backup would not fit it either. */
+  /**
+   * Whether the standby must reinitialize from a backup. A full database is no reason: the changes
+   * are not at fault, and a backup would not fit either.
+   */
   private boolean needsBackup(ClusterRole role) throws E2dException {
     if (role.divergence() != null) {
       return !role.divergence().written();
@@ -347,9 +372,10 @@ public final class StandbyDuties {
   }
 
   /**
-   * A standby that nobody has written to has nothing of its own. It gives up its data only for a
-   * backup that has all of it: a primary that came back empty, or from a recovery, must not take
-   * the last copy with it. If a backup does not help, the next one is tried as soon as it is there.
+   * Reinitializes a standby that nobody has written to, and that thus has no data of its own. It
+   * accepts only a backup that contains all of its data, so that a primary that came back empty, or
+   * from a recovery, cannot destroy the last copy. If a backup does not help, the next one is tried
+   * as soon as it exists.
    */
   private void startOver(State state, ClusterRole role) throws E2dException {
     boolean rested = node.isOver(restoredNanos, BETWEEN_RESTORES);
@@ -379,7 +405,9 @@ public final class StandbyDuties {
     }
   }
 
-  /** Says in the cluster's own store that it is a standby, so that nobody follows that one. */
+  /**
+   * Records in the cluster's own store that it is a standby, so that no cluster follows that store.
+   */
   private void announce(ClusterRole role) throws E2dException {
     if (node.isOver(announcedNanos, Succession.REWRITE)) {
       StandbyStore.Read own = parts.store().read(node.ownStore());

@@ -18,7 +18,7 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * How far a standby is behind, and why, from what its node has last read. Any thread.
+ * Tracks how far a standby is behind, and why, from what its node has last read. Thread-safe.
  *
  * <p>Until the node has seen a heartbeat change after its start, a wrong clock gives a wrong lag.
  * Otherwise the clocks of the two regions need not agree.
@@ -27,16 +27,19 @@ public final class StandbyLag {
 
   private static final Duration TOO_FAR = Duration.ofMinutes(1);
 
-  /** A store or an etcd may fail for a moment. */
+  /** How long a failure is tolerated, because a store or an etcd may fail for a moment. */
   private static final Duration PASSING = Duration.ofSeconds(5);
 
-  /** For so long a standby may be behind without applying anything. */
+  /** How long a standby may be behind without applying anything. */
   private static final Duration STUCK = Duration.ofSeconds(20);
 
-  /** The changes of so much time, and of the primary's pause between two chunks, are few. */
+  /**
+   * A standby has nearly caught up if its lag is at most this time plus the primary's interval
+   * between two chunks.
+   */
   private static final Duration NEAR = Duration.ofSeconds(8);
 
-  /** By then a primary has noticed a new standby, and writes heartbeats. */
+  /** The time within which a primary notices a new standby, and starts to write heartbeats. */
   private static final Duration NOTICED = Duration.ofSeconds(20);
 
   private static final int MAX_AHEAD = 256;
@@ -92,12 +95,15 @@ public final class StandbyLag {
     prove();
   }
 
-  /** Notes that the cluster was just restored: the position of the previous one is not its own. */
+  /**
+   * Records that the cluster was just restored, so the position of the previous cluster does not
+   * apply to it.
+   */
   public synchronized void starting() {
     role = Optional.empty();
   }
 
-  /** Takes a heartbeat that was just read. */
+  /** Records a heartbeat that was just read. */
   public synchronized void hear(Heartbeat last) {
     levelNanos = isBehind() ? levelNanos : node.nanos();
     if (!last.equals(watch.last()) && last.exists() && ahead.size() < MAX_AHEAD) {
@@ -121,7 +127,9 @@ public final class StandbyLag {
     return watch.last().revision() > position.revision();
   }
 
-  /** Whether the primary lives, and the changes that this standby lacks are applied in a moment. */
+  /**
+   * Whether the primary is alive, and this standby can apply the changes that it lacks in a moment.
+   */
   public synchronized boolean isNear() {
     Heartbeat last = watch.last();
     boolean few = Math.abs(last.millis() - proven) <= NEAR.toMillis() + last.deltaMillis();
@@ -135,10 +143,11 @@ public final class StandbyLag {
   }
 
   /**
-   * A time up to which a standby has all that its primary has acknowledged, by the primary's clock.
+   * The time, by the primary's clock, up to which a standby has every write that its primary
+   * acknowledged.
    *
-   * @param proven whether a heartbeat says so; otherwise it is when the last change was recorded,
-   *     which is too late after a failure of the store
+   * @param proven whether a heartbeat confirms it; otherwise it is the time when the last change
+   *     was recorded, which is too late after a failure of the store
    */
   public record Complete(Instant time, boolean proven) {}
 
@@ -149,23 +158,25 @@ public final class StandbyLag {
         Instant.ofEpochMilli(known != 0 ? known : state.position().millis()), known != 0);
   }
 
-  /** How long ago that was. */
+  /** Returns how long ago the given time was, by the primary's clock. */
   public synchronized Duration age(Complete complete) {
     return Duration.ofMillis(watch.primaryMillis() - complete.time().toEpochMilli());
   }
 
-  /** Notes why the last turn failed; empty if it did not. */
+  /** Records why the last iteration failed; empty if it did not. */
   public synchronized void failing(String why) {
     failingNanos = failure.isEmpty() ? node.nanos() : failingNanos;
     failure = why;
   }
 
-  /** Notes whether the node prepares a {@link CatchUp}, during which it hears no heartbeats. */
+  /**
+   * Records whether the node is preparing a {@link CatchUp}, during which it reads no heartbeats.
+   */
   synchronized void preparing(boolean now) {
     preparing = now;
   }
 
-  /** Notes what keeps this node from starting the standby over for new users; empty for nothing. */
+  /** Records why this node cannot reinitialize the standby to get new users; empty if it can. */
   synchronized void startOverObstacle(String why) {
     startOverObstacle = why;
   }
@@ -175,7 +186,7 @@ public final class StandbyLag {
         && node.nanos() - failingNanos >= watch.last().timeout(PASSING).toNanos();
   }
 
-  /** Notes why this node cannot apply the next changes; empty if it can, or does not try. */
+  /** Records why this node cannot apply the next changes; empty if it can, or does not try. */
   public synchronized void blocked(Optional<String> why) {
     blocked = why;
     failing(why.orElse(""));
@@ -189,7 +200,7 @@ public final class StandbyLag {
     return Math.max(0, watch.last().revision() - position.revision());
   }
 
-  /** For so long nothing has come from the primary, neither a heartbeat nor a change. */
+  /** Returns how long neither a heartbeat nor a change has come from the primary. */
   private Duration silence() {
     return Duration.ofNanos(Math.min(watch.silence().toNanos(), node.nanos() - movedNanos));
   }
@@ -199,7 +210,7 @@ public final class StandbyLag {
     return Math.max(age, silence().toMillis());
   }
 
-  /** How far the standby is behind, for people. */
+  /** Returns the standby's lag in human-readable form. */
   public synchronized String behind() {
 
     String count =

@@ -14,8 +14,9 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Tells the cluster that this one has taken over from, through its store, and finds out there if
- * this one is not the successor that counts. One thread at a time; any may ask for the problem.
+ * Notifies the previous primary of the failover through its store, and detects there if another
+ * cluster is the valid successor instead of this one. One thread at a time; any thread may request
+ * the problem.
  */
 final class PreviousPrimary {
 
@@ -23,19 +24,26 @@ final class PreviousPrimary {
   private static final Duration OFTEN = Duration.ofSeconds(2);
   private static final Duration SELDOM = Duration.ofMinutes(1);
 
-  /** Its store may be gone with it, and must not hold up the cluster's own. */
+  /**
+   * The timeout for the previous primary's store. That store may have been lost with its cluster,
+   * and must not delay the work with this cluster's own store.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * For so long a rival counts although the previous primary has confirmed this cluster, as in a
-   * store that ignores conditions. Later the store may be that of an unrelated cluster.
+   * How long after a failover this cluster yields to a competing successor even though the previous
+   * primary has confirmed it, as can happen with a store that ignores conditions. Later the store
+   * may belong to an unrelated cluster.
    */
   private static final Duration RECENT = Duration.ofMinutes(10);
 
   private final StandbyParts parts;
   private long lookedNanos;
 
-  /** The serial with which this node has written the record again, after that failover. */
+  /**
+   * The serial with which this node rewrote the record, and the ID of the failover for which it did
+   * so.
+   */
   private long rewritten;
 
   private long rewrittenFor;
@@ -58,7 +66,7 @@ final class PreviousPrimary {
             role.takeover().confirmed() ? "has stopped" : "has not confirmed that it has stopped");
   }
 
-  /** Looks at the store if that is due. */
+  /** Checks and updates the previous primary's store, if that is due. */
   void tell(State state, ClusterRole role, boolean woken) {
     long age = parts.node().now().toEpochMilli() - role.takeover().millis();
     boolean recent = Math.abs(age) < RECENT.toMillis();
@@ -108,7 +116,10 @@ final class PreviousPrimary {
     }
   }
 
-  /** A store may give an old answer, so only what belongs to this failover or came later counts. */
+  /**
+   * Whether the previous primary has stopped. A store may return stale data, so only data from this
+   * failover or later counts.
+   */
   private boolean hasStopped(
       StandbyStore.Read read, ClusterRole.Failover failover, StandbyStore store)
       throws E2dException {
@@ -126,7 +137,7 @@ final class PreviousPrimary {
     return following || store.heartbeat(read.url()).fence() == record.id();
   }
 
-  /** Stops the cluster through its own record, or without it if that store does not answer. */
+  /** Fences this cluster through its own record, or directly if its own store does not answer. */
   private void yieldTo(ClusterRole role, String store, String cluster) throws E2dException {
     long id = role.takeover().id();
     try {

@@ -20,11 +20,12 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * What the nodes of a cluster that is no standby do with its own store: each fences the cluster
- * when the record there says so, and the leader's node writes heartbeats for standbys. Each node
- * answers a standby's question, because etcd takes writes without the leader's node too.
+ * The work that the nodes of a cluster other than a standby do with its own store. Each node fences
+ * the cluster when the record there says so, and the leader's node writes heartbeats for standbys.
+ * Each node answers a standby's question, because etcd can accept writes while e2d on the leader's
+ * node is down.
  *
- * <p>Turns are taken by one thread at a time; any thread may ask for the view.
+ * <p>One thread at a time runs the iterations; any thread may request the view.
  */
 public final class PrimaryDuties {
 
@@ -32,14 +33,17 @@ public final class PrimaryDuties {
   private static final Duration POLL = Duration.ofMillis(400);
   private static final Duration BEAT = Duration.ofSeconds(2);
 
-  /** Without standbys. The leader's node tells the others when the first one appears. */
+  /**
+   * The poll intervals without standbys. The leader's node notifies the others when the first
+   * standby appears.
+   */
   private static final Duration LEADER_AT_REST = Duration.ofSeconds(10);
 
   private static final Duration AT_REST = Duration.ofMinutes(1);
 
   /**
-   * A restored cluster writes its marker first. Its initial members are all read-only if it is to
-   * stop.
+   * How long a restored cluster gets to write its marker before it is fenced. If it must not accept
+   * writes, its initial members are all read-only meanwhile.
    */
   private static final Duration MARKING = Duration.ofSeconds(10);
 
@@ -65,13 +69,13 @@ public final class PrimaryDuties {
     this.restoredNanos = beatNanos;
   }
 
-  /** Notes that the node starts with a backup of its own store. */
+  /** Records that the node starts from a backup in its own store. */
   public void restoring() {
     restored.set(true);
   }
 
   /**
-   * Takes a turn, and returns the pause before the next.
+   * Runs one iteration, and returns the delay before the next.
    *
    * @param woken whether another node has changed something
    */
@@ -121,7 +125,7 @@ public final class PrimaryDuties {
     return known.tookOver() || fenced || known.seen().exists();
   }
 
-  /** Empty if the store does not answer. */
+  /** Reads the cluster's own record; empty if the store does not answer, or the record is stale. */
   private Optional<StandbyStore.Read> readRecord() {
     Succession before = parts.memory().get().seen();
     try {
@@ -142,8 +146,8 @@ public final class PrimaryDuties {
   }
 
   /**
-   * If an operation to take over again was interrupted, only the record tells the previous
-   * successor to stop. So it is written again when the store has lost it.
+   * Reads the record, and writes it again if the store has lost it after a take-back. If that
+   * operation was interrupted, only the record tells the previous successor to stop.
    */
   private StandbyStore.Read readOrRenew(Succession before) throws E2dException {
     StandbyStore.Read read = parts.store().read(node.ownStore());
@@ -162,7 +166,10 @@ public final class PrimaryDuties {
     return role.map(ClusterRole::supersedes).orElse(0L);
   }
 
-  /** Raises a fence before it lifts another. Returns whether it has changed any. */
+  /**
+   * Adds or lifts one fence as the record requires, adding first. Returns whether it changed a
+   * fence.
+   */
   private boolean fence(State state, Succession record) throws E2dException {
     if (record.stops(supersedes()) && !state.fences().contains(record.id())) {
       parts.etcd().fence(node.clientUrl(), record.id());
@@ -186,7 +193,8 @@ public final class PrimaryDuties {
     Succession seen = parts.memory().get().seen();
     String cluster = HexId.format(state.clusterId());
     if (!record.exists() && state.fences().contains(seen.id())) {
-      // The store has lost what keeps a restored cluster, or another standby, from writing.
+      // The store has lost the record that keeps a restored cluster, or another standby, from
+      // writing.
       parts.store().replace(read, seen);
       return;
     }
@@ -196,7 +204,7 @@ public final class PrimaryDuties {
             : !record.stops(supersedes());
     if (outdated && !fenced) {
       Succession next = record.asPrimary(role.isPresent() ? cluster : "", Set.of(supersedes()));
-      // The previous primary may follow this cluster, or be ordered to take over again.
+      // The previous primary may follow this cluster, or receive a command to take over again.
       next = role.isPresent() ? next.followedAt(node.now()) : next;
       parts.memory().see(parts.store().replace(read, next));
       node.wake();
@@ -207,7 +215,10 @@ public final class PrimaryDuties {
     }
   }
 
-  /** With another fence than the record's, the cluster has another successor already. */
+  /**
+   * Writes a heartbeat if one is due. It reports the record's fence only if there is no other,
+   * because another fence means that the cluster already has another successor.
+   */
   private void beat(State state, Succession record) throws E2dException {
     long fence = state.fences().equals(Set.of(record.id())) ? record.id() : 0;
     if (fence != reported || isAsked(record) || node.isOver(beatNanos, BEAT)) {

@@ -8,14 +8,14 @@ import sh.crit.e2d.api.error.E2dException;
 
 /**
  * Decides whether the clients of this node get data, so that no outdated user reads a write that
- * the primary took after changing its users. Safe for several threads.
+ * the primary accepted after changing its users. Thread-safe.
  *
- * <p>The role says that the users are outdated {@link #VALIDITY} before such a write is applied. A
- * role that was read through the quorum within that time is therefore enough. Without one, the node
- * reads the role from its own member, which has applied it before that write.
+ * <p>The role marks the users as outdated {@link #VALIDITY} before such a write is applied. A
+ * quorum read of the role within that time is therefore enough. Without a recent quorum read, the
+ * node reads the role from its own member, which applies the role change before that write.
  */
 public final class ClientGate {
-  /** How long a reading of the role counts. Each node reads it about once a second. */
+  /** How long a role that was read stays valid. Each node reads it about once a second. */
   public static final Duration VALIDITY = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientGate.class);
@@ -30,12 +30,15 @@ public final class ClientGate {
     this.last = new Reading(false, parts.node().longAgo());
   }
 
-  /** Notes the role that a read through the quorum has found, which began at that time. */
+  /** Records the role that a quorum read returned, and the time at which that read began. */
   public void note(Optional<ClusterRole> role, long begunNanos) {
     last = new Reading(admits(role), begunNanos);
   }
 
-  /** A standby without a role was just restored, and has not compared its users yet. */
+  /**
+   * Whether the role admits clients. A standby without a role does not, because it was just
+   * restored and has not compared its users yet.
+   */
   private static boolean admits(Optional<ClusterRole> role) {
     return role.filter(known -> !known.refusesClients()).isPresent();
   }

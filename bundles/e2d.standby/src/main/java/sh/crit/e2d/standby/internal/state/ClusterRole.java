@@ -13,17 +13,19 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.snapshot.Replication;
 
 /**
- * What a cluster is, or was, a standby of; kept in its own etcd.
+ * The role of a cluster that is, or was, a standby. It is stored in the cluster's own etcd.
  *
- * @param cluster its ID; a restore brings along the role of another cluster, which does not count
+ * @param cluster the cluster's ID; a restore brings along the role of another cluster, which is
+ *     ignored
  * @param source the store that is, or was, followed
- * @param history what is followed there
- * @param sourceTerm Raft's term in the backup with which it began; 0 if it is unknown
- * @param sourceSerial that of the source's record at the beginning; a lower one is stale
- * @param supersedes the ID in the cluster's own record that does not stop it any more
+ * @param history the history that is followed in that store
+ * @param sourceTerm the Raft term in the backup from which the standby started; 0 if it is unknown
+ * @param sourceSerial the serial of the source's record at that time; a record with a lower one is
+ *     stale
+ * @param supersedes the ID in the cluster's own record that has ceased to fence it
  * @param divergence why no more changes are applied; null while they are
- * @param restoring when a restore in place of this standby began, in milliseconds since 1970; 0 for
- *     none
+ * @param restoring when an in-place restore of this standby began, in milliseconds since 1970; 0
+ *     for none
  * @param drainsTo the revision up to which a failover applies the changes, so that no {@link
  *     CatchUp} may begin before it; 0 for none
  * @param takeover null for a standby
@@ -47,11 +49,12 @@ public record ClusterRole(
   }
 
   /**
-   * Changes hold only keys, so a standby keeps the users of the backup that it began with.
+   * The state of a standby's users. Changes contain only keys, so a standby keeps the users of the
+   * backup that it started from.
    *
    * @param outdated whether the primary has changed its users since. This is written before any
-   *     later change of a key is applied, and ends only with the cluster
-   * @param accepted whether the plan of the last switchover has said so
+   *     later change of a key is applied, and stays set for the life of the cluster
+   * @param accepted whether the plan of the last switchover reported the outdated users
    */
   public record Users(boolean outdated, boolean accepted) {}
 
@@ -66,12 +69,12 @@ public record ClusterRole(
   /**
    * A failover by this cluster.
    *
-   * @param leaseSeconds leases of at most this time have run out; 0 after a planned failover
+   * @param leaseSeconds leases with at most this TTL have expired; 0 after a planned failover
    * @param millis when it began, since 1970
-   * @param revision the last one of the source that this cluster has; 0 if it is not known
+   * @param revision the last revision of the source that this cluster has; 0 if it is not known
    * @param ownRevision this cluster's revision after which the source lacks its changes; 0 until
-   *     clients are let in
-   * @param confirmed whether the previous primary has said that it takes no writes
+   *     clients are admitted
+   * @param confirmed whether the previous primary has confirmed that it accepts no writes
    */
   public record Failover(
       long id, long leaseSeconds, long millis, long revision, long ownRevision, boolean confirmed) {
@@ -85,7 +88,10 @@ public record ClusterRole(
     }
   }
 
-  /** The role with which a cluster begins to follow a store, or to take back from it. */
+  /**
+   * Returns the initial role of a cluster that begins to follow a store, or takes the primary role
+   * back from it.
+   */
   public static ClusterRole first(
       State state,
       String source,

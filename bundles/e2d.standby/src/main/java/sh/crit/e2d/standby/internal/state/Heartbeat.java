@@ -4,13 +4,14 @@ import java.time.Duration;
 import sh.crit.e2d.internal.cluster.HexId;
 
 /**
- * What a primary with standbys writes to its store every few seconds. Without it a standby could
- * not tell a primary without writes from a dead one.
+ * The heartbeat that a primary with standbys writes to its store every few seconds. Without it a
+ * standby could not distinguish an idle primary from a dead one.
  *
- * @param cluster its ID
- * @param millis when it had that revision, since 1970, by its own clock
+ * @param cluster the primary's cluster ID
+ * @param millis when the primary had that revision, since 1970, by its own clock
  * @param deltaMillis how soon it stores changes; 0 for never
- * @param fence the failover for which it has stopped at that revision; 0 while it takes writes
+ * @param fence the ID of the failover for which it has stopped at that revision; 0 while it accepts
+ *     writes
  */
 public record Heartbeat(String cluster, long revision, long millis, long deltaMillis, long fence) {
 
@@ -24,7 +25,9 @@ public record Heartbeat(String cluster, long revision, long millis, long deltaMi
     return millis != 0;
   }
 
-  /** A time within which changes must arrive, plus what the primary takes to store them. */
+  /**
+   * Extends a timeout for the arrival of changes by the time that the primary needs to store them.
+   */
   public Duration timeout(Duration least) {
     return least.plusMillis(2 * deltaMillis);
   }

@@ -13,19 +13,22 @@ public record Promotion(StandbyParts parts) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
 
-  /** As for a backup: the last changes may be missing. */
+  /**
+   * The minimum age assumed for the data, because the last changes may be missing, as with a
+   * backup.
+   */
   private static final Duration MIN_AGE = Duration.ofMinutes(1);
 
   private static final Duration OWN_STORE = Duration.ofMillis(500);
   private static final Duration FOLLOWED_STORE = Duration.ofSeconds(2);
 
-  /** Leases of at most this time may have run out in a standby whose data has this age. */
+  /** Returns the TTL up to which leases may have expired in a standby whose data has this age. */
   public static Duration leaseAge(Duration age) {
     return age.compareTo(MIN_AGE) < 0 ? MIN_AGE : age;
   }
 
   /**
-   * Ends the applying of changes for good, unless another node has done so.
+   * Permanently stops applying changes, unless another node has done so.
    *
    * @param age zero after a planned failover
    */
@@ -44,7 +47,7 @@ public record Promotion(StandbyParts parts) {
     }
   }
 
-  /** The ID with which the cluster's own record says that it is a standby. */
+  /** Returns the ID under which the cluster's own record marks it as a standby. */
   private long ownId(ClusterRole role) {
     try {
       parts.memory().see(parts.store().within(OWN_STORE).read(parts.node().ownStore()).record());
@@ -55,7 +58,7 @@ public record Promotion(StandbyParts parts) {
     return seen == 0 ? role.supersedes() : seen;
   }
 
-  /** Ends the leases that have run out, before any client is let in. */
+  /** Revokes the expired leases and completes the promotion, before any client is admitted. */
   public void complete(State state, ClusterRole role) throws E2dException {
     ClusterRole.Failover failover = role.takeover();
     if (failover.leaseSeconds() > 0) {

@@ -9,16 +9,18 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 
 /** Keeps a failover and a restore of the same standby from running at the same time. */
 public record RestoreGuard(StandbyParts parts) {
-  /** By then a restore has stopped all etcds, or was withdrawn. */
+  /** Within this time a restore has either stopped all etcd members or been withdrawn. */
   private static final Duration RESTORE = Duration.ofSeconds(90);
 
-  /** Whether a restore may still replace what this standby would acknowledge. */
+  /** Whether a pending restore could still discard writes that this standby would acknowledge. */
   public boolean isRestoring(ClusterRole role) {
     return role.restoring() != 0
         && parts.sightings().see("role", role.restoring()).compareTo(RESTORE) < 0;
   }
 
-  /** The same for a cluster whose own record says that it was ordered to follow. */
+  /**
+   * Whether a restore may still be pending for a cluster whose own record shows a follow command.
+   */
   public boolean isRestoring(Succession own) {
     return own.stage() == Succession.Stage.FOLLOWING
         && parts.sightings().see("record", own.serial()).compareTo(RESTORE) < 0;
@@ -32,8 +34,8 @@ public record RestoreGuard(StandbyParts parts) {
   }
 
   /**
-   * Makes sure that no failover has begun since the role was read, or begins before a restore has
-   * stopped all etcds.
+   * Ensures that no failover has begun since the role was read, and that none begins until a
+   * restore has stopped all etcd members.
    */
   public List<String> reserve(State read) throws E2dException {
     State now = parts.state();
@@ -47,7 +49,10 @@ public record RestoreGuard(StandbyParts parts) {
     return List.of();
   }
 
-  /** A full standby cannot write that down, and need not: it cannot take over either. */
+  /**
+   * Records the restore in the role. A standby with a full database cannot write that, and need
+   * not, because it cannot take over either.
+   */
   private boolean writeReservation(State state, ClusterRole role) throws E2dException {
     try {
       return parts.set(state, role.restoringAt(parts.node().now()));
@@ -71,12 +76,18 @@ public record RestoreGuard(StandbyParts parts) {
     }
   }
 
-  /** Notes the role, because the time of a restore counts from this node's first sight of it. */
+  /**
+   * Records that this node has seen the role, because the age of a restore counts from when the
+   * node first saw it.
+   */
   public void observe(ClusterRole role) {
     isRestoring(role);
   }
 
-  /** The same for the order to follow in a cluster's own record. */
+  /**
+   * Records that this node has seen a follow command in the cluster's own record, so that its age
+   * counts from then.
+   */
   public void observe(Succession own) {
     isRestoring(own);
   }

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Since when this node knows of something that another one has written. The writer's time would
- * tell the age only if both clocks agreed. Safe for several threads.
+ * Tracks when this node first saw a value that another node wrote. The writer's timestamp would
+ * give the age only if both clocks agreed. Thread-safe.
  */
 final class Sightings {
 
@@ -19,7 +19,9 @@ final class Sightings {
     this.node = node;
   }
 
-  /** Notes the present value of something, and returns for how long it has been known. */
+  /**
+   * Records the current value under a name, and returns how long this node has known that value.
+   */
   synchronized Duration see(String what, long value) {
     long now = node.nanos();
     Sighting since =

@@ -15,8 +15,8 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * What a node must know before its etcd starts: whether that may take writes. Safe for several
- * threads.
+ * The state that a node keeps on disk, so that it knows before etcd starts whether etcd may accept
+ * writes. Thread-safe.
  */
 public final class StandbyMemory {
 
@@ -25,9 +25,9 @@ public final class StandbyMemory {
   private final Disk disk;
   private Content content;
 
-  /** A text that survives a power failure. */
+  /** Storage for a text that must survive a power failure. */
   public interface Disk {
-    /** Empty if there is none. */
+    /** Returns the stored text; empty if there is none. */
     String read() throws IOException;
 
     void write(String text) throws IOException;
@@ -69,7 +69,7 @@ public final class StandbyMemory {
     }
   }
 
-  /** The backup that a standby begins with, and how far that goes. */
+  /** The backup that a standby starts from, and the position that the backup reaches. */
   public record Origin(String backup, EtcdStandby.Position position) {}
 
   public StandbyMemory(Disk disk) {
@@ -93,7 +93,7 @@ public final class StandbyMemory {
     }
   }
 
-  /** The node gets new data: for a standby if there is an origin. */
+  /** Records that the node gets new data, which is a standby's data if there is an origin. */
   public synchronized void begin(Optional<Origin> origin) throws E2dException {
     set(new Content(origin.isPresent(), false, 0, origin.orElse(null), get().seen()));
   }
@@ -104,16 +104,16 @@ public final class StandbyMemory {
     set(new Content(role.isPresent() && !primary, primary, supersedes, null, get().seen()));
   }
 
-  /** The node does not know what its cluster is, and lets nobody write until it does. */
+  /** Records that the cluster's role is unknown, so that etcd stays read-only until it is known. */
   public synchronized void doubt() throws E2dException {
     set(new Content(true, false, 0, null, get().seen()));
   }
 
   /**
-   * Remembers a record, unless it is stale. One that stops the cluster outlasts a loss of the
-   * store.
+   * Remembers a record, unless it is stale. A record that fences the cluster is kept even if the
+   * store loses it.
    *
-   * @return whether it counts
+   * @return whether the record was accepted
    */
   public synchronized boolean see(Succession record) {
     Content now = get();

@@ -8,7 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** The node, for all that has to do with standbys. Any thread. */
+/** The local node, as the standby code sees it. Thread-safe. */
 public interface StandbyNode {
 
   /** The client URL of its own etcd. */
@@ -22,18 +22,20 @@ public interface StandbyNode {
 
   boolean runs();
 
-  /** Whether its member was the leader when the node last looked. */
+  /** Whether the node's member was the leader at the last poll. */
   boolean leads();
 
   boolean isReadOnly();
 
-  /** What its own etcd says of itself. */
+  /** Returns the status that the node's own etcd reports. */
   MemberStatus status() throws E2dException;
 
-  /** Restarts etcd at once, for another role; false while the node is not to act. */
+  /**
+   * Restarts etcd at once for a role change. Returns false if the node must not act at the moment.
+   */
   boolean restart() throws E2dException;
 
-  /** Makes all nodes of the cluster look at their role and their stores now. */
+  /** Makes all nodes of the cluster check their role and their stores at once. */
   void wake();
 
   /**
@@ -43,7 +45,7 @@ public interface StandbyNode {
    */
   PreparedOperation restore(String backup, PreparedOperation.Action last) throws E2dException;
 
-  /** The names of the nodes that are paused or leave, and so restart no etcd. */
+  /** The names of the nodes that are paused or leaving, and thus do not restart etcd. */
   List<String> inactive();
 
   /** The directory for lists that an operator must see. */
@@ -66,7 +68,7 @@ public interface StandbyNode {
     return nanos() - sinceNanos >= time.toNanos();
   }
 
-  /** A reading of the monotonic clock after which every waiting time is over. */
+  /** Returns a monotonic clock value so far in the past that every timeout has elapsed since. */
   default long longAgo() {
     return nanos() - Duration.ofDays(365).toNanos();
   }

@@ -20,7 +20,7 @@ public record StandbyParts(
     return new StandbyParts(node, etcd, store, memory, new Sightings(node));
   }
 
-  /** With another limit for calls of stores. */
+  /** Returns a copy with another timeout for store calls. */
   public StandbyParts within(Duration limit) {
     return new StandbyParts(node, etcd, store.within(limit), memory, sightings);
   }

@@ -12,12 +12,12 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Keeps space in the database of a standby. The compactions of its primary are not among the
- * changes, so it makes its own: whenever the changes have taken an eighth of the space, it drops
- * the history before the previous time. Near the quota it drops all history. One thread at a time.
+ * Keeps free space in the database of a standby. The primary's compactions are not replicated, so
+ * the standby runs its own: whenever the changes have used an eighth of the free space, it drops
+ * the history before the previous such point. From three quarters of the quota on, it drops all
+ * history. One thread at a time.
  *
- * <p>That is the case from three quarters of the quota on. A client that reads or watches from a
- * dropped revision is told that it is compacted.
+ * <p>A client that reads or watches from a dropped revision gets etcd's compaction error.
  *
  * <p>Repeating the primary's compactions would not help a standby with a smaller quota.
  */
@@ -32,10 +32,13 @@ public final class StandbySpace {
           + " if that does not free enough space, run e2d defrag, or "
           + RAISE;
 
-  /** What etcd stores beside a key and its value. */
+  /** The bytes that etcd stores in addition to a key and its value. */
   private static final int OVERHEAD = 128;
 
-  /** With less space, changes could fill it before a compaction has ended. */
+  /**
+   * With less free space than this, changes could fill the database before a compaction has
+   * finished.
+   */
   private static final long LITTLE_SPACE = 64L << 20;
 
   private final StandbyParts parts;
@@ -48,7 +51,7 @@ public final class StandbySpace {
     this.parts = parts;
   }
 
-  /** What would keep a standby from taking writes as a primary. */
+  /** Returns the reason, if any, why a standby would reject writes as a primary. */
   public static Optional<String> obstacle(MemberStatus own) {
     if (hasAlarm(own, "CORRUPT")) {
       return Optional.of("this standby has etcd's CORRUPT alarm; e2d status shows how to clear it");
@@ -58,7 +61,7 @@ public final class StandbySpace {
 
   /**
    * Drops all history of a standby that was just restored and has no space even for its role. Only
-   * newer tools of etcd do that in the restore.
+   * newer etcd tools drop the history during the restore.
    *
    * @throws E2dException STORAGE_UNUSABLE while the database is full
    */
@@ -84,7 +87,7 @@ public final class StandbySpace {
   /**
    * Compacts if that is due.
    *
-   * @param checked up to this revision nobody needs the history to look for local changes
+   * @param checked the revision up to which the history is not needed to detect local changes
    * @throws E2dException STORAGE_UNUSABLE while the database is full
    */
   public void keep(long checked) throws E2dException {
@@ -109,7 +112,7 @@ public final class StandbySpace {
     }
   }
 
-  /** The first of these revisions, which may be applied before the next {@link #keep}. */
+  /** Returns as many of the first revisions as may be applied before the next {@link #keep}. */
   public List<Revision> admit(List<Revision> revisions) {
     long bytes = 0;
     int count = 0;

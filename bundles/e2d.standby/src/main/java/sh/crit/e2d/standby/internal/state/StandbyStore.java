@@ -13,10 +13,10 @@ import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The records and heartbeats in stores. Each call ends in time, however slow the store is. Safe for
- * several threads.
+ * Reads and writes the records and heartbeats in stores. Each call returns within its timeout,
+ * however slow the store is. Thread-safe.
  *
- * @param limit of each call
+ * @param limit the timeout of each call
  */
 public record StandbyStore(
     Supplier<Optional<Replication>> service, Timer timer, Supplier<Instant> clock, Duration limit) {
@@ -31,14 +31,14 @@ public record StandbyStore(
 
   /** Limits the time of calls. */
   public interface Timer {
-    /** Throws UNREACHABLE when the time is over; the call may take effect nevertheless. */
+    /** Runs the call, and throws UNREACHABLE on timeout. The call may still take effect. */
     public <T> T within(Duration limit, String url, Call<T> call) throws E2dException;
   }
 
   /**
    * A record as it was read.
    *
-   * @param unchanged holds as long as nobody has written it since
+   * @param unchanged a write condition that holds as long as nobody has written the record since
    */
   public record Read(String url, Succession record, Condition unchanged) {}
 
@@ -145,7 +145,7 @@ public record StandbyStore(
     try {
       return Objects.requireNonNull(Gsons.COMPACT.fromJson(text, type));
     } catch (RuntimeException e) {
-      // Gson wraps what a record's constructor throws in no type of its own.
+      // Gson wraps an exception from a record's constructor in a plain RuntimeException.
       throw new IOException("it is not the JSON that e2d writes", e);
     }
   }

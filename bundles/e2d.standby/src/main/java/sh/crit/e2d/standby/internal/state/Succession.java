@@ -10,22 +10,22 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.HexId;
 
 /**
- * The record in a cluster's store that says whether it may take writes.
+ * The record in a cluster's store that says whether the cluster may accept writes.
  *
  * <p>If a failover is forced on two standbys, the one that reaches the previous primary's store
  * later is fenced.
  *
  * @param serial grows with each write
- * @param id of the failover, and of the fence that it causes; 0 for none
+ * @param id the ID of the failover, and of the fence that it causes; 0 for none
  * @param successor the store of the cluster that takes over, or is followed
  * @param cluster the ID of that cluster; empty if it is not known
- * @param revision the last one of this cluster that the successor has; 0 if it is not known
+ * @param revision the last revision of this cluster that the successor has; 0 if it is not known
  * @param planned whether this cluster had stopped before, so that nothing was lost
- * @param followed when a standby last said that it exists, in milliseconds since 1970; each new
- *     value is answered with a heartbeat
+ * @param followed when a standby last registered, in milliseconds since 1970; each new value is
+ *     answered with a heartbeat
  * @param follower the store of that standby; empty if it is not known
- * @param owner the ID of this store's cluster if that has taken over; otherwise empty
- * @param withdrawn the IDs of the last failovers that count no more
+ * @param owner the ID of this store's cluster if it has taken over; otherwise empty
+ * @param withdrawn the IDs of the most recently withdrawn failovers
  */
 public record Succession(
     long serial,
@@ -40,24 +40,27 @@ public record Succession(
     String owner,
     List<Long> withdrawn) {
 
-  /** A store without a record. */
+  /** The value for a store without a record. */
   public static final Succession NONE =
       new Succession(0, Stage.PRIMARY, 0, "", "", 0, false, 0, "", "", List.of());
 
-  /** So often it is written again, with the current key, and young enough for lifecycle rules. */
+  /**
+   * How often the record is rewritten, so that it uses the current key and lifecycle rules do not
+   * expire it.
+   */
   public static final Duration REWRITE = Duration.ofHours(1);
 
   private static final int KEPT = 32;
 
-  /** So often a standby says that it exists. */
+  /** How often a standby renews its registration. */
   private static final Duration REGISTRATION = Duration.ofDays(1);
 
   private static final Duration FORGOTTEN = Duration.ofDays(7);
 
   public enum Stage {
-    /** The cluster takes writes. */
+    /** The cluster accepts writes. */
     PRIMARY,
-    /** A standby asks it to stop, and waits for its last changes. */
+    /** A standby asks the cluster to stop, and waits for its last changes. */
     REQUESTED,
     /** A standby has taken over. */
     SUCCEEDED,
@@ -78,7 +81,10 @@ public record Succession(
     return serial != 0;
   }
 
-  /** Whether the cluster must take no writes, unless it has taken over since. */
+  /**
+   * Whether this record forbids the cluster to accept writes. It does not if the cluster has
+   * superseded the record by taking over since.
+   */
   public boolean stops(long superseded) {
     return stage != Stage.PRIMARY && id != 0 && id != superseded;
   }
@@ -95,7 +101,7 @@ public record Succession(
     return stage != Stage.PRIMARY && cluster.equals(HexId.format(clusterId));
   }
 
-  /** The next stage. A previous failover with another ID is withdrawn by it. */
+  /** Returns the record at the next stage, which withdraws a previous failover with another ID. */
   public Succession at(Stage next, long nextId, String store, String byCluster) {
     List<Long> gone = withdrawing(Set.of(id)).stream().filter(each -> each != nextId).toList();
     String standby = next == Stage.FOLLOWING ? "" : follower;
@@ -108,7 +114,10 @@ public record Succession(
         serial, stage, id, successor, cluster, last, inOrder, followed, follower, owner, withdrawn);
   }
 
-  /** The cluster takes writes again, and these fences go as well. */
+  /**
+   * Returns the record with which the cluster accepts writes again. It also withdraws the given
+   * fences.
+   */
   public Succession asPrimary(String byOwner, Set<Long> fences) {
     Set<Long> ids = new TreeSet<>(fences);
     ids.add(id);
@@ -120,20 +129,26 @@ public record Succession(
     return followedBy(follower, now);
   }
 
-  /** The serial holds the time of the fastest clock, so no clock finds this standby forgotten. */
+  /**
+   * Registers a standby. The registration time is at least the serial, which holds the time of the
+   * fastest clock, so that no node considers it expired.
+   */
   public Succession followedBy(String store, Instant now) {
     long time = Math.max(Math.max(now.toEpochMilli(), serial), followed + 1);
     return new Succession(
         serial, stage, id, successor, cluster, revision, planned, time, store, owner, withdrawn);
   }
 
-  /** Whether it is time for a standby to say again that it exists. */
+  /** Whether it is time for a standby to renew its registration. */
   public boolean needsFollower(Instant now) {
     return follower.isEmpty()
         || followed < Math.max(now.toEpochMilli(), serial) - REGISTRATION.toMillis();
   }
 
-  /** The serial begins with the time, so that it also grows across a loss of the store. */
+  /**
+   * Returns the record with the next serial, which is at least the current time, so that it grows
+   * even across a loss of the store.
+   */
   public Succession numbered(Instant now) {
     long next = Math.max(serial + 1, now.toEpochMilli());
     return new Succession(
@@ -149,7 +164,7 @@ public record Succession(
         .toList();
   }
 
-  /** The successor, for people. */
+  /** Returns a human-readable description of the successor. */
   public String other() {
     return (cluster.isEmpty() ? "the cluster" : "cluster " + cluster) + " of " + successor;
   }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 import sh.crit.e2d.internal.measurements.DataComparison.Listener;
 
-/** Tells listeners of members whose data the others contradict. Safe for several threads. */
+/** Notifies listeners of members whose data the other members contradict. Thread-safe. */
 final class ComparisonListeners {
   private static final Logger LOG = LoggerFactory.getLogger(ComparisonListeners.class);
   private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(10);
@@ -32,12 +32,15 @@ final class ComparisonListeners {
     told.keySet().forEach(Listener::reported);
   }
 
-  /** Tells all listeners of one member, and waits until they have marked its backups. */
+  /** Notifies all listeners of one member, and waits until they have marked its backups. */
   void tellAll(Contradiction member) {
     told.keySet().forEach(listener -> tell(listener, member));
   }
 
-  /** The same for those of the present contradictions that a listener does not know yet. */
+  /**
+   * Notifies each listener of the current contradictions that it does not know yet, and waits until
+   * it has marked the backups.
+   */
   void tellNew(List<Contradiction> present) {
     told.forEach((listener, known) -> {
       told.replace(listener, present);

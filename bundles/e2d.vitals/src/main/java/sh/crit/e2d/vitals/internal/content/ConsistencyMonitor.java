@@ -29,13 +29,13 @@ import sh.crit.e2d.internal.runtime.Loop;
 /**
  * Compares the members' data in the background, and holds the last finding.
  *
- * <p>A scan of the whole database finds a difference. It runs on a schedule, on request, after a
- * start of etcd, and when another node reports a difference. From then on, the keys that differ are
- * read again every few seconds, and only that ends the difference.
+ * <p>A scan of the whole database detects a difference. It runs on a schedule, on request, after
+ * etcd starts, and when another node reports a difference. From then on, the keys that differ are
+ * read again every few seconds, and only that recheck clears the difference.
  *
- * <p>A difference also counts when a node cannot parse a record that the others have intact. The
- * alarm CORRUPT starts a scan at once. It is disarmed only if etcd's hashes of the remaining voters
- * are equal, and a voter that is down is compared when it returns.
+ * <p>A record that a node cannot parse, and that the others have intact, also counts as a
+ * difference. etcd's CORRUPT alarm starts a scan at once. The alarm is disarmed only if etcd's
+ * hashes of the remaining voters are equal, and a voter that is down is compared when it returns.
  */
 public final class ConsistencyMonitor implements DataComparison, WarningSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyMonitor.class);
@@ -64,7 +64,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   /** The voters of the last scan, if that had no result. */
   private volatile Optional<Witnesses> inconclusive = Optional.empty();
 
-  /** The etcd that ran at the last turn; 0 if none did, or if no peer was present. */
+  /** The process ID of etcd at the last iteration; 0 if none ran, or if no peer was present. */
   private long lastPid;
 
   private boolean alarmed;
@@ -72,9 +72,9 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   private long recheckedNanos;
 
   /**
-   * What the comparison uses.
+   * The dependencies of the comparison.
    *
-   * @param pid that of the own etcd; 0 while none runs
+   * @param pid the process ID of the local etcd; 0 while none runs
    * @param alarmed whether etcd's own check has found a difference
    * @param clock the monotonic clock of the gossip's sightings
    */
@@ -92,7 +92,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   /** A finding, the etcd process that it is about, and when it was last confirmed. */
   private record Confirmed(Finding finding, long pid, long nanos) {}
 
-  /** Answers other nodes from now on. */
+  /** Creates the monitor, which answers other nodes right away. */
   public ConsistencyMonitor(Parts parts) {
     this.parts = parts;
     this.recheckedNanos = now() - INTERVAL.toNanos();
@@ -130,8 +130,9 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Also true if the own scan had no result, and the other nodes report that they outvote this
-   * member. That stops its backups. Only its own finding makes it leave the cluster.
+   * Also true if the local scan had no result, and the other nodes report that they outvote this
+   * member. Their reports stop its backups, but only this node's own finding makes it leave the
+   * cluster.
    */
   @Override
   public boolean isContradicted() {
@@ -187,7 +188,10 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
         .collect(Collectors.toSet());
   }
 
-  /** A new report of a difference starts a scan, unless the own member is on its larger side. */
+  /**
+   * Starts a scan when a peer newly reports a difference, unless the local member is in the
+   * majority.
+   */
   private void readReports() {
     Set<Measurements.Comparison> all = reportedDifferences();
     if (reports.getAndSet(all).containsAll(all)) {
@@ -239,7 +243,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       Witnesses witnesses = witnesses();
       result = scanWith(witnesses).run();
       unanimous = result.agreeing().size() == witnesses.voters().size();
-      // While etcd loads a received file, it still tells the revision of the previous one.
+      // While etcd loads a received database, it still reports the revision of the previous one.
       if (unanimous && result.finding().revision() >= stored) {
         database.ifPresent(origin::trust);
       }
@@ -253,14 +257,17 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       schedule.end(!result.equals(DatabaseScan.Result.NONE));
     }
     Finding found = unanimous ? result.finding() : count(result.finding());
-    // A scan may have missed the member that differs, so only a recheck ends a difference.
+    // A scan may have missed the member that differs, so only a recheck clears a difference.
     if (found.differs() || (found.hasMajority() && !current().differs())) {
       publish(found, pid);
     }
     return found.hasMajority() ? result.agreeing() : Set.of();
   }
 
-  /** Counts the votes. A copy has none, but its backups are as doubtful as those of its source. */
+  /**
+   * Counts the votes. A member whose database is a copy has no vote, but its backups are as
+   * doubtful as those of its source.
+   */
   private Finding count(Finding found) {
     Finding counted = copies.leftOutOf(found, peers());
     if (counted.differs() && !counted.hasMajority()) {
@@ -289,7 +296,10 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     }
   }
 
-  /** Does what cannot wait for the end of a long scan, and so also runs between its slices. */
+  /**
+   * Does the work that cannot wait for the end of a long scan. It also runs between the slices of a
+   * scan.
+   */
   private void keepUp() {
     if (parts.pid().getAsLong() != 0) {
       origin.follow();
@@ -323,8 +333,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Makes a finding the current one. The backups are marked first, because the finding leads to the
-   * removal of the member.
+   * Makes a finding the current one. The listeners mark the backups first, because the finding
+   * leads to the removal of the member.
    */
   private void publish(Finding found, long pid) {
     Confirmed next = new Confirmed(found, pid, now());

@@ -8,12 +8,12 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Keeps a copy from outvoting the member that has the right data. A member that joins, or has
- * fallen far behind, gets the leader's database with any damage in it. So it confirms no other
- * member until its own scan has agreed with all voters.
+ * Keeps a member with a copied database from outvoting the member that has the right data. A member
+ * that joins, or has fallen far behind, gets the leader's database with any damage in it. So it
+ * does not count as confirming another member until its own scan has agreed with all voters.
  *
- * <p>Each node knows this of its own member, and the others ask it. A member whose node does not
- * answer, or is of a version that does not know the question, may be a copy.
+ * <p>Each node knows whether its own member may be a copy, and the other nodes ask it. A member
+ * whose node does not answer, or runs a version that does not know the question, may be a copy.
  */
 final class Copies implements AutoCloseable {
   static final String TOPIC = "content.copied";
@@ -32,9 +32,9 @@ final class Copies implements AutoCloseable {
         questions.answer(TOPIC, Questions.Asker.ANYBODY, any -> String.valueOf(origin.mayBeCopy()));
   }
 
-  /** Returns the finding without the members that may only repeat another one. */
+  /** Returns the finding without the members whose data may only be a copy of another member's. */
   Finding leftOutOf(Finding found, List<NodeInfo> peers) {
-    // Without keys, the own file cannot be parsed, which needs no vote.
+    // A difference without keys means that the local file cannot be parsed, which needs no vote.
     if (found.differs() && found.keys().isEmpty()) {
       return found;
     }

@@ -17,20 +17,24 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Tells from the member's files whether its database may be a copy of a leader's.
+ * Determines from the member's files whether its database may be a copy of a leader's.
  *
- * <p>When etcd takes a leader's database, it saves a Raft snapshot and then replaces its file. A
- * snapshot of its own does only the former, and a defragmentation only the latter. So a database
- * stays trusted while one of the two is as recorded. A member that has no snapshot yet has applied
- * every write itself.
+ * <p>When etcd receives a leader's database, it saves a Raft snapshot and then replaces its
+ * database file. A snapshot of its own does only the former, and a defragmentation only the latter.
+ * So a database stays trusted while the snapshot or the file is as recorded. A member that has no
+ * snapshot yet has applied every write itself.
  *
- * <p>What is recorded is the trust. A record that is lost, torn or out of date thus costs a vote
- * until all voters agree again, and never gives one. One thread records, and any may ask.
+ * <p>The record stores the trusted state. A record that is lost, torn or out of date thus costs the
+ * member its vote until all voters agree again, and never grants one. One thread records, and any
+ * thread may query.
  */
 final class DatabaseOrigin {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseOrigin.class);
 
-  /** An extended attribute, because a later file may get the inode of an earlier one. */
+  /**
+   * The extended attribute that identifies the database file. The inode is not enough, because a
+   * later file may reuse it.
+   */
   private static final String TAG = "user:e2d.id";
 
   private static final String UNKNOWN = "?";
@@ -40,7 +44,7 @@ final class DatabaseOrigin {
   private final NodeFiles files;
 
   /**
-   * @param file tells the database from one that has replaced it
+   * @param file distinguishes the database file from one that has replaced it
    * @param snapshot the name of the newest Raft snapshot; empty if there is none
    */
   record State(String file, String snapshot) {
@@ -58,7 +62,7 @@ final class DatabaseOrigin {
     return state().filter(now -> now.continues(recorded())).isEmpty();
   }
 
-  /** Keeps the record up with snapshots and defragmentations, and returns the present state. */
+  /** Updates the record after snapshots and defragmentations, and returns the current state. */
   Optional<State> follow() {
     addTag();
     Optional<State> now = state();
@@ -66,12 +70,18 @@ final class DatabaseOrigin {
     return now;
   }
 
-  /** Trusts the database, unless a leader's may have replaced it since it had this state. */
+  /**
+   * Records the database as trusted, unless a leader's database may have replaced it since it had
+   * the given state.
+   */
   void trust(State compared) {
     follow().filter(now -> now.continues(compared)).ifPresent(this::record);
   }
 
-  /** Empty if the files cannot be read, or if the database is replaced meanwhile. */
+  /**
+   * Returns the current state; empty if the files cannot be read, or if the database is replaced
+   * meanwhile.
+   */
   private Optional<State> state() {
     try {
       State state = new State(file(), snapshot());
@@ -90,7 +100,8 @@ final class DatabaseOrigin {
               .filter(name -> name.endsWith(".snap"))
               .max(Comparator.naturalOrder())
               .orElse("");
-      // The database of TERM-INDEX.snap arrives as INDEX.snap.db, and may take its place yet.
+      // The database for TERM-INDEX.snap arrives as INDEX.snap.db, and may still replace the
+      // current one.
       return names.contains(newest.substring(newest.indexOf('-') + 1) + ".db") ? UNKNOWN : newest;
     }
   }
@@ -127,7 +138,10 @@ final class DatabaseOrigin {
     }
   }
 
-  /** Creates no directory, because the member's may just have been moved aside. */
+  /**
+   * Writes the record. It creates no directory, because the member directory may just have been
+   * moved aside.
+   */
   private void record(State state) {
     try {
       if (!state.equals(recorded())) {

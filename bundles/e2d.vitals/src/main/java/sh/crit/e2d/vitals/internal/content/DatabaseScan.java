@@ -21,15 +21,14 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
 import sh.crit.e2d.vitals.internal.content.SliceQuestions.Match;
 
 /**
- * One pass over the files of all voters, slice by slice. A slice that differs is halved until
- * single records remain, and the {@link Witnesses} are asked for their keys. All nodes read a slice
- * at about the same time, so a compaction delays only the slices that it is working on.
+ * One pass over the database files of all voters, slice by slice. A slice that differs is halved
+ * until single records remain, and the {@link Witnesses} are asked for their keys. All nodes read a
+ * slice at about the same time, so a compaction delays only the slices that it is working on.
  *
- * <p>It leaves out users, roles, the durations of leases, and values larger than a sixth of the
- * heap.
+ * <p>The scan skips users, roles, lease TTLs, and values larger than a sixth of the heap.
  *
- * <p>Digests only find candidates, and the etcds confirm them, so a file that changes during the
- * reading evicts nobody.
+ * <p>Digests only find candidates, which the etcd members must confirm. So a file that changes
+ * while it is read cannot get a member evicted.
  */
 final class DatabaseScan {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseScan.class);
@@ -64,7 +63,8 @@ final class DatabaseScan {
   /**
    * The result.
    *
-   * @param agreeing the own member and those whose whole files match; empty without a majority
+   * @param agreeing the local member and the members whose whole files match its file; empty
+   *     without a majority
    */
   record Result(Finding finding, Set<Long> agreeing) {
     static final Result NONE = new Result(Finding.NONE, Set.of());
@@ -97,7 +97,8 @@ final class DatabaseScan {
       for (Peer peer : remaining()) {
         answers.put(peer, questions.compare(peer.node, from, own));
       }
-      // Together with the peers' turn, this leaves each disk and CPU alone most of the time.
+      // Together with the wait for the peers, this pause leaves each disk and CPU idle most of the
+      // time.
       TimeUnit.NANOSECONDS.sleep(own.end().isBefore(end) ? 2 * (System.nanoTime() - begin) : 0);
       for (var answer : answers.entrySet()) {
         Match match = answer.getValue().join();
@@ -112,7 +113,10 @@ final class DatabaseScan {
     return result(end.revision() - 1);
   }
 
-  /** etcd writes a revision to its file about 100 ms after it has applied it. */
+  /**
+   * Waits until the file has the current revision. etcd writes a revision to its file about 100 ms
+   * after applying it.
+   */
   private void awaitFlush() throws E2dException, InterruptedException {
     long wanted = witnesses.own().revision();
     long begin = System.nanoTime();
@@ -176,7 +180,8 @@ final class DatabaseScan {
   }
 
   /**
-   * The peer's keys are needed if the own record is missing, or if its name is what was damaged.
+   * Looks for the keys that differ in one record. The peer's keys are needed if the local record is
+   * missing, or if its key is the damaged part.
    */
   private void examine(Peer peer, Position from, Slice own) {
     peer.examined++;
@@ -218,8 +223,9 @@ final class DatabaseScan {
   }
 
   /**
-   * Sets the own member against those whose files are valid where its own is not. Its etcd is not
-   * asked, because it would exit. The evidence is on this node's disk, so no message can forge it.
+   * Returns a finding that sets the local member against the members whose files are valid where
+   * its file is damaged. The local etcd is not asked for the keys, because it would exit. The
+   * evidence is on this node's disk, so no message can forge it.
    */
   Finding damageAt(long revision) throws E2dException {
     Position from = new Position(revision, 0);
@@ -232,7 +238,7 @@ final class DatabaseScan {
     Slice rest =
         new Slice(
             end, 0, own.digest(), List.of(), own.revision(), own.compacted(), own.settled(), "");
-    // Each of these answers means that the peer has read the place without finding damage.
+    // Each of these answers means that the peer has read the range without finding damage.
     Set<Match> valid = Set.of(Match.DIFFERENT, Match.COMPACTING, Match.BEHIND);
     List<Member> sound =
         peers.stream()

@@ -7,12 +7,12 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 
 /**
- * The versions of a difference without a majority, until each has gained one or was given up. They
- * outlast the finding, because a member may stop answering long before it is removed. One thread
- * changes it, and any may read it.
+ * The versions of the data in a difference without a majority. Each is kept until it has gained a
+ * majority or was given up. They outlive the finding, because a member may stop answering long
+ * before it is removed. One thread writes, and any thread may read.
  *
- * <p>They are kept only in memory. If all nodes restart, and a member leaves before they have
- * compared it again, its backups are not marked.
+ * <p>The versions are kept only in memory. If all nodes restart, and a member leaves before they
+ * have compared it again, its backups are not marked.
  */
 final class Dispute {
   private final Set<List<Contradiction>> versions = new CopyOnWriteArraySet<>();
@@ -42,7 +42,7 @@ final class Dispute {
   /** Forgets the versions that no voter has any longer, and returns their members. */
   List<Contradiction> takeGivenUp(Witnesses now) {
     long clusterId = now.own().clusterId();
-    // A restore replaces all members, which says nothing about who was right.
+    // A restore replaces all members, which says nothing about which version was right.
     versions.removeIf(version -> version.get(0).clusterId() != clusterId);
     List<Contradiction> voters = Finding.named(clusterId, now.voters());
     List<List<Contradiction>> gone =

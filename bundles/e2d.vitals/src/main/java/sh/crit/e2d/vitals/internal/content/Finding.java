@@ -12,10 +12,10 @@ import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 /**
  * The result of a comparison.
  *
- * @param memberId that of the own member
- * @param revision up to which the members agree, or at which they differ
+ * @param memberId the ID of the local member
+ * @param revision the revision up to which the members agree, or at which they differ
  * @param versions the members that took part, grouped by equal data
- * @param keys some of those that differ; none if the own file is too damaged to name them
+ * @param keys some of the keys that differ; none if the local file is too damaged to identify them
  */
 record Finding(
     long clusterId,

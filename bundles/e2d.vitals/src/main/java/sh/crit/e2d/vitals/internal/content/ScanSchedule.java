@@ -7,12 +7,15 @@ import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
  * Decides when this node leads a scan. One scan reads the files of all voters, so a node that has
- * taken part in another's puts off its own. Safe for several threads.
+ * taken part in another node's scan postpones its own. Thread-safe.
  */
 final class ScanSchedule {
   private static final long INTERVAL = Duration.ofMinutes(6).toNanos();
 
-  /** Anybody can ask over plain gossip, so questions cannot put a scan off for longer. */
+  /**
+   * The longest time for which other nodes' questions can postpone a scan, because anybody can ask
+   * over plain gossip.
+   */
   private static final long MAX = Duration.ofHours(1).toNanos();
 
   private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(40));
@@ -22,7 +25,7 @@ final class ScanSchedule {
 
   private final LongSupplier clock;
 
-  /** Differs between nodes, so that one of them comes first. */
+  /** The scan interval, with jitter so that one of the nodes comes first. */
   private final long interval = INTERVAL + ThreadLocalRandom.current().nextLong(INTERVAL / 10);
 
   private long began;
@@ -43,18 +46,21 @@ final class ScanSchedule {
     notBefore = began + FIRST_RETRY;
   }
 
-  /** Makes a scan due, because the member has started, has returned, or is said to differ. */
+  /** Makes a scan due, because the member has started, has returned, or is reported to differ. */
   synchronized void soon() {
     urgent = true;
   }
 
-  /** A copy gains its vote only by a scan of its own, so it repeats that after growing pauses. */
+  /**
+   * Sets whether the member may be a copy. A copy gains its vote only by its own scan, so it
+   * repeats the scan with backoff.
+   */
   synchronized void awaitsVote(boolean awaits) {
     awaitsVote = awaits;
     scansForVote = awaits ? scansForVote : 0;
   }
 
-  /** Notes the answer that another node has got. */
+  /** Records the answer that this node gave to another node's scan. */
   synchronized void answered(SliceQuestions.Match match) {
     asked = match == SliceQuestions.Match.SAME ? clock.getAsLong() : asked;
     suspected |= match == SliceQuestions.Match.DIFFERENT;
@@ -76,7 +82,10 @@ final class ScanSchedule {
     scansForVote++;
   }
 
-  /** A scan without a result is repeated, but after a pause that grows with what it has cost. */
+  /**
+   * Records the end of a scan. A scan without a result is repeated, after a delay that grows with
+   * how long it took.
+   */
   synchronized void end(boolean compared) {
     long now = clock.getAsLong();
     ended = now;

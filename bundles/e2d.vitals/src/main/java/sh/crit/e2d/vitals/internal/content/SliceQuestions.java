@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.gossip.Questions;
 /**
  * Asks other nodes whether their files have the same slice, and answers such questions.
  *
- * <p>The asker sends its digest and gets one word. Nobody can ask for a digest, because that of a
- * single record would let them guess its value at leisure.
+ * <p>The asking node sends its digest and gets a one-word answer. Nobody can request a digest,
+ * because the digest of a single record would let them guess its value offline.
  */
 final class SliceQuestions implements AutoCloseable {
   /** The size of a slice, which takes some dozen milliseconds to read. */
@@ -39,17 +39,19 @@ final class SliceQuestions implements AutoCloseable {
   private final Consumer<Match> answered;
   private final List<Gossip.Subscription> topics;
 
-  /** A disk that is stalled must not take all threads that answer questions. */
+  /**
+   * Limits concurrent reads, so that a stalled disk cannot block all threads that answer questions.
+   */
   private final Semaphore readers = new Semaphore(2);
 
   /** How a slice of another node compares. */
   enum Match {
     SAME,
     DIFFERENT,
-    /** Its file is not valid there. */
+    /** The other node's file is not valid in this range. */
     DAMAGED,
     BUSY,
-    /** Its file does not have all these revisions yet. */
+    /** The other node's file does not have all these revisions yet. */
     BEHIND,
     /** The two files are at different stages of a compaction. */
     COMPACTING,
@@ -84,7 +86,7 @@ final class SliceQuestions implements AutoCloseable {
     };
   }
 
-  /** Returns the first keys that a peer has in the place of a slice; none over plain gossip. */
+  /** Returns the first keys that a peer has in the range of a slice; none over plain gossip. */
   List<KeyAt> keys(NodeInfo peer, Position from, Slice own) {
     Questions.Reply reply =
         questions.ask(peer, KEYS, Question.of(from, own).text(), TIMEOUT).join();
@@ -133,9 +135,9 @@ final class SliceQuestions implements AutoCloseable {
   }
 
   /**
-   * A slice of the asker.
+   * A slice of the asking node.
    *
-   * @param compacted -1 while a compaction is at work
+   * @param compacted -1 while a compaction is running
    */
   private record Question(Position from, Position to, long compacted, String digest) {
     static Question of(Position from, Slice own) {

@@ -19,15 +19,15 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
- * The etcds of the voters, which alone decide whether keys differ. A read of a key at a revision
- * has one right answer, and a member that lags or has compacted that revision refuses it. So
- * neither those nor a forged message can make a sound member look different.
+ * The etcd servers of the voters, which alone decide whether keys differ. A read of a key at a
+ * revision has one right answer, and a member that lags or has compacted that revision refuses the
+ * read. So neither lag, compaction nor a forged message can make a sound member look different.
  *
- * <p>Without a caKey, nodes do not tell each other the names of keys. A member that lacks a whole
- * key then finds that out itself only if its database has at most 32 MiB.
+ * <p>Without a caKey, nodes do not send each other key names. A member that lacks a whole key then
+ * detects that itself only if its database has at most 32 MiB.
  *
  * @param own the status of this node's member
- * @param ownUrl where this node reaches it
+ * @param ownUrl the URL at which this node reaches its member
  */
 record Witnesses(
     EtcdCluster cluster,
@@ -41,7 +41,7 @@ record Witnesses(
   /** The largest database that a member is asked to search for keys. */
   private static final long MAX_SEARCHED_BYTES = 32 << 20;
 
-  /** Asks the own member for the voters. A learner refuses that. */
+  /** Asks the local member for the voters. This fails if it is a learner. */
   static Witnesses of(EtcdCluster cluster, EtcdRecords records, String ownUrl) throws E2dException {
     EtcdCluster.MemberStatus own = cluster.status(ownUrl, DEADLINE);
     List<Member> voters =
@@ -61,7 +61,7 @@ record Witnesses(
     return voters.stream().filter(voter -> voter.id() == own.memberId()).findAny().orElseThrow();
   }
 
-  /** Groups those of the members that answer by what they serve for the keys. */
+  /** Groups the members that answer by the values that they serve for the keys. */
   Finding ask(List<Member> members, Collection<KeyAt> suspects) throws E2dException {
     // What a compaction has left of earlier revisions is served at the compacted one.
     long oldest = Math.max(1, records.slice(Position.FIRST, Position.FIRST, 1, 1).compacted());
@@ -96,7 +96,7 @@ record Witnesses(
     return new Finding(own.clusterId(), own.memberId(), revision, quorum(), versions, keys);
   }
 
-  /** Whether another node's report sets a majority of these voters against the own member. */
+  /** Whether another node's report shows a majority of these voters against the local member. */
   boolean isOutvotedIn(Measurements.Comparison report) {
     List<List<Member>> versions =
         report.versions().stream()
@@ -121,7 +121,10 @@ record Witnesses(
         : records.changed(url(member), from.revision(), to.revision(), DEADLINE);
   }
 
-  /** Whether a member runs the same etcd as the own one, so that their files have one format. */
+  /**
+   * Whether a member runs the same etcd version as the local one, so that their files have the same
+   * format.
+   */
   boolean runsSameVersion(Member member) {
     try {
       EtcdCluster.MemberStatus other = cluster.status(url(member), DEADLINE);

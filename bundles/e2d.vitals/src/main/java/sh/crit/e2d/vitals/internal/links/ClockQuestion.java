@@ -18,7 +18,9 @@ final class ClockQuestion {
         TOPIC, Questions.Asker.ANYBODY, text -> Long.toString(System.currentTimeMillis()));
   }
 
-  /** Blocks for a few seconds at most. Empty without an answer. */
+  /**
+   * Returns the node's clock offset; empty if it does not answer. Blocks for a few seconds at most.
+   */
   static Optional<ClockOffset> ask(Questions questions, OtherNode node) {
     if (!node.present()) {
       return Optional.empty();

@@ -43,7 +43,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
   private final DiskCheck disk;
   private final Gossip.Subscription answering;
 
-  /** What the checks need of the configuration. */
+  /** The part of the configuration that the checks need. */
   public record Settings(NodeFiles files, Timers timers, long quotaBytes) {}
 
   /** Starts to answer other nodes. The process ID is 0 while no etcd runs. */
@@ -166,8 +166,8 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
   }
 
   /**
-   * Lists of peers often keep a machine that was replaced, which does not harm a cluster that
-   * serves.
+   * Reports an address from discovery at which no node is reachable. While the cluster serves, that
+   * is only a warning, because peer lists often keep a machine that was replaced.
    */
   private List<Finding> unseen(LinkChecks checks, List<Finding> network) {
     if (!checks.ports().containsKey(Port.GOSSIP)) {

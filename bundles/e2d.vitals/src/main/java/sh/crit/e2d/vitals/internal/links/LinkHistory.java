@@ -18,11 +18,14 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** What the last probes of one node have shown, in figures that rarely change. Thread-safe. */
+/** The results of the last probes of one node, as values that rarely change. Thread-safe. */
 final class LinkHistory {
   private static final int FAILURES = 3;
 
-  /** Three turns of three ports. A busy CPU only ever lengthens a round trip. */
+  /**
+   * How many round trips are kept: three rounds of three ports. The shortest counts, because a busy
+   * CPU only ever lengthens a round trip.
+   */
   private static final int ROUND_TRIPS = 9;
 
   private static final long ROUND_TRIP_STEP = 5;
@@ -45,7 +48,7 @@ final class LinkHistory {
     node = now;
   }
 
-  /** Tries a port, unless its last probe still waits, as it may for a name server. */
+  /** Probes a port, unless its previous probe is still waiting, for example for a name server. */
   void probe(Port port, HostPort address) {
     if (underWay.add(port)) {
       try {
@@ -89,7 +92,7 @@ final class LinkHistory {
     }
   }
 
-  /** The figure stays while the comparison does not contradict it. */
+  /** Updates the clock offset, but only if the new measurement contradicts it. */
   synchronized void compare(ClockOffset offset) {
     if (clockAhead < offset.least() - 2 * CLOCK_STEP
         || clockAhead > offset.most() + 2 * CLOCK_STEP) {
@@ -97,7 +100,7 @@ final class LinkHistory {
     }
   }
 
-  /** Empty for a node that was never heard. */
+  /** Returns the state of the link; empty for a node that was never reachable. */
   synchronized Optional<Measurements.Link> link() {
     return node.info()
         .map(info ->

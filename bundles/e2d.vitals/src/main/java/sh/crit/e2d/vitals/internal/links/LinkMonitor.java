@@ -27,10 +27,13 @@ public final class LinkMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** For systems on which etcd notices the probes, and may log each of them. */
+  /** The probe interval on systems where etcd notices the probes, and may log each of them. */
   private static final Duration LONG_INTERVAL = Duration.ofMinutes(5);
 
-  /** A question costs more than all probes of a turn, and clocks drift slowly. */
+  /**
+   * Clocks are compared less often than ports are probed, because a question costs more than all
+   * probes of a round, and clocks drift slowly.
+   */
   private static final int TURNS_PER_CLOCK = 3;
 
   private final Gossip gossip;
@@ -48,7 +51,7 @@ public final class LinkMonitor implements AutoCloseable {
     this.answering = ClockQuestion.answer(questions);
   }
 
-  /** Starts to probe, and to tell other nodes the time. */
+  /** Starts probing, and answering other nodes' requests for the time. */
   public static LinkMonitor start(Gossip gossip, Questions questions) {
     LinkMonitor watch = new LinkMonitor(gossip, questions);
     watch.loop.start(
@@ -59,7 +62,10 @@ public final class LinkMonitor implements AutoCloseable {
     return watch;
   }
 
-  /** Begins the probes without waiting for them, so that no node delays those of another. */
+  /**
+   * Starts the probes without waiting for them, so that a slow node does not delay the probes of
+   * another.
+   */
   synchronized void turn(Executor executor) {
     if (threads.isShutdown()) {
       return;
@@ -80,7 +86,10 @@ public final class LinkMonitor implements AutoCloseable {
     turns++;
   }
 
-  /** The ways to the nodes that were heard, in the order of their peer URLs. Returns at once. */
+  /**
+   * Returns the links to the nodes that have been reachable, in the order of their peer URLs. Does
+   * not block.
+   */
   public List<Measurements.Link> links() {
     forgetOutdated();
     List<Measurements.Link> links = new ArrayList<>();

@@ -22,24 +22,25 @@ import sh.crit.e2d.transport.MemberUrl;
 /**
  * A node whose ports are probed.
  *
- * <p>An unreachable member is probed for an hour. Addresses of nodes that were never heard are
- * probed only while this node waits, and come from discovery and from the member list in its data.
+ * <p>An unreachable member is probed for an hour. Nodes that were never reachable are probed only
+ * while this node waits. Their addresses come from discovery and from the member list in this
+ * node's data.
  *
  * @param name empty if only its address is known
- * @param ports those at which it should listen now
- * @param info what it said last; empty if it was never heard
- * @param present whether it was heard in the last seconds
+ * @param ports the ports on which it should be listening
+ * @param info what it last reported; empty if it was never reachable
+ * @param present whether it was reachable in the last seconds
  */
 record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info, boolean present) {
   private static final Duration PRESENT = Duration.ofSeconds(5);
 
-  /** A node that has been silent for this long is gone, unless it is a member. */
+  /** A node that has been unreachable for this long counts as gone, unless it is a member. */
   private static final Duration GONE = Duration.ofMinutes(1);
 
   /** Discovery with a filter that is too wide must not make a node probe a whole network. */
   private static final int MAX_UNSEEN = 16;
 
-  /** The nodes that gossip has heard, except those that are gone or were replaced. */
+  /** Returns the nodes that gossip has seen, except those that are gone or were replaced. */
   static List<OtherNode> reachable(Gossip gossip) {
     long now = System.nanoTime();
     List<Member> members = members(gossip);
@@ -57,7 +58,10 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
     return List.copyOf(byUrl.values());
   }
 
-  /** Those, and the further nodes that this node's data lists or that discovery has found. */
+  /**
+   * Returns the reachable nodes, and the other nodes that this node's data lists or that discovery
+   * has found.
+   */
   static List<OtherNode> all(Gossip gossip) {
     List<OtherNode> reachable = reachable(gossip);
     List<NodeInfo> known =
@@ -112,7 +116,9 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
         : MemberUrl.parse(urls.get(0)).map(url -> new HostPort(url.host(), url.port()));
   }
 
-  /** Whether the process of its etcd may run without listening, because it starts or stops. */
+  /**
+   * Whether the node's etcd may be running without listening, because it is starting or stopping.
+   */
   boolean mayRefuse() {
     Measurements.Progress progress =
         info.map(OtherNode::progress).orElse(Measurements.Progress.NONE);
@@ -121,7 +127,8 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
   }
 
   /**
-   * Whether a later sighting shows that it has returned or restarted, which outdates its failures.
+   * Whether a later sighting shows that the node has returned or restarted, which makes its probe
+   * failures obsolete.
    */
   boolean isOutdatedBy(PeerSighting sighting) {
     NodeInfo now = sighting.info();

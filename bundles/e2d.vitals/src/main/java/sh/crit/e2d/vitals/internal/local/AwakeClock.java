@@ -5,8 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that leaves out the times in which this process did not run. It takes every long gap
- * between two readings for such a time, so a loop that never blocks has to read it. Any thread.
+ * A clock that excludes the times in which this process did not run. It treats every long gap
+ * between two readings as such a time, so a loop that never blocks must read it regularly.
+ * Thread-safe.
  */
 final class AwakeClock {
   private static final long MAX_GAP_NANOS = Duration.ofSeconds(4).toNanos();

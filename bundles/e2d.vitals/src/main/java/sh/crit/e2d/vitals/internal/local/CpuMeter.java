@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.machine.CpuUse;
 import sh.crit.e2d.internal.cluster.Measurements.Cpu;
 
-/** How long one process in one set of cgroups waits for a CPU. One thread. */
+/** Measures how long one process in one set of cgroups waits for a CPU. One thread. */
 final class CpuMeter {
   private static final long WINDOW_MILLIS = 4_000;
 
-  /** Less waiting than this is not worth naming its cause. */
+  /** Below this share of waiting, its cause is not worth reporting. */
   private static final long NOTABLE_PERCENT = 25;
 
   private record Sample(long millis, CpuUse use) {}

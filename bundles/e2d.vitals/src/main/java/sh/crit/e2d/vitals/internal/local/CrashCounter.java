@@ -8,17 +8,20 @@ import sh.crit.e2d.internal.cluster.Measurements.Crashes;
 import sh.crit.e2d.internal.cluster.Measurements.Progress;
 
 /**
- * Counts and explains the exits of etcd that nobody asked for. One thread at a time.
+ * Counts and explains the unrequested exits of etcd. One thread at a time.
  *
- * <p>The count begins again when e2d restarts.
+ * <p>The count is reset when e2d restarts.
  */
 final class CrashCounter {
   private static final long WELL_MILLIS = 60_000;
 
-  /** An etcd that has not been started for so long is in no loop. */
+  /** An etcd that has not been restarted for this long is not in a crash loop. */
   private static final long GIVEN_UP_MILLIS = 600_000;
 
-  /** The kernel counts a kill before the process has ended and its log was read. */
+  /**
+   * How long after an OOM kill an exit is attributed to it. The kernel counts the kill before the
+   * process has exited and its log was read.
+   */
   private static final long KILL_TO_EXIT_MILLIS = 15_000;
 
   private static final int MAX_LINE_LENGTH = 200;
@@ -29,12 +32,12 @@ final class CrashCounter {
   private long unwellAt;
   private long memoryBlamedUntil;
 
-  /** Notes that the kernel has killed a process of etcd's cgroup for lack of memory. */
+  /** Records that the kernel has killed a process of etcd's cgroup for lack of memory. */
   void killedForMemory(long now) {
     memoryBlamedUntil = now + KILL_TO_EXIT_MILLIS;
   }
 
-  /** Takes the state of etcd, regularly and at each change. */
+  /** Updates the count from the state of etcd. Called regularly, and at each change. */
   Crashes next(long now, EtcdProcessState state, Progress progress) {
     if (!last.equals(Optional.of(state))) {
       if (!state.running() || last.map(EtcdProcessState::running).orElse(true)) {

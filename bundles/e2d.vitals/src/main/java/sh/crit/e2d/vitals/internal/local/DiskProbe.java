@@ -14,14 +14,17 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Writes to the disk of the data directory. {@link #measure} blocks with the disk, and so has a
- * thread of its own. The figures can be read from any thread meanwhile.
+ * Probes the disk of the data directory by writing to it. {@link #measure} blocks when the disk
+ * does, so it has its own thread. Any thread can read the results meanwhile.
  */
 final class DiskProbe {
-  /** etcd ignores files with this ending in the directory of its log. */
+  /** The probe file. etcd ignores files with this extension in its WAL directory. */
   private static final String FILE = "sync-probe.tmp";
 
-  /** Other failures, such as a lack of file descriptors, say nothing about the disk. */
+  /**
+   * Matches the errors that the disk causes. Others, such as a lack of file descriptors, say
+   * nothing about the disk.
+   */
   private static final Pattern OF_DISK =
       Pattern.compile(
           "No space|[Qq]uota|Read-only|Input/output|I/O error|needs cleaning|Stale|not connected");
@@ -48,7 +51,7 @@ final class DiskProbe {
   /**
    * Writes once.
    *
-   * @param serving whether etcd serves; at other times its directories may be on the move
+   * @param serving whether etcd is serving; at other times its directories may be being moved
    */
   void measure(boolean serving) {
     String reason = "";
@@ -76,7 +79,7 @@ final class DiskProbe {
     if (directory.toFile().getUsableSpace() > 0) {
       return SyncTime.measure(directory.resolve(FILE));
     }
-    // A full disk still lets a block be overwritten, so only a new file tells.
+    // A full disk still lets a block be overwritten, so only a new file shows that it is full.
     Path fresh = directory.resolve("new-" + FILE);
     try {
       return SyncTime.measure(fresh);
@@ -95,7 +98,7 @@ final class DiskProbe {
     return syncs.areSuspect();
   }
 
-  /** The figures, with the time of a stall in whole seconds. */
+  /** Returns the measurements, with the duration of a stall rounded down to whole seconds. */
   Disk disk() {
     long now = clock.getAsLong();
     return new Disk(syncs.median(), Math.max(0, now - writingSince) / 1000 * 1000, failure);

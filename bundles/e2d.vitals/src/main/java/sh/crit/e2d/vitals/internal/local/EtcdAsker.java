@@ -9,9 +9,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
-/**
- * The questions to this node's etcd. On a standby, the client sends them past the read-only proxy.
- */
+/** Queries this node's etcd. On a standby, the client bypasses the read-only proxy. */
 public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String clientUrl)
     implements ProgressMeter.Asker {
   private static final Duration USUAL = Duration.ofSeconds(2);
@@ -35,7 +33,7 @@ public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String c
     return statistics.lastingReaction(clientUrl, USUAL);
   }
 
-  /** Whether etcd has reported that its members differ when it was last asked. Asks nobody. */
+  /** Whether etcd's last status reported that its members differ. Sends no request. */
   public boolean reportsCorruption() {
     return statistics.lastStatus(clientUrl).filter(MemberStatus::reportsCorruption).isPresent();
   }

@@ -13,23 +13,27 @@ import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
- * For how long a silent etcd has done no work on its database. In doubt it works, because an idle
- * one is killed.
+ * Measures how long an unresponsive etcd has done no work on its database. In case of doubt it
+ * counts as working, because an idle etcd is killed.
  *
- * <p>An etcd in a deadlock still takes requests, votes and syncs its log, so none of that is work.
- * Work changes the files of the database, reads from the disk, keeps one thread busy for long, or
- * needs more of a CPU than the traffic explains. One thread; may block with the disk.
+ * <p>A deadlocked etcd still accepts requests, votes and syncs its log, so none of that counts as
+ * work. Work changes the database files, reads from the disk, keeps one thread busy for long, or
+ * needs more CPU than the traffic explains. One thread; may block on the disk.
  *
- * <p>An etcd that computes with more than half a core counts as working.
+ * <p>An etcd that uses more than half a core counts as working.
  */
 final class IdleDetector {
   private static final long BUSY_PERCENT = 50;
 
-  /** More CPU time than a member needs for each read or write of a socket or of its log. */
+  /**
+   * An upper bound for the CPU time that a member needs for each read or write of a socket or of
+   * its log.
+   */
   private static final long NANOS_PER_CALL = 150_000;
 
   /**
-   * Clients on starved cores, or a page of its program, make an etcd look busy for some seconds.
+   * How long etcd must be busy to count as working. Clients on starved cores, or reading a page of
+   * its binary, make it look busy for some seconds.
    */
   private static final long LONG_WORK_MILLIS = 10_000;
 
@@ -75,10 +79,10 @@ final class IdleDetector {
   }
 
   /**
-   * Measures the work since the last call, and returns for how long there was none.
+   * Measures the work since the last call, and returns how long there has been none.
    *
-   * @param asked whether a request has reached etcd. If not, it had something to do only while its
-   *     log grew
+   * @param asked whether a request has reached etcd. If not, idle time counts only while its log
+   *     grows, because otherwise it had nothing to do
    */
   long idleMillis(long now, boolean asked) {
     long logBefore = logStamp;
@@ -104,7 +108,10 @@ final class IdleDetector {
     return hidden ? Measurements.UNKNOWN : idleMillis;
   }
 
-  /** The time in which it ran or waited for a CPU, without the share of the traffic. */
+  /**
+   * Returns the time in which etcd ran or waited for a CPU, minus the share that the traffic
+   * explains.
+   */
   private long computedMillis(long ranNanos) {
     CpuUse before = use;
     use = new CpuUse(pid, groups);

@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.cluster.Measurements.Ram;
 
 /**
- * What the kernel counts about etcd, from one process to the next and in between. Any thread;
- * nothing here waits for a disk or for etcd.
+ * The kernel's statistics about etcd, kept across etcd restarts and while no etcd runs.
+ * Thread-safe; nothing here waits for a disk or for etcd.
  */
 final class KernelMeters {
   private final RamMeter ramMeter = new RamMeter();
@@ -25,7 +25,7 @@ final class KernelMeters {
   private volatile Ram ram = Ram.NONE;
   private volatile Crashes crashes = Crashes.NONE;
 
-  /** Begins with the groups in which a new etcd would start. */
+  /** Starts with the cgroups in which a new etcd would run. */
   KernelMeters(ControlGroups groups) {
     this.groups = groups;
     this.kills = groups.killsForMemory();

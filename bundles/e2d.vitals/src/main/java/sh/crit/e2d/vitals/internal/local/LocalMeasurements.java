@@ -23,8 +23,8 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Measures this machine and its etcd. Whatever can block has a loop of its own, so that the other
- * figures stay current. They can be read at once from any thread.
+ * Measures this machine and its etcd. Each measurement that can block has its own loop, so that the
+ * others stay current. Any thread can read the results without blocking.
  */
 public final class LocalMeasurements implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMeasurements.class);
@@ -33,10 +33,10 @@ public final class LocalMeasurements implements AutoCloseable {
   private static final Duration SELDOM = Duration.ofSeconds(5);
   private static final Duration SIGHTING_LIFETIME = Duration.ofSeconds(30);
 
-  /** An etcd that waits so much for a CPU measures that wait in its syncs too. */
+  /** An etcd that waits this much for a CPU includes that wait in its sync times. */
   private static final long STARVED_PERCENT = 50;
 
-  // A disk that is stalled is a finding, and no failure of the loop that waits for it.
+  // A stalled disk is a finding, not a failure of the loop that waits for it.
   private final Loop diskLoop = new Loop("disk monitoring", Loop.UNLIMITED, LOG::error);
   private final Loop walLoop = new Loop("etcd sync monitoring", Loop.BRIEF, LOG::error);
   private final Loop kernelLoop = new Loop("CPU and memory monitoring", Loop.BRIEF, LOG::error);
@@ -119,7 +119,7 @@ public final class LocalMeasurements implements AutoCloseable {
     }
   }
 
-  /** Sets who is told of each measurement that finds etcd silent after it has served. */
+  /** Sets the listener for each measurement that finds etcd unresponsive after it has served. */
   public void onSilence(Runnable listener) {
     onSilence = listener;
   }
@@ -133,7 +133,10 @@ public final class LocalMeasurements implements AutoCloseable {
         .toList();
   }
 
-  /** The figures of one process must never be taken for those of the next. */
+  /**
+   * Returns the meter only if it belongs to the running process, so that the values of one process
+   * are never taken for those of the next.
+   */
   private Optional<ProgressMeter> current() {
     return meter.filter(of -> of.handle().pid() == process.state().pid());
   }

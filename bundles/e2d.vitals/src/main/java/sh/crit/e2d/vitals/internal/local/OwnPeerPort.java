@@ -13,8 +13,8 @@ final class OwnPeerPort {
   private OwnPeerPort() {}
 
   /**
-   * Whether the port takes a request and does not react. The address is that of the process,
-   * because the configuration may have changed.
+   * Whether the port accepts a request and does not respond. The address comes from the process's
+   * command line, because the configuration may have changed.
    */
   static boolean isUnresponsive(List<String> commandLine) {
     return commandLine.stream()

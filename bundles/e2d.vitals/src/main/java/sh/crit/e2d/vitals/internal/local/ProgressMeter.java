@@ -12,29 +12,36 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
 /**
- * Whether one etcd process answers, applies its log and keeps up. One thread measures, and any may
- * read.
+ * Measures whether one etcd process answers, applies its log and keeps up. One thread measures, and
+ * any thread may read.
  */
 final class ProgressMeter {
-  /** If the measuring itself is stalled, etcd may have recovered since. */
+  /**
+   * How long a measurement stays valid. If the measuring itself is stalled, etcd may have recovered
+   * since.
+   */
   private static final long LIFETIME_MILLIS = 15_000;
 
-  /** etcd accepts no more clients when fewer files than these are left for its own use. */
+  /**
+   * etcd accepts no more clients when fewer than this many file descriptors are left for its own
+   * use.
+   */
   private static final long RESERVED_FILES = 150;
 
   /**
-   * If etcd had reached its limit of files before this node connected, its silence says nothing. A
-   * log that has grown for so long beside an unchanged database does, which no election adds up to.
+   * If etcd had reached its file limit before this node connected, its unresponsiveness proves
+   * nothing. It counts as hung only if its log has grown for this long while the database was
+   * unchanged, which no election explains.
    */
   private static final long UNAPPLIED_MILLIS = 10_000;
 
-  /** The questions to the process. Each blocks for a few seconds at most. */
+  /** The queries to the etcd process. Each blocks for a few seconds at most. */
   interface Asker {
     Optional<MemberStatus> status();
 
     Reaction reaction();
 
-    /** The same over a connection that is kept, for the time when etcd accepts no new one. */
+    /** Checks the reaction over a persistent connection, for when etcd accepts no new one. */
     Reaction lastingReaction();
   }
 
@@ -64,7 +71,8 @@ final class ProgressMeter {
   /** Asks etcd, and compares its answer with the data of the other nodes. */
   void measure(List<DataDescriptor> others) {
     Optional<IdleDetector> watch = silence;
-    // A turn that fails ends the silence, because nobody has listened then.
+    // An iteration that fails resets the unresponsive time, because etcd was not observed during
+    // it.
     silence = Optional.empty();
     fileLimit = ProcessInfo.of(handle).reachedFileLimit(RESERVED_FILES).orElse(0);
     if (watch.isEmpty()) {
@@ -151,8 +159,8 @@ final class ProgressMeter {
   }
 
   /**
-   * Whether the next measurement should follow soon. All clients suffer when a leader hangs, so one
-   * that has a successor is always watched closely. For the thread that measures.
+   * Whether the next measurement should follow soon. All clients suffer when a leader hangs, so a
+   * leader with a possible successor is always watched closely. Only for the measuring thread.
    */
   boolean isUrgent(boolean hasPeers) {
     boolean leads = status.filter(s -> s.leaderId() == s.memberId()).isPresent();
@@ -163,7 +171,7 @@ final class ProgressMeter {
     return clock.getAsLong() - measuredAt > LIFETIME_MILLIS ? unknown() : progress;
   }
 
-  /** The end of etcd's log at its last answer. */
+  /** Returns the last index of etcd's log, as of its last answer. */
   long index() {
     return index;
   }

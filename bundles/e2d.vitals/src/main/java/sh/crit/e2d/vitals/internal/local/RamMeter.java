@@ -5,7 +5,7 @@ import sh.crit.e2d.common.machine.ControlGroups.MemoryLimit;
 import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Ram;
 
-/** Rounds the figures of memory, and the finer the less is left. One thread. */
+/** Rounds the memory measurements, more finely the less memory is left. One thread. */
 final class RamMeter {
   private static final long TIGHT_PERCENT = 80;
 

@@ -6,7 +6,7 @@ import java.util.Deque;
 import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
-/** The last five times that a sync took. Any thread. */
+/** The durations of the last five syncs. Thread-safe. */
 final class RecentSyncs {
   private static final int KEPT = 5;
   private static final int MIN = 3;
@@ -29,7 +29,10 @@ final class RecentSyncs {
     millis.clear();
   }
 
-  /** The time that at least three of them took, which is the median once there are five. */
+  /**
+   * Returns the duration that at least three syncs reached, which is the median once there are
+   * five.
+   */
   synchronized long median() {
     long[] sorted = millis.stream().mapToLong(Long::longValue).sorted().toArray();
     return sorted.length < MIN ? Measurements.UNKNOWN : sorted[sorted.length - MIN];

@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * For how long a member has lacked a revision that others had. A member that trails under load
- * reaches each of them a moment later, so its time does not add up. One thread.
+ * Measures how long a member has lacked a revision that others had. A member that trails under load
+ * reaches each revision a moment later, so its lag does not accumulate. One thread.
  */
 final class RevisionLag {
   private static final long MOMENT_MILLIS = 3_000;
@@ -19,7 +19,7 @@ final class RevisionLag {
   /** A revision that the member lacks, and when others were first seen to have it. */
   private record Mark(long revision, long millis) {}
 
-  /** The figures for {@link Progress}. */
+  /** The values for {@link Progress}. */
   record Behind(long millis, long revisions) {
     static final Behind NOT = new Behind(0, 0);
     static final Behind UNKNOWN = new Behind(Measurements.UNKNOWN, Measurements.UNKNOWN);
@@ -27,7 +27,10 @@ final class RevisionLag {
 
   private final Deque<Mark> marks = new ArrayDeque<>();
 
-  /** Compares the member's status with what the others said before it was asked. */
+  /**
+   * Compares the member's status with what the other members reported before that status was
+   * requested.
+   */
   Behind next(long now, MemberStatus own, List<DataDescriptor> others) {
     long goal = goal(own, others);
     marks.removeIf(mark -> mark.revision() <= own.revision() || mark.revision() > goal);
@@ -42,9 +45,10 @@ final class RevisionLag {
   }
 
   /**
-   * The revision to reach. One member with damaged data must not make all others seem behind, so a
-   * revision counts only if it comes with a longer log, or if most of the others have it. Members
-   * in an earlier term do not count: they may be on the side that a recovery has given up.
+   * Returns the revision that the member should reach. One member with damaged data must not make
+   * all others seem behind, so a revision counts only if it comes with a longer log, or if most of
+   * the others have it. Members in an earlier term do not count: they may be on the side that a
+   * recovery has given up.
    */
   private static long goal(MemberStatus own, List<DataDescriptor> others) {
     List<DataDescriptor> peers =

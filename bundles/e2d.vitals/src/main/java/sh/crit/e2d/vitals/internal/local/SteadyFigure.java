@@ -2,7 +2,7 @@ package sh.crit.e2d.vitals.internal.local;
 
 import sh.crit.e2d.internal.cluster.Measurements;
 
-/** A figure that follows a large change at once, and a small one only if it lasts. One thread. */
+/** A value that follows a large change at once, and a small one only if it lasts. One thread. */
 final class SteadyFigure {
   private static final int LASTING_READINGS = 30;
 
@@ -10,7 +10,7 @@ final class SteadyFigure {
   private int side;
   private int readings;
 
-  /** Takes a reading, and returns the figure to show. */
+  /** Takes a reading, and returns the value to show. */
   long follow(long reading, long tolerance) {
     int now = Long.signum(reading - shown);
     readings = now != 0 && now == side ? readings + 1 : 1;

@@ -9,11 +9,11 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * The syncs of etcd's own log, which may be slow although those of this process are not. Each
- * reading of etcd's histogram gives the mean time since the one before.
+ * Measures the syncs of etcd's WAL, which may be slow although those of this process are not. Each
+ * reading of etcd's histogram gives the mean time since the previous reading.
  *
- * <p>etcd's page of metrics is long. So it is read only when etcd writes: now and then, when etcd
- * is seen to wait for its disk, and while its syncs are slow. One thread measures, and any may
+ * <p>etcd's metrics page is long, so it is read only when etcd writes: occasionally, when etcd is
+ * seen waiting for its disk, and while its syncs are slow. One thread measures, and any thread may
  * read.
  */
 final class WalSyncs {
@@ -40,7 +40,7 @@ final class WalSyncs {
   /**
    * Reads the metrics if there is a reason.
    *
-   * @param index the end of etcd's log, as last heard
+   * @param index the last known index of etcd's log
    */
   void measure(long index, BooleanSupplier waitsForDisk, Supplier<List<String>> metrics) {
     long now = clock.getAsLong();

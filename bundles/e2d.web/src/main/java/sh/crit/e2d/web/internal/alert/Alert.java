@@ -3,19 +3,18 @@ package sh.crit.e2d.web.internal.alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * What is sent to the receivers. Nodes tell each other the last one, so any field may be missing.
+ * An alert for the receivers. Nodes send each other the last one, so any field may be missing.
  *
  * @param topic {@link #CLUSTER}, {@link #BACKUP}, {@link #CERTIFICATE}, {@link #HEALING} or {@link
  *     #DELETION}
- * @param level {@code fine}, which resolves the alert before it, {@code degraded} or {@code
- *     waiting}
- * @param cause the kind of trouble and whom it concerns, without anything that changes while it
- *     lasts
+ * @param level {@code fine}, which resolves the previous alert, {@code degraded} or {@code waiting}
+ * @param cause the kind of problem and the nodes it concerns, without anything that changes while
+ *     it lasts
  * @param summary one sentence
- * @param help what helps; may be empty
- * @param command the command for that; may be empty
- * @param since when it began, ISO-8601 in UTC
- * @param cluster its ID; empty if there is none
+ * @param help the remedy; may be empty
+ * @param command the command for the remedy; may be empty
+ * @param since when the problem began, ISO-8601 in UTC
+ * @param cluster the cluster ID; empty if there is none
  * @param node the sender
  */
 public record Alert(
@@ -28,7 +27,7 @@ public record Alert(
     String since,
     String cluster,
     String node) {
-  /** The sentence on top of the status page. */
+  /** The topic for the headline of the status page. */
   public static final String CLUSTER = "cluster";
 
   /** The age of the newest verified backup. */
@@ -60,7 +59,7 @@ public record Alert(
     node = TimelineEvent.cut(node);
   }
 
-  /** The same without its sentences and its command, which may name keys. */
+  /** Returns a copy without the sentences and the command, which may contain key names. */
   Alert withoutWords() {
     return new Alert(topic, level, cause, "", "", "", since, cluster, node);
   }
@@ -69,7 +68,7 @@ public record Alert(
     return !level.equals(FINE);
   }
 
-  /** In the words of Prometheus. */
+  /** Returns the status in Prometheus' terms. */
   String status() {
     return isFiring() ? "firing" : "resolved";
   }

@@ -22,7 +22,7 @@ final class AlertBodies {
   /** How long Alertmanager keeps an alert that is not repeated, as when all nodes have failed. */
   private static final Duration VALID = Duration.ofHours(1);
 
-  /** Longer than Alertmanager waits for more alerts of a group. */
+  /** How long a test alert is valid: longer than Alertmanager waits for more alerts of a group. */
   private static final Duration VALID_TEST = Duration.ofMinutes(5);
 
   /** Go's zero time, by which Alertmanager's webhook says that there is no end yet. */
@@ -50,7 +50,10 @@ final class AlertBodies {
     return Gsons.UNESCAPED.toJson(fields(alert));
   }
 
-  /** Slack reads {@code <…>} as a link or a mention, even without markup. */
+  /**
+   * Formats an alert for Slack. The text is escaped, because Slack reads {@code <…>} as a link or a
+   * mention, even without markup.
+   */
   static String slack(Alert alert) {
     String origin =
         "etcd cluster "
@@ -69,7 +72,7 @@ final class AlertBodies {
     return Gsons.UNESCAPED.toJson(Map.of("text", text, "mrkdwn", false));
   }
 
-  /** What Alertmanager takes at {@code /api/v2/alerts}. */
+  /** Returns the body that Alertmanager accepts at {@code /api/v2/alerts}. */
   static String toAlertmanager(Alert alert, Optional<Alert> ended, Instant now) {
     List<Map<String, Object>> alerts = new ArrayList<>();
     ended.ifPresent(previous -> alerts.add(entry(previous, end(previous, now).toString())));
@@ -84,7 +87,7 @@ final class AlertBodies {
     return Gsons.UNESCAPED.toJson(alerts);
   }
 
-  /** What Alertmanager itself sends to a webhook, in version 4. */
+  /** Returns the body that Alertmanager itself would send to a webhook, in version 4. */
   static String asAlertmanager(Alert alert, Optional<Alert> ended, Instant now) {
     List<Map<String, Object>> alerts = new ArrayList<>();
     if (alert.isFiring()) {
@@ -108,7 +111,8 @@ final class AlertBodies {
   }
 
   /**
-   * Alertmanager refuses an end before the beginning, which another node's clock may have dated.
+   * Returns an end time that is not before the start, or Alertmanager would reject it. The start
+   * may come from another node's clock.
    */
   private static Instant end(Alert alert, Instant now) {
     try {
@@ -146,7 +150,10 @@ final class AlertBodies {
     return entry;
   }
 
-  /** They identify an alert, so the sender is none of them: another node may resolve it. */
+  /**
+   * Returns the labels that identify an alert. The sender is not among them, because another node
+   * may resolve the alert.
+   */
   private static Map<String, String> labels(Alert alert) {
     Map<String, String> labels = new TreeMap<>();
     labels.put("alertname", name(alert));

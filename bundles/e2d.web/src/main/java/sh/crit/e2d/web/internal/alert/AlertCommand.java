@@ -15,8 +15,8 @@ import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Runs a line of the shell for each alert. The alert is in its environment and never in that line,
- * so no name or reason can become a command.
+ * Runs a shell command for each alert. The alert is passed in the environment and never in the
+ * command line, so no name or reason can become a command.
  */
 public final class AlertCommand implements Receiver {
   private static final int MAX_BYTES = 1 << 20;
@@ -54,7 +54,10 @@ public final class AlertCommand implements Receiver {
     }
   }
 
-  /** A command that hangs is ended with its children, which a dead shell would leave behind. */
+  /**
+   * Waits for the command. If it hangs, it is killed with its children, which killing only the
+   * shell would leave behind.
+   */
   private String await(Process process) throws IOException, InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();
     ByteArrayOutputStream printed = new ByteArrayOutputStream();

@@ -23,27 +23,28 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Decides when an alert is sent. Every node follows the state; the one whose turn it is sends what
- * has differed from the last alert for long enough. An alert counts as sent when one receiver has
- * taken it, and the others get it again until a newer one replaces it. Any thread.
+ * Decides when an alert is sent. Every node follows the state, and the responsible node sends an
+ * alert when the state has differed from the last alert for long enough. An alert counts as sent
+ * when one receiver has accepted it, and is retried for the others until a newer one replaces it.
+ * Thread-safe.
  *
- * <p>The leader's node has the turn, or else the node whose name sorts first. Without tls.caKey,
+ * <p>The leader's node is responsible, or else the node whose name sorts first. Without tls.caKey,
  * anybody can pose as a node, so a node puts no text from other nodes into its alerts, and does not
- * believe that another has sent one. A new leader's node then repeats unresolved alerts, and after
- * 10 more minutes every node that sees the problem sends it too.
+ * believe that another node has sent an alert. A new leader's node then repeats unresolved alerts,
+ * and after 10 more minutes every node that sees the problem sends it too.
  */
 public final class Alerter {
   private static final Logger LOG = LoggerFactory.getLogger(Alerter.class);
   private static final long RETRY = Duration.ofSeconds(30).toNanos();
   private static final long REPEAT = Duration.ofMinutes(1).toNanos();
 
-  /** The time that a new sender takes to hear what the one before it has sent. */
+  /** The time that a new sender needs to learn what the previous sender has sent. */
   private static final long HANDOVER = Duration.ofSeconds(3).toNanos();
 
-  /** For how long a node leaves an alert to another that cannot prove who it is. */
+  /** How long a node leaves an alert to an unauthenticated node. */
   private static final long UNPROVEN = Duration.ofMinutes(10).toNanos();
 
-  /** For how long a deputy leaves an alert that is due to an unhealthy node. */
+  /** How long a deputy waits for an unhealthy responsible node to send an alert that is due. */
   private static final long DEPUTY = Duration.ofSeconds(30).toNanos();
 
   /** For how long further events with the same cause are not sent. */
@@ -71,11 +72,11 @@ public final class Alerter {
   /**
    * A state that is not sent yet.
    *
-   * @param step from which cause to which
+   * @param step the previous and the new cause
    */
   private record Change(List<String> step, long sinceNanos) {}
 
-  /** The last attempt to bring an alert of one topic to one receiver. */
+  /** The last attempt to deliver an alert of one topic to one receiver. */
   private static final class Delivery {
     SentAlert what;
     Optional<Alert> ended = Optional.empty();
@@ -111,8 +112,8 @@ public final class Alerter {
   }
 
   /**
-   * Sets whether this node steps in if the one whose turn it is sends nothing. An unhealthy node
-   * keeps its turn, because nodes that disagree on who is unhealthy could otherwise all wait for
+   * Sets whether this node steps in if the responsible node sends nothing. An unhealthy node stays
+   * responsible, because nodes that disagree on which is unhealthy could otherwise all wait for
    * each other.
    */
   public synchronized void deputize(boolean stepsIn) {
@@ -120,8 +121,8 @@ public final class Alerter {
   }
 
   /**
-   * Sends an event of this node at once, whoever's turn it is. {@link #sendDue} repeats it until
-   * each receiver has taken it.
+   * Sends an event of this node at once, whichever node is responsible. {@link #sendDue} retries it
+   * until each receiver has accepted it.
    */
   public synchronized void announce(Alert event) {
     long now = nanos.getAsLong();
@@ -153,13 +154,13 @@ public final class Alerter {
   }
 
   /**
-   * Takes the current state, and sends what is due.
+   * Takes the current state, and sends the alerts that are due.
    *
-   * @param current one for each topic whose state is known
-   * @param sender whether it is this node's turn
+   * @param current one alert for each topic whose state is known
+   * @param sender whether this node is responsible for sending
    * @param proven whether the other nodes have proven that they belong to the cluster. If not,
-   *     anybody may claim the turn, and nobody tells what was sent. Then this node also sends what
-   *     has lasted for long, and follows up its own alerts.
+   *     anybody may claim to be responsible, and no node reports what it has sent. Then this node
+   *     also sends alerts that are long overdue, and follows up its own alerts.
    */
   public synchronized void sendDue(List<Alert> current, boolean sender, boolean proven) {
     long now = nanos.getAsLong();
@@ -198,8 +199,8 @@ public final class Alerter {
   }
 
   /**
-   * The first trouble counts from its beginning even if its cause keeps changing; later each cause
-   * by itself.
+   * Whether a change has lasted long enough. The first problem counts from its beginning even if
+   * its cause keeps changing. After it was announced, each cause counts separately.
    */
   private boolean hasLasted(Alert alert, long now) {
     String announced =
@@ -233,13 +234,13 @@ public final class Alerter {
   }
 
   /**
-   * A node finishes what it has begun even if it is no longer its turn, because no other knows of
-   * it.
+   * Retries or repeats the last alert. A node finishes a delivery that it has begun even if it has
+   * stopped being responsible, because no other node knows of it.
    */
   private void sendAgain(
       Receiver receiver, Delivery delivery, SentAlert last, boolean inTurn, long now) {
     boolean same = last.equals(delivery.what);
-    // This node has sent it, but to this receiver an earlier one was still under way.
+    // This node has sent the alert, but an earlier one was still being delivered to this receiver.
     boolean missed = !same && last.equals(sentFromHere.get(last.alert().topic()));
     boolean failed = same && !delivery.taken && now - delivery.atNanos >= RETRY;
     boolean repeats =
@@ -282,7 +283,7 @@ public final class Alerter {
     try {
       problem = receiver.deliver(alert, ended);
     } catch (RuntimeException | Error e) {
-      // Its message might contain the receiver's secret.
+      // The exception's message might contain the receiver's secret.
       problem = JavaInstallation.explain(e).orElse("failed with " + e.getClass().getSimpleName());
     }
     note(receiver.key(), problem);
@@ -313,7 +314,7 @@ public final class Alerter {
     return receivers.stream().map(receiver -> deliver(receiver, test, Optional.empty())).toList();
   }
 
-  /** One line for each receiver that did not take its last alert. */
+  /** Returns one line for each receiver that did not accept its last alert. */
   public synchronized List<String> warnings() {
     return problems.entrySet().stream()
         .map(each ->

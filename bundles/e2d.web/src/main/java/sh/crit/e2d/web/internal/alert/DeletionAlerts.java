@@ -15,25 +15,25 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
  * Decides when this node sends the alert about mass deletions. All nodes find the same deletions,
- * at slightly different times. So the cause of an alert names the last revision that it covers, and
- * no node sends one about a deletion that began before that revision. Used by one thread.
+ * at slightly different times. So the cause of an alert contains the last revision that it covers,
+ * and no node sends an alert about a deletion that began before that revision. Used by one thread.
  */
 public final class DeletionAlerts {
   private static final String CAUSE = "mass-deletion ";
 
-  /** For how long the end of a deletion is awaited, so that the alert has its whole extent. */
+  /** How long to wait for a deletion to finish, so that the alert reports its whole extent. */
   private static final Duration GROWING = Duration.ofMinutes(1);
 
-  /** Older deletions are no news, as when the alert has just been asked for. */
+  /** Older deletions cause no alert, for example when this alert has just been enabled. */
   private static final Duration NEWS = Duration.ofMinutes(15);
 
   /** By how much nodes may differ about the time of a deletion. */
   private static final Duration SKEW = Duration.ofMinutes(5);
 
-  /** The time to hear what others have sent. */
+  /** The time to learn what other nodes have sent. */
   private static final Duration HEARING = Duration.ofSeconds(3);
 
-  /** For how long each node leaves the alert to the one before it. */
+  /** How long each node leaves the alert to the node before it in line. */
   private static final Duration TURN = Duration.ofSeconds(45);
 
   private final Alerter alerter;
@@ -41,7 +41,9 @@ public final class DeletionAlerts {
   private final LongSupplier nanos;
   private OptionalLong dueSince = OptionalLong.empty();
 
-  /** What this node has handed to its receivers, until it is known to be sent by any node. */
+  /**
+   * The alert that this node has handed to its receivers, until some node is known to have sent it.
+   */
   private Optional<Alert> offered = Optional.empty();
 
   public DeletionAlerts(Alerter alerter, SentAlerts sent, LongSupplier nanos) {
@@ -50,16 +52,16 @@ public final class DeletionAlerts {
     this.nanos = nanos;
   }
 
-  /** Whether it matters what other nodes send. */
+  /** Whether an alert is pending, so that it matters what other nodes send. */
   public boolean isPending() {
     return dueSince.isPresent() || offered.isPresent();
   }
 
   /**
-   * Sends one alert for all deletions that none has covered.
+   * Sends one alert for all deletions that no alert has covered.
    *
-   * @param place 0 for the node whose turn it is, and a different one for each other node
-   * @param proven whether nodes hear what others have sent. If not, none steps in for another.
+   * @param place 0 for the responsible node, and a distinct number for each other node
+   * @param proven whether nodes learn what others have sent. If not, no node steps in for another.
    */
   public void sendDue(
       List<MassDeletionView> all, NodeStatusView status, int place, boolean proven, Instant now) {
@@ -97,7 +99,10 @@ public final class DeletionAlerts {
     }
   }
 
-  /** The time matters because a cluster that was bootstrapped again counts its revisions from 1. */
+  /**
+   * Whether the alert covers the deletion. The time is compared too, because a cluster that was
+   * bootstrapped again counts its revisions from 1.
+   */
   private static boolean covers(Optional<Alert> alert, MassDeletionView deletion) {
     if (alert.isEmpty()) {
       return false;

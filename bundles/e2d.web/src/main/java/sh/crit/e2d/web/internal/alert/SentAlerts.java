@@ -15,8 +15,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * The last alert of each topic, whichever node sent it. Kept in a file, so a restart repeats none.
- * Any thread.
+ * The last alert of each topic, whichever node sent it. The alerts are kept in a file, so that a
+ * restart repeats none. Thread-safe.
  *
  * <p>When all nodes lose their data, they forget these alerts, and so never report them as
  * resolved.
@@ -24,7 +24,10 @@ import sh.crit.e2d.common.json.Gsons;
 public final class SentAlerts {
   private static final Logger LOG = LoggerFactory.getLogger(SentAlerts.class);
 
-  /** No cluster counts so far, and counting on from here does not overflow. */
+  /**
+   * The highest plausible number. No cluster counts this far, and counting on from here does not
+   * overflow.
+   */
   private static final long HIGHEST = 1L << 40;
 
   private final Path file;
@@ -61,9 +64,7 @@ public final class SentAlerts {
     return Optional.ofNullable(byTopic.get(topic));
   }
 
-  /**
-   * Takes note of an alert that another node of the cluster tells of, unless a later one is known.
-   */
+  /** Records an alert that another node of the cluster reports, unless a later one is known. */
   public void hear(SentAlert sent) {
     if (isPlausible(sent)) {
       add(sent);
@@ -74,7 +75,7 @@ public final class SentAlerts {
     return sent.number() > 0 && sent.number() <= HIGHEST;
   }
 
-  /** Takes note of an alert, unless a later one is known. */
+  /** Records an alert, unless a later one is known. */
   synchronized void add(SentAlert sent) {
     if (keep(sent)) {
       String json = Gsons.COMPACT.toJson(all());
@@ -99,7 +100,7 @@ public final class SentAlerts {
     if (!known || last(topic).filter(last -> !sent.isAfter(last)).isPresent()) {
       return false;
     }
-    // No node repeats the alert about a deletion, so its names of keys need not go anywhere.
+    // No node repeats a deletion alert, so its key names need not be stored or shared.
     byTopic.put(
         topic,
         topic.equals(Alert.DELETION)

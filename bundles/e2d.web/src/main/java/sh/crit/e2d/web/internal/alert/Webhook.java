@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
-/** Posts alerts to a URL. That is a secret, so messages name only its host. */
+/** Posts alerts to a URL. The URL is a secret, so messages contain only its host. */
 public final class Webhook implements Receiver {
   private static final Duration DEADLINE = Duration.ofSeconds(15);
 

@@ -19,9 +19,9 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * Records in a file, one in each line. A full file replaces the one before it, so the two together
- * never exceed twice the limit. Nothing is synced and no failure is passed on: the history must not
- * cost etcd's disk time, and the page works without it. Any thread.
+ * Records in a file, one per line. A full file is rotated and replaces the previous one, so the two
+ * together never exceed twice the limit. Nothing is synced and no failure is passed on: the history
+ * must not take disk time from etcd, and the page works without it. Thread-safe.
  */
 final class JsonLines<T> {
   private static final Logger LOG = LoggerFactory.getLogger(JsonLines.class);
@@ -45,7 +45,8 @@ final class JsonLines<T> {
     byte[] line = ((maybeTorn ? "\n" : "") + Gsons.UNESCAPED.toJson(record) + "\n").getBytes(UTF_8);
     maybeTorn = true;
     try {
-      // Not its parents: a data directory that was taken away must not come back as an empty one.
+      // Do not create the parents: a data directory that was removed must not come back as an empty
+      // one.
       if (!Files.isDirectory(file.getParent())) {
         Files.createDirectory(file.getParent(), Permissions.OWNER_DIRECTORY);
       }

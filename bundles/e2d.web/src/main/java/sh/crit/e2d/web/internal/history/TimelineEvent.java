@@ -6,14 +6,15 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /**
- * Something that happened. Nodes send these to each other, so any field may be missing or too long.
+ * An event on the timeline. Nodes send these to each other, so any field may be missing or too
+ * long.
  *
  * @param time in milliseconds since 1970, by the clock of its node
  * @param node where it happened or was seen
  * @param kind one of the constants; later versions may add kinds
  * @param text what happened
  * @param detail why
- * @param outcome of a step or order; for {@link #STATE} the level
+ * @param outcome the outcome of a step or an operation; for {@link #STATE} the level
  */
 public record TimelineEvent(
     long time, String node, String kind, String text, String detail, String outcome) {
@@ -46,14 +47,19 @@ public record TimelineEvent(
         deletion.ended() ? "" : "under way");
   }
 
-  /** A command must never be cut, so a long one gives way to the command that prints it. */
+  /**
+   * Returns the command that restores the keys. It must never be truncated, so a long one is
+   * replaced by the command that prints it.
+   */
   public static String commandOf(MassDeletionView deletion) {
     return KeyNames.quote(deletion.command()).length() <= MAX
         ? deletion.command()
         : "e2d deletions";
   }
 
-  /** A text of another node or a file: never null, and of limited length. */
+  /**
+   * Sanitizes a text from another node or a file: the result is never null, and of limited length.
+   */
   public static String cut(String text) {
     if (text == null) {
       return "";

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The last day of the cluster as this node saw it. It is on disk, not in memory. Any thread. */
 public final class TimelineStore {
-  /** Of each of four files; one holds more than a day of points of a busy cluster. */
+  /**
+   * The size limit of each of the four files. One file holds more than a day of points of a busy
+   * cluster.
+   */
   private static final long FILE_BYTES = 1 << 20;
 
   private static final int MAX_EVENTS = 2000;
@@ -57,7 +60,8 @@ public final class TimelineStore {
   }
 
   /**
-   * Those of the last day, the oldest first. After the clock was set back, the later ones count.
+   * Returns the points of the last day, oldest first. After the clock was set back, the points that
+   * were written later count.
    */
   public List<TimelinePoint> points(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();
@@ -73,7 +77,10 @@ public final class TimelineStore {
     return List.copyOf(shown);
   }
 
-  /** Those of the last day, the oldest first, and the state and the leader with which it began. */
+  /**
+   * Returns the events of the last day, oldest first, with the state and the leader at the start of
+   * that day.
+   */
   public List<TimelineEvent> events(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();
     Map<List<Object>, TimelineEvent> shown = new LinkedHashMap<>();

@@ -1,2 +1,2 @@
-/** The time lines of the status page, in files of bounded size. */
+/** The timelines of the status page, in files of bounded size. */
 package sh.crit.e2d.web.internal.history;

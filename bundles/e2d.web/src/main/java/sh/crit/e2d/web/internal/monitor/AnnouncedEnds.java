@@ -7,22 +7,23 @@ import java.util.Map;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 
 /**
- * Holds the alert about one missing voter back while a platform replaces a machine whose end it has
- * announced. A new machine takes minutes to start, and nobody has to act meanwhile. One thread.
+ * Holds back the alert about one missing voter while a platform replaces a machine whose
+ * termination it has announced. A new machine takes minutes to start, and nobody has to act
+ * meanwhile. One thread.
  */
 final class AnnouncedEnds {
   private static final long GRACE_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** When each node with a notice was last known to run, by its name. */
+  /** When each node with a termination notice was last known to run, by node name. */
   private final Map<String, Long> ending = new HashMap<>();
 
   private boolean troubled;
   private long troubledSince;
 
   /**
-   * Follows the cluster, and returns whether a replacement explains its trouble.
+   * Follows the cluster, and returns whether a replacement explains its problem.
    *
-   * @param peers those that have proven who they are
+   * @param peers the authenticated peers
    */
   boolean explain(ClusterState cluster, List<Peer> peers, long now) {
     note(peers, now);
@@ -30,7 +31,7 @@ final class AnnouncedEnds {
     troubledSince = troubled ? troubledSince : now;
     troubled = !state.isFine();
     int serving = cluster.where(node -> node.isVoter() && node.answers()).size();
-    // A platform that keeps launching and terminating machines must not hold it back for ever.
+    // A platform that keeps launching and terminating machines must not suppress the alert forever.
     return now - troubledSince < GRACE_NANOS
         && serving >= cluster.status().requiredClusterSize() - 1
         && ending.entrySet().stream()
@@ -48,7 +49,10 @@ final class AnnouncedEnds {
     }
   }
 
-  /** A member whose volume is kept does not leave, and is silent instead. */
+  /**
+   * Whether the node's termination explains the state. A member whose volume is kept does not
+   * leave, and becomes unreachable instead.
+   */
   private static boolean isCausedBy(String node, Headline state) {
     return state.cause().equals(Diagnosis.VOTERS_MISSING)
         || state.cause().equals(Diagnosis.MEMBER_LOST + " " + node);

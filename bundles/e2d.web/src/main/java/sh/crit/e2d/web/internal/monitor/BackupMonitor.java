@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
  * Compares the backups in the store with what the interval promises. A cluster without writes gets
- * no new backups, so what counts is not the age of the newest one, but for how long it has lacked
- * something. Polled by one thread; the store is read on another.
+ * no new backups, so what counts is not the age of the newest backup, but how long it has been
+ * missing a write. Polled by one thread; the store is read on another.
  */
 final class BackupMonitor {
   /** The promise, in intervals: one backup may fail, and the next one takes time. */
@@ -42,28 +42,29 @@ final class BackupMonitor {
   private Instant complete;
 
   /**
-   * What the store had.
+   * The contents of the store at the last read.
    *
    * @param backups newest first
-   * @param problem why it could not be read last time; then the backups are those of before
+   * @param problem why the last read failed; the backups are then from an earlier read
    */
   record Contents(List<BackupView> backups, String problem) {}
 
   /**
-   * The backups on the page.
+   * The state of the backups, for the page.
    *
-   * @param interval in seconds; 0 for none by schedule
+   * @param interval in seconds; 0 without scheduled backups
    * @param promise in seconds; 0 for none
-   * @param read whether the store has been asked yet
+   * @param read whether the store has been queried yet
    * @param verified when the newest verified backup was made; empty for none
-   * @param lacksSince since when that one lacks something; empty while it does not
-   * @param late how far it or the recorded changes are behind, as a sentence; empty while the
-   *     promise holds
-   * @param proven whether this node judges them, and the store has shown that the promise holds
+   * @param lacksSince since when that backup has been missing a write; empty while it is complete
+   * @param late how far that backup or the recorded changes are behind, as a sentence; empty while
+   *     the promise holds
+   * @param proven whether this node judges the backups, and the store has shown that the promise
+   *     holds
    * @param failure why the last attempt of this node failed
    * @param unreadable why this node cannot read the store
-   * @param next when this node makes the next one
-   * @param reach up to where changes after the newest are stored
+   * @param next when this node makes the next backup
+   * @param reach how far the stored changes after the newest backup reach
    * @param auto whether stored changes keep the promise; the interval is then that of their check
    */
   record Summary(
@@ -97,9 +98,10 @@ final class BackupMonitor {
   /**
    * Judges the backups, and reads the store again if that is due.
    *
-   * @param cluster one that serves; otherwise nothing is promised
+   * @param cluster the cluster; nothing is promised unless it serves
    * @param watched whether a page is open
-   * @param alerting whether a late backup is to be noticed even if this node has no doubt
+   * @param alerting whether to check the store for late backups even if this node does not suspect
+   *     any
    */
   Summary summarize(Snapshots snapshots, ClusterState cluster, boolean watched, boolean alerting) {
     Instant now = clock.instant();
@@ -107,7 +109,7 @@ final class BackupMonitor {
     Snapshots.State state = snapshots.state();
     // Other nodes may each have a folder of their own, which gets fewer backups.
     boolean inCharge = cluster.serves() && cluster.isInCharge(NodeCard::isVoter);
-    // Read first: the backups are stored before it, so they are never older than it says.
+    // Read the time first. It is set after the backups, so they are never older than it says.
     Optional<Instant> answer = answered;
     boolean covered = follow(cluster, BackupProblems.isDiverged(state.problem()), now);
     if (auto) {
@@ -145,10 +147,10 @@ final class BackupMonitor {
         auto);
   }
 
-  /** Moves the time up to which a backup is complete; returns whether that is now. */
+  /** Advances the time up to which a backup is complete, and returns whether it is complete now. */
   private boolean follow(ClusterState cluster, boolean diverged, Instant now) {
     Optional<BackupView> before = best;
-    // One from the future was made by a wrong clock, and would hide all later gaps.
+    // A backup from the future was made with a wrong clock, and would hide all later gaps.
     best =
         contents.backups().stream()
             .filter(backup -> !backup.verified().isEmpty() && isUsable(backup))
@@ -176,8 +178,9 @@ final class BackupMonitor {
   }
 
   /**
-   * The node compares the stored changes with its member at each interval. One that has just come
-   * in charge has not done so yet, and the age of the full backup tells it nothing.
+   * Counts the stored changes, which the node compares with its member at each interval. A node
+   * that has just taken charge has not compared them yet, and the age of the full backup says
+   * nothing about them.
    */
   private void countChanges(Snapshots.State state, boolean inCharge, Instant now) {
     if (!inCharge) {
@@ -223,7 +226,10 @@ final class BackupMonitor {
         : Collections.max(List.of(MIN_INTERVAL, Collections.min(List.of(interval, MAX_INTERVAL))));
   }
 
-  /** A store that hangs never answers, which must not keep its backups from counting as late. */
+  /**
+   * Treats a read that hangs as a failure, so that the backups of a store that never answers can
+   * still count as late.
+   */
   private void noticeHang(Instant now) {
     if (reading && now.isAfter(asked.plus(MIN_PROMISE))) {
       contents = new Contents(contents.backups(), "it does not answer");

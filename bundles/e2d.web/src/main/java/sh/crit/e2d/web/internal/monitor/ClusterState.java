@@ -25,10 +25,10 @@ import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
 
 /**
  * The whole cluster as this node sees it now: its last sample, corrected by what gossip and etcd
- * have told since.
+ * have reported since.
  *
- * @param nodes by name
- * @param term of the leader; 0 without one
+ * @param nodes sorted by name
+ * @param term the leader's term; 0 without a leader
  */
 record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   /**
@@ -40,7 +40,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
       List<Peer> peers,
       Function<String, Optional<MemberStatus>> etcds) {
     Map<String, MemberStatus> answers = answers(sample, peers, etcds);
-    // Answers differ in age; the latest term counts, and a leader only while it answers itself.
+    // The answers differ in age. The latest term counts, and a leader counts only while it answers
+    // itself.
     Optional<MemberStatus> latest =
         answers.values().stream()
             .max(
@@ -88,7 +89,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return answers;
   }
 
-  /** A status lists members only while there is a quorum. */
+  /**
+   * Whether the member is listed without having been checked. A status lists members only while
+   * there is a quorum.
+   */
   private static boolean isUnchecked(String id, NodeStatusView status) {
     return status.members().stream()
         .anyMatch(each -> each.id().equals(id) && each.status() == MemberView.Status.UNKNOWN);
@@ -106,7 +110,7 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return member.role() == MemberView.Role.LEARNER ? NodeCard.LEARNER : NodeCard.VOTER;
   }
 
-  /** The lag is that of the sample, which asked all members at the same time. */
+  /** The lag comes from the sample, which queried all members at the same time. */
   private static NodeCard.Figures figures(
       MemberStatus answer, MemberView member, Sample sample, String leader) {
     Long behind =
@@ -153,7 +157,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
                 NodeReport.NONE));
   }
 
-  /** A member that somebody else runs has no node. That which is read shows this node's report. */
+  /**
+   * Returns the card of a member that e2d does not run, and that thus has no node. The member that
+   * this node reads from shows this node's report.
+   */
   private static NodeCard foreign(
       MemberView member,
       String role,
@@ -175,7 +182,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
         isSame(member.peerUrl(), status.peerUrl()) ? own : NodeReport.NONE);
   }
 
-  /** Nodes that are no members. A silent one among them was replaced, or never had a seat. */
+  /**
+   * Returns the nodes that are not members. An unreachable one is left out, because it was replaced
+   * or never was a member.
+   */
   private static List<NodeCard> others(Sample sample, NodeReport own, List<Peer> peers) {
     String role = sample.members().isEmpty() ? NodeCard.UNKNOWN : NodeCard.SPARE;
     Predicate<String> unlisted =
@@ -223,8 +233,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * The same without any name or text of a peer, for alerts on plain gossip, where anybody can be a
-   * peer. Nodes that etcd does not list under their name are left out.
+   * Builds the state without any name or text from a peer, for alerts over plain gossip, where
+   * anybody can be a peer. Nodes that etcd does not list under their name are left out.
    */
   static ClusterState withoutWordsOfPeers(
       Sample sample,
@@ -273,8 +283,9 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * A voter that this node does not reach may serve all the same; then its own node says so. On a
-   * standby, a voter without e2d does neither, so only a quorum's list of members tells.
+   * Whether a majority of the voters may be serving. A voter that this node cannot reach may still
+   * serve, and then its own node reports that. On a standby, a voter without e2d neither answers
+   * nor reports, so only a member list from a quorum shows the majority.
    */
   boolean hasMajority() {
     if (isStandby() && status.state() == NodeStatus.RUNNING && !status.members().isEmpty()) {
@@ -296,7 +307,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return status.companion().isPresent();
   }
 
-  /** Only the node that takes the backups may know that they fail. */
+  /**
+   * Assesses the cluster with the backup reports of all nodes, because only the node that takes the
+   * backups may know that they fail.
+   */
   Assessment assessment() {
     boolean failing = nodes.stream().anyMatch(ClusterState::reportsFailingBackups);
     return Triage.assess(
@@ -304,8 +318,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Tells a follower's status what only the leader's node knows. It repeats no text of that node,
-   * because anybody can be a peer on plain gossip.
+   * Returns a warning for a follower about backup failures that only the leader's node knows of. It
+   * repeats no text from that node, because anybody can be a peer on plain gossip.
    */
   Optional<String> leaderBackupWarning() {
     return leader()
@@ -325,9 +339,9 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Whether it is this node's turn among those that qualify: the leader's node, and without that
-   * the first by name, because the lack of a leader is what has to be told most. Among companions
-   * it is the turn of the one that records, or of all if none does.
+   * Whether this node is responsible, among those that qualify. That is the leader's node, or else
+   * the first by name, because the lack of a leader is the most important thing to report. Among
+   * companions it is the one that records, or all if none does.
    */
   boolean isInCharge(Predicate<NodeCard> qualifies) {
     if (isCompanion()) {

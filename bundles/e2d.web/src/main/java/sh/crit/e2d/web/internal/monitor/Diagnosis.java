@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
-/** Puts the gravest trouble of a cluster into one sentence. */
+/** Summarizes the most serious problem of a cluster in one sentence. */
 final class Diagnosis {
   static final String VOTERS_MISSING = "voters-missing";
   static final String MEMBER_LOST = "member-lost";
@@ -32,7 +32,7 @@ final class Diagnosis {
     this.upkeep = new Upkeep(cluster);
   }
 
-  /** The sentence on top. */
+  /** Returns the headline of the status page. */
   Headline headline() {
     Headline other = withoutLateBackup();
     return other.isFine()
@@ -45,7 +45,8 @@ final class Diagnosis {
   }
 
   /**
-   * The same for alerts, among which a late backup and the certificates of clients have their own.
+   * Returns the headline for alerts. It omits late backups and client certificates, which have
+   * alerts of their own.
    */
   Headline withoutLateBackup() {
     return withHealthProblems().announcedAs(cluster.assessment());
@@ -85,7 +86,8 @@ final class Diagnosis {
   }
 
   /**
-   * This is advice and no trouble of its own, because an unhealthy member may answer now and then.
+   * Returns advice about unhealthy voters that do not answer. That is not a problem of its own,
+   * because an unhealthy member may answer now and then.
    */
   private String silenceOfTheUnhealthy() {
     return cluster
@@ -135,7 +137,10 @@ final class Diagnosis {
     return Headline.fine(cluster.isStandby() ? serving + "; this is a read-only standby" : serving);
   }
 
-  /** The figures are in the advice, because the sentence must not change each second. */
+  /**
+   * Returns the standby's problem. The numbers go into the advice, because the headline must not
+   * change each second.
+   */
   private Optional<Headline> standby() {
     return status
         .standby()
@@ -149,7 +154,7 @@ final class Diagnosis {
     return cluster.leader().orElseThrow().name();
   }
 
-  /** An alarm says what is wrong, and after a colon what helps. */
+  /** Returns the first alarm. Its text says what is wrong, and after a colon what helps. */
   private Optional<Headline> alarm() {
     return status.alarms().stream()
         .findFirst()

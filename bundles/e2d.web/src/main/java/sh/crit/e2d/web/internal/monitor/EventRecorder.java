@@ -17,10 +17,10 @@ import sh.crit.e2d.web.internal.history.TimelineStore;
 
 /** Turns changes of the cluster, decisions and operations into events. Used by one thread. */
 final class EventRecorder {
-  /** More than a node decides between two looks. */
+  /** How many decisions are read: more than a node makes between two polls. */
   private static final int DECISIONS = 50;
 
-  /** A healing so shortly before the start may have escaped an earlier monitor. */
+  /** A healing up to this long before the start may have been missed by the previous monitor. */
   private static final long OVERLAP_MILLIS = 10_000;
 
   private final TimelineStore timeline;
@@ -31,7 +31,7 @@ final class EventRecorder {
   private List<String> leadership = List.of();
   private List<String> ailing = List.of();
 
-  /** The time before which healings are not new. It counts only for the first look. */
+  /** Healings before this time are not new. This applies only to the first poll. */
   private long toldUntil;
 
   /**
@@ -59,7 +59,10 @@ final class EventRecorder {
     return recordActions(nodeService, node);
   }
 
-  /** A restored cluster counts its terms again, and its members have the previous names. */
+  /**
+   * Records a change of the leader. The cluster ID is included, because a restored cluster restarts
+   * its terms, and its members keep their names.
+   */
   private void recordLeader(ClusterState cluster, long now) {
     NodeStatusView status = cluster.status();
     String leader = cluster.leader().orElseThrow().name();

@@ -11,16 +11,16 @@ import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * The sentence on top of the page.
+ * The sentence at the top of the page.
  *
  * @param level {@code fine}; {@code degraded} while the cluster is expected to serve; {@code
  *     waiting} while it does not
- * @param cause the kind of trouble and whom it concerns, without anything that changes while it
- *     lasts
+ * @param cause the kind of problem and the nodes it concerns, without anything that changes while
+ *     it lasts
  * @param text the sentence
- * @param help what helps; may be empty
- * @param command a command for that, which never contains a name; may be empty
- * @param where the nodes on which it is run; empty for any
+ * @param help the remedy; may be empty
+ * @param command a command for the remedy, which never contains a name; may be empty
+ * @param where the nodes on which to run the command; empty for any
  */
 record Headline(
     String level, String cause, String text, String help, String command, String where) {
@@ -65,8 +65,9 @@ record Headline(
   }
 
   /**
-   * The same, announced with the assessment's word unless clients can write. If they can, the page
-   * knows the problems of more nodes than the assessment does.
+   * Returns a copy that begins with the assessment's condition, unless clients can write. If they
+   * can, the headline is kept, because the page knows the problems of more nodes than the
+   * assessment does.
    */
   Headline announcedAs(Assessment assessment) {
     boolean writable = List.of(Triage.HEALTHY, Triage.DEGRADED).contains(assessment.condition());
@@ -82,7 +83,8 @@ record Headline(
   }
 
   /**
-   * The same for an alert, which has only its advice to say what the page shows below the sentence.
+   * Returns a copy for an alert, whose advice also includes the impact that the page shows below
+   * the sentence.
    */
   Headline explainedBy(Assessment assessment) {
     String impact =
@@ -93,7 +95,7 @@ record Headline(
         : new Headline(level, cause, text, (help + " " + impact).strip(), command, where);
   }
 
-  /** The same, followed by another trouble, with the advice for both. */
+  /** Returns this headline followed by another problem, with the advice for both. */
   Headline and(Headline other, String commonCause) {
     String both =
         text.substring(0, text.length() - 1)

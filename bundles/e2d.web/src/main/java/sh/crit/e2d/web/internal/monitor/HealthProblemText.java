@@ -8,9 +8,12 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.HealingCause;
 
-/** Words for health problems and healings that depend neither on figures nor on what peers say. */
+/**
+ * Texts for health problems and healings that depend neither on measured values nor on what peers
+ * report.
+ */
 final class HealthProblemText {
-  /** Their sentences compare nothing with other nodes. */
+  /** The causes whose messages do not compare this node with other nodes. */
   private static final Set<HealthProblem.Cause> LOCAL =
       Set.of(
           HealthProblem.Cause.CRASH_LOOP,
@@ -22,14 +25,17 @@ final class HealthProblemText {
 
   private HealthProblemText() {}
 
-  /** Who has what. It stays the same while only figures change. */
+  /**
+   * Returns the member and the cause of each problem. This stays the same while only measured
+   * values change.
+   */
   static List<String> essence(List<HealthProblem> healthProblems) {
     return healthProblems.stream().map(each -> each.member() + " " + each.cause()).toList();
   }
 
   /**
-   * The cause of an alert. It is coarser still, because one bad disk is slow, stalls and leaves its
-   * member behind in turns.
+   * Returns the cause for an alert. It groups the causes into kinds, because one bad disk is
+   * alternately slow, stalled, and the reason that its member lags.
    */
   static String cause(List<HealthProblem> healthProblems) {
     return healthProblems.stream()
@@ -81,9 +87,10 @@ final class HealthProblemText {
   }
 
   /**
-   * What a node has done by itself.
+   * Describes a healing that a node has performed automatically.
    *
-   * @param reason that of its decision; empty if it may contain the words of an unproven peer
+   * @param reason the reason of its decision; empty if it may contain text from an unauthenticated
+   *     peer
    */
   static Headline of(HealingCause healing, String node, Optional<String> reason) {
     String action =

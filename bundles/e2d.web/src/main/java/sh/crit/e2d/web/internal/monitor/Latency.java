@@ -10,7 +10,7 @@ package sh.crit.e2d.web.internal.monitor;
 record Latency(Double fsync, Double commit, Double network) {
   static final Latency UNKNOWN = new Latency(null, null, null);
 
-  /** JSON has no infinite numbers, but a peer's message may. */
+  /** Drops infinite numbers, which JSON cannot hold but a peer's message may have. */
   Latency {
     fsync = finite(fsync);
     commit = finite(commit);
@@ -21,7 +21,7 @@ record Latency(Double fsync, Double commit, Double network) {
     return value != null && Double.isFinite(value) ? value : null;
   }
 
-  /** With earlier figures where these have none. */
+  /** Returns a copy whose missing values are filled in from an earlier measurement. */
   Latency or(Latency earlier) {
     return new Latency(
         fsync == null ? earlier.fsync : fsync,

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Computes latencies from etcd's histograms, each time for what came since the last. One thread at
- * a time.
+ * Computes latencies from etcd's histograms, each time for the period since the previous call. One
+ * thread at a time.
  */
 final class LatencyMeter {
   private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds_bucket";
@@ -64,7 +64,10 @@ final class LatencyMeter {
     return Math.round(lower * 100_000) / 100.0;
   }
 
-  /** A count that fell belongs to an etcd that was restarted, and began at zero. */
+  /**
+   * Returns the counts added since the previous call. A count that fell means that etcd was
+   * restarted, and began at zero.
+   */
   private NavigableMap<Double, Double> added(
       String metric, Map<String, NavigableMap<Double, Double>> all) {
     NavigableMap<Double, Double> now = all.getOrDefault(metric, new TreeMap<>());

@@ -52,8 +52,8 @@ import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
 
 /**
- * Follows the cluster: keeps the time lines, sends alerts, and tells open pages what has changed.
- * One thread looks at what is known and never blocks; whatever may block runs on others.
+ * Follows the cluster: keeps the timelines, sends alerts, and pushes changes to open pages. One
+ * thread evaluates what is known and never blocks; whatever may block runs on other threads.
  */
 public final class Monitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
@@ -62,13 +62,16 @@ public final class Monitor implements AutoCloseable {
   private static final Duration AT_REST = Duration.ofSeconds(5);
   private static final Duration OUTLOOK_AGE = Duration.ofSeconds(30);
 
-  /** For how long new trouble is followed closely. */
+  /** How long a new problem is polled more often. */
   private static final Duration SETTLING = Duration.ofMinutes(2);
 
-  /** The facts of a plan have ages, so each one differs. */
+  /**
+   * How often the plan is refreshed. Its facts include ages, so every new plan differs from the
+   * last.
+   */
   private static final long PLAN_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** About what one line of the history holds in memory. */
+  /** The approximate memory that one line of the history uses. */
   private static final int LINE_BYTES = 2 << 10;
 
   /** After how long a write of the history counts as blocked. */
@@ -120,13 +123,13 @@ public final class Monitor implements AutoCloseable {
   private WeakReference<Rendered> rendered = new WeakReference<>(null);
 
   /**
-   * What the monitor is configured with.
+   * The configuration of the monitor.
    *
-   * @param version of e2d
-   * @param backupInterval zero for none by schedule
-   * @param backupAuto whether stored changes count like a backup
+   * @param version the e2d version
+   * @param backupInterval zero without scheduled backups
+   * @param backupAuto whether stored changes count as a backup
    * @param alertAfter how long a change has to last
-   * @param alertDeletions whether mass deletions are alerts
+   * @param alertDeletions whether mass deletions cause alerts
    */
   public record Setup(
       String version,
@@ -167,7 +170,8 @@ public final class Monitor implements AutoCloseable {
   }
 
   /**
-   * Begins after a moment, which a starting node needs for its etcd; at once if a page is opened.
+   * Starts monitoring after a short delay, which a starting node needs for its etcd, or at once if
+   * a page is opened.
    */
   public void start() {
     thread.start();
@@ -193,7 +197,7 @@ public final class Monitor implements AutoCloseable {
     return leaderBackupWarning;
   }
 
-  /** Returns the time until the next turn. */
+  /** Runs one iteration, and returns the delay before the next. */
   private Duration turn() {
     boolean watched = viewers.any();
     Optional<NodeService> nodeService = sources.nodeService();
@@ -241,7 +245,7 @@ public final class Monitor implements AutoCloseable {
     sampled =
         sampler.poll(
             nodeService, news(nodeService, healthProblems, others), isUnsettled(), loop::wake);
-    // A sample may be a minute old, and the next one may wait for what is unhealthy.
+    // A sample may be a minute old, and the next one may be held up by whatever is unhealthy.
     Optional<Sample> sample = sampler.last().map(last -> last.with(healthProblems));
     if (sample.isEmpty()) {
       return Optional.empty();
@@ -332,7 +336,10 @@ public final class Monitor implements AutoCloseable {
     return sources.statistics().flatMap(all -> all.lastStatus(clientUrl));
   }
 
-  /** What is known without asking, and differs when the cluster may have changed. */
+  /**
+   * Returns a value that is known without a request, and that changes whenever the cluster may have
+   * changed.
+   */
   private static Object news(
       NodeService nodeService, List<HealthProblem> healthProblems, List<Peer> others) {
     List<Object> news = new ArrayList<>(nodeService.explain(1));
@@ -346,7 +353,10 @@ public final class Monitor implements AutoCloseable {
     return news;
   }
 
-  /** A node that was restarted learns from the others when the trouble began. */
+  /**
+   * Adopts a headline, and tracks when its cause began. A node that was restarted learns that time
+   * from the others.
+   */
   private void follow(Headline now, List<Peer> others) {
     if (!now.cause().equals(headline.cause())) {
       since = clock.instant();
@@ -366,7 +376,7 @@ public final class Monitor implements AutoCloseable {
         since.toEpochMilli(),
         sampler.latency(),
         sampler.load(),
-        // The report is cut after a few, which must not hide a problem.
+        // The report keeps only the first few certificates, which must not hide a problem.
         sample.status().certificates().stream()
             .sorted(Comparator.comparing(each -> each.isForClient() && each.problem().isEmpty()))
             .toList(),
@@ -374,7 +384,8 @@ public final class Monitor implements AutoCloseable {
         summary.map(BackupMonitor.Summary::late).orElse(""),
         summary.map(BackupMonitor.Summary::proven).orElse(false),
         alerter.hasReceivers(),
-        // An alert may name keys, and on plain gossip anybody can ask and nobody believes it.
+        // An alert may contain key names. On plain gossip anybody can ask for the report, and no
+        // node trusts it.
         arePeersProven() ? sent.all() : List.of(),
         summary.map(BackupMonitor.Summary::reach).orElse(""),
         sources.nodeService().map(NodeService::restores).orElse(List.of()).stream()
@@ -387,7 +398,10 @@ public final class Monitor implements AutoCloseable {
             .orElse(""));
   }
 
-  /** An alert about backups ends only on evidence: a node that has just started has none. */
+  /**
+   * Returns the current alert of each topic. A backup alert is resolved only on evidence, which a
+   * node that has just started does not have.
+   */
   private List<Alert> alerts(ClusterState cluster, List<Peer> trusted) {
     Upkeep upkeep = new Upkeep(cluster);
     boolean proven =
@@ -431,10 +445,10 @@ public final class Monitor implements AutoCloseable {
   }
 
   /**
-   * The time lines and the backups as JSON. Any thread; pages that ask together share the work.
+   * Returns the timelines and the backups as JSON. Thread-safe; concurrent requests share the work.
    *
-   * @return empty if an earlier request still waits for the disk, which must not use up the threads
-   *     that also answer for health and metrics
+   * @return empty if an earlier request is still waiting for the disk, so that such requests do not
+   *     use up the threads that also serve health and metrics
    */
   public Optional<String> history() {
     try {
@@ -452,7 +466,10 @@ public final class Monitor implements AutoCloseable {
     }
   }
 
-  /** Mass deletions have a durable list of their own, and change while they are under way. */
+  /**
+   * Merges the mass deletions into the events. They have a durable list of their own, and change
+   * while they are in progress.
+   */
   private List<TimelineEvent> eventsWithDeletions(Instant now) {
     long begin = now.minus(TimelineStore.SHOWN).toEpochMilli();
     Stream<TimelineEvent> deletions =
@@ -492,7 +509,8 @@ public final class Monitor implements AutoCloseable {
     thread.interrupt();
     pool.shutdownNow();
     try {
-      // The next instance of this class answers other nodes and writes the same files.
+      // Wait for the thread, because the next instance of this class answers other nodes and writes
+      // the same files.
       TimeUnit.SECONDS.timedJoin(thread, 5);
       if (thread.isAlive()) {
         LOG.warn("the monitor does not stop");

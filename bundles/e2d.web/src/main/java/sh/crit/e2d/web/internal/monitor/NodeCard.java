@@ -5,13 +5,14 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 /**
  * A node on the page.
  *
- * @param name its peer URL while it has none
+ * @param name its name, or its peer URL while it has none
  * @param role {@code leader}, {@code voter}, {@code learner}, {@code spare}, or {@code unknown}
  *     while no members are known
  * @param self whether it serves this page
  * @param heard whether its e2d process is alive
- * @param state what that does; null unless it is reachable, and for a member that cannot be asked
- * @param reason why
+ * @param state the state of that process; null if it is unreachable, and for a member that cannot
+ *     be queried
+ * @param reason the reason for the state
  * @param paused whether it only observes
  * @param etcd null unless its etcd answers
  */
@@ -33,11 +34,11 @@ record NodeCard(
   static final String UNKNOWN = "unknown";
 
   /**
-   * What a member's etcd told last.
+   * The values that a member's etcd last reported.
    *
    * @param behind revisions behind the leader; null if that is not known
    * @param size bytes of its database file
-   * @param inUse what defragmentation would leave of it
+   * @param inUse the bytes that defragmentation would leave
    * @param quota 0 for none
    */
   record Figures(String version, long revision, Long behind, long size, long inUse, long quota) {}
@@ -55,7 +56,7 @@ record NodeCard(
     return heard && state == null && etcd == null;
   }
 
-  /** The same with a pointer to the node in the place of each of its texts. */
+  /** Returns a copy in which each text is replaced by a hint to run e2d status on the node. */
   NodeCard withoutWords() {
     String pointer = "e2d status on " + name + " has the details";
     return new NodeCard(

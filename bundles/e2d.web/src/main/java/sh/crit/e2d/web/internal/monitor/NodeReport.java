@@ -10,20 +10,20 @@ import sh.crit.e2d.web.internal.history.ClientLoad;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * What a node tells the pages of the others, from its memory. Later versions may only add fields,
- * and any may be missing.
+ * The report that a node sends from memory to the status pages of the other nodes. Later versions
+ * may only add fields, and any field may be missing.
  *
- * @param cause that of its sentence on top
- * @param since when that began, in milliseconds since 1970
- * @param certificates its own
+ * @param cause the cause of its headline
+ * @param since when that cause began, in milliseconds since 1970
+ * @param certificates the node's own certificates
  * @param backupFailure why its last backup failed; empty if it did not
  * @param backupLate how far the newest verified backup is behind; empty unless it is late
- * @param backupProven whether the store has shown that it is not, or none is promised
+ * @param backupProven whether the store has shown that the backup is not late, or no backup is
+ *     promised
  * @param alerting whether it has receivers for alerts
- * @param alerts the last ones that any node has sent
- * @param reach up to where it has stored the changes after the newest backup; empty if it stores
- *     none
- * @param restores those that it works on
+ * @param alerts the last alerts that any node has sent
+ * @param reach how far it has stored the changes after the newest backup; empty if it stores none
+ * @param restores the restores that it is working on
  * @param disk its warning that the disk is filling up; empty if there is space
  */
 record NodeReport(
@@ -40,7 +40,7 @@ record NodeReport(
     String reach,
     List<Restoring> restores,
     String disk) {
-  /** Of a node that has not answered, or whose version has no page. */
+  /** The report of a node that has not answered, or whose version has no page. */
   static final NodeReport NONE =
       new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null, "");
 
@@ -62,7 +62,7 @@ record NodeReport(
   /**
    * What the page shows of a restore.
    *
-   * @param aside whether it only makes a directory beside the cluster
+   * @param aside whether it only restores into a separate directory, and leaves the cluster alone
    */
   record Restoring(int percent, String summary, boolean aside) {
     Restoring {
@@ -74,7 +74,7 @@ record NodeReport(
     }
   }
 
-  /** The same with one text in the place of each problem. */
+  /** Returns a copy in which each problem is replaced by the given text. */
   NodeReport with(String text) {
     UnaryOperator<String> instead = problem -> problem.isEmpty() ? "" : text;
     return new NodeReport(
@@ -103,7 +103,7 @@ record NodeReport(
         : items.stream().filter(Objects::nonNull).limit(MAX_LIST).toList();
   }
 
-  /** Without its file and subject, which the page does not show. */
+  /** Returns a sanitized certificate without its file and subject, which the page does not show. */
   private static CertificateView whole(CertificateView view) {
     return new CertificateView(
         TimelineEvent.cut(view.use()),

@@ -81,7 +81,7 @@ final class Outage {
   }
 
   private Headline withoutQuorum(List<NodeCard> lost) {
-    // An etcd that runs here and gives no answer may refuse this node; core knows why.
+    // A local etcd that runs and gives no answer may be refusing this node; core knows why.
     if (lost.isEmpty()
         || (status.etcdPid() > 0
             && status.state() != NodeStatus.RUNNING

@@ -21,12 +21,12 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * All that an open page is sent when something changes. The page and this record come in one
- * bundle, so they change together.
+ * Everything that is sent to an open page when something changes. The page and this record come in
+ * one bundle, so they change together.
  *
- * @param version of e2d
+ * @param version the e2d version
  * @param since when the cause of the headline began, in milliseconds since 1970
- * @param history differs when the time lines or the backups have changed
+ * @param history a token that changes when the timelines or the backups do
  * @param details null while the node starts
  */
 record Overview(
@@ -60,16 +60,16 @@ record Overview(
   }
 
   /**
-   * @param etcdProgram the version that this node would start
-   * @param upgrade the one that is due; empty for none
+   * @param etcdProgram the etcd version that this node would start
+   * @param upgrade the upgrade that is due; empty for none
    * @param backups null if none are configured
    * @param restorable null if it is not known
    * @param traffic null if it is not known
    * @param standby null unless the cluster has a standby, is one, or was one
    * @param sick the names of the members that a health problem impairs
-   * @param vitals by the client URLs of the nodes
-   * @param zones those that are known, by the client URLs of the nodes
-   * @param companion null unless somebody else runs the cluster
+   * @param vitals the measurements, by the client URLs of the nodes
+   * @param zones the known zones, by the client URLs of the nodes
+   * @param companion null unless another tool runs the cluster
    */
   record Details(
       String node,
@@ -124,7 +124,10 @@ record Overview(
           status.companion().orElse(null));
     }
 
-    /** Spares are in no member list, so what the nodes say counts too. */
+    /**
+     * Returns the zones by client URL. Spares are in no member list, so the nodes' own reports are
+     * used too.
+     */
     static Map<String, String> zones(NodeStatusView status, List<NodeInfo> reachable) {
       Map<String, String> zones = new TreeMap<>();
       status.members().forEach(member -> zones.put(member.clientUrl(), member.zone()));

@@ -25,7 +25,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
  * Exchanges reports and events with the other nodes, over gossip's connections. Nodes answer from
- * memory, so this costs no etcd anything, and it shows a dead node sooner than its silence does.
+ * memory, so this puts no load on etcd, and it detects a dead node sooner than missing gossip does.
  * Polled by one thread.
  */
 final class PeerReports implements AutoCloseable {
@@ -33,10 +33,10 @@ final class PeerReports implements AutoCloseable {
   private static final String TOPIC = "report";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** As long as core takes an unreachable node for present. */
+  /** The time for which core still counts an unreachable node as present. */
   private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
 
-  /** How long a node may be silent after a question. */
+  /** How long a node may leave a request unanswered before it counts as unreachable. */
   private static final long SILENCE_TIMEOUT_NANOS = Duration.ofMillis(1100).toNanos();
 
   private static final int EVENTS_KEPT = 100;
@@ -61,10 +61,10 @@ final class PeerReports implements AutoCloseable {
    */
   record Peer(NodeInfo info, boolean heard, NodeReport report) {}
 
-  /** A question: how many events of which run of the monitor the asker has. */
+  /** A request: how many events the asking node has received, and from which run of the monitor. */
   private record Cursor(String run, long next) {}
 
-  /** Its answer. */
+  /** The response to a request. */
   private record Batch(NodeReport report, List<TimelineEvent> events, Cursor cursor) {}
 
   private static final class Contact {
@@ -73,13 +73,13 @@ final class PeerReports implements AutoCloseable {
     volatile boolean asking;
     volatile boolean hasMore;
 
-    /** When the oldest question was asked that got no reply. */
+    /** When the oldest unanswered request was sent. */
     volatile OptionalLong unanswered = OptionalLong.empty();
   }
 
   /**
-   * @param events gets those of other nodes, on any thread
-   * @param nanos the monotonic clock by which gossip dates its sightings
+   * @param events receives the events of other nodes, on any thread
+   * @param nanos the monotonic clock of gossip's sightings
    */
   PeerReports(Sources sources, Executor calls, Consumer<TimelineEvent> events, LongSupplier nanos) {
     this.sources = sources;
@@ -88,7 +88,7 @@ final class PeerReports implements AutoCloseable {
     this.nanos = nanos;
   }
 
-  /** Sets what other nodes are told. */
+  /** Sets the report that other nodes receive. */
   void offer(NodeReport report) {
     own = report;
     Optional<Questions> now = sources.questions();
@@ -143,7 +143,7 @@ final class PeerReports implements AutoCloseable {
       boolean present = now - each.lastSeenNanos() < PRESENCE;
       long unanswered = contact.unanswered.orElse(now);
       if (each.lastSeenNanos() - unanswered > 0) {
-        // It spoke after the question, so only a later one can show that it is dead.
+        // The peer gossiped after the request, so only a later request can show that it is dead.
         unanswered = now;
         contact.unanswered = contact.asking ? OptionalLong.of(now) : OptionalLong.empty();
       }

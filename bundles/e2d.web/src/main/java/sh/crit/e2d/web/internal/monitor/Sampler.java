@@ -25,8 +25,8 @@ import sh.crit.e2d.web.internal.history.TimelinePoint;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
 /**
- * All that the monitor asks of etcd. How often depends on the cluster alone, never on open pages.
- * Polled by one thread; the questions run on another.
+ * Makes all of the monitor's requests to etcd. Their rate depends on the cluster alone, never on
+ * open pages. Polled by one thread; the requests run on another.
  */
 final class Sampler {
   private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
@@ -37,10 +37,15 @@ final class Sampler {
   private static final long BUSY = Duration.ofSeconds(15).toNanos();
   private static final long AT_REST = Duration.ofMinutes(1).toNanos();
 
-  /** Metrics cost etcd some time, and hardly change while clients neither write nor read. */
+  /**
+   * How often the metrics of an idle etcd are read. They cost etcd some time, and hardly change
+   * while clients neither write nor read.
+   */
   private static final long METRICS_AT_REST = Duration.ofMinutes(10).toNanos();
 
-  /** More reads a second than the nodes themselves cause. */
+  /**
+   * Above this many reads per second clients are reading, because the nodes themselves cause fewer.
+   */
   private static final double READING = 5;
 
   /** A busy or restarting etcd may miss a request for its metrics. */
@@ -73,7 +78,7 @@ final class Sampler {
   /**
    * The node's status.
    *
-   * @param members without a quorum, those that were listed last
+   * @param members the members; without a quorum, those that were listed last
    */
   record Sample(NodeStatusView status, List<MemberView> members) {
     Sample with(List<HealthProblem> healthProblems) {
@@ -81,7 +86,7 @@ final class Sampler {
     }
   }
 
-  /** This node's etcd at the last point of the time line. */
+  /** This node's etcd at the last point of the timeline. */
   private record Reading(long nanos, long pid, Optional<MemberStatus> own) {}
 
   Sampler(
@@ -111,24 +116,27 @@ final class Sampler {
     return load;
   }
 
-  /** Why there are no metrics of an etcd that answers otherwise. Any thread. */
+  /** Returns why the metrics of an otherwise responsive etcd cannot be read. Any thread. */
   List<String> warnings() {
     return warnings;
   }
 
-  /** What this node's etcd last told anybody; core asks it every few seconds. */
+  /**
+   * Returns the last status that this node's etcd gave any caller; core requests it every few
+   * seconds.
+   */
   private Optional<MemberStatus> own() {
     return last.flatMap(
         sample -> sources.statistics().flatMap(all -> all.lastStatus(sample.status().clientUrl())));
   }
 
   /**
-   * Begins a sample if one is due.
+   * Starts a sample if one is due.
    *
-   * @param news anything that differs when the cluster may have changed
-   * @param unsettled whether trouble has just begun
-   * @param done runs when the sample is there
-   * @return whether one was begun
+   * @param news any value that changes when the cluster may have changed
+   * @param unsettled whether a problem has just begun
+   * @param done runs when the sample is available
+   * @return whether a sample was started
    */
   boolean poll(NodeService nodeService, Object news, boolean unsettled, Runnable done) {
     Optional<MemberStatus> own = own();
@@ -177,7 +185,10 @@ final class Sampler {
     loop.close();
   }
 
-  /** The answer, or that there is none, is then known to {@link EtcdStatistics}. */
+  /**
+   * Requests the status of all members, so that {@link EtcdStatistics} knows each answer, or that
+   * there is none.
+   */
   private void probeAll(List<MemberView> members) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       members.stream()
@@ -200,7 +211,7 @@ final class Sampler {
 
   private void addPoint(NodeStatusView status) {
     Reading now = new Reading(nanos.getAsLong(), status.etcdPid(), own());
-    // A restore, which makes revisions jump, starts another process.
+    // Compare only within one process. A restore, which makes revisions jump, starts another one.
     Optional<Reading> before = point.filter(p -> p.pid() == now.pid() && p.own().isPresent());
     point = Optional.of(now);
     long time = clock.millis();
@@ -227,7 +238,7 @@ final class Sampler {
             time, own.dbSize(), own.dbInUse(), rate.orElse(null), fsync, due ? load : null));
   }
 
-  /** Renews latency and load, and returns the latencies since the last time. */
+  /** Updates latency and load, and returns the latencies since the previous call. */
   private Latency measure(NodeStatusView status) {
     metricsNanos = nanos.getAsLong();
     Optional<EtcdStatistics> statistics = sources.statistics();

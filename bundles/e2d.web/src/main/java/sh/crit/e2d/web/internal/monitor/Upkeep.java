@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 
-/** Finds what a cluster that serves needs of its operator: space, backups and certificates. */
+/** Finds what a serving cluster needs from its operator: space, backups and certificates. */
 final class Upkeep {
-  /** From which part of its quota on a database is nearly full; the same as in core. */
+  /** The share of its quota from which a database is nearly full; the same as in core. */
   private static final double NEARLY_FULL = 0.8;
 
   private final ClusterState cluster;
@@ -26,7 +26,7 @@ final class Upkeep {
     this.status = cluster.status();
   }
 
-  /** The gravest need, except for those that have alerts of their own. */
+  /** Returns the most serious need, except for those that have alerts of their own. */
   Optional<Headline> gravest() {
     return space()
         .or(this::wrongData)
@@ -56,7 +56,10 @@ final class Upkeep {
                     nodes));
   }
 
-  /** All members have the same keys, so this node's finding holds for the others. */
+  /**
+   * Returns the warning about what fills the database. All members have the same keys, so this
+   * node's finding holds for the others.
+   */
   String filling() {
     return status.warnings().stream()
         .filter(line -> line.startsWith(KeyUsage.WARNING))
@@ -138,7 +141,10 @@ final class Upkeep {
                 .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
   }
 
-  /** The cause differs when a further certificate joins or one expires, which is worth an alert. */
+  /**
+   * Returns the client certificates that need renewal. The cause changes when another certificate
+   * is added or one expires, because that is worth an alert.
+   */
   Optional<Headline> clientCertificates() {
     List<String> all =
         status.warnings().stream()

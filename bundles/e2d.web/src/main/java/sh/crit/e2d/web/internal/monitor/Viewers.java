@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open pages. All get the same text, which is made once. Any thread.
+ * The open pages. All get the same text, which is rendered once. Thread-safe.
  *
- * <p>A node serves up to 64 of them.
+ * <p>A node serves up to 64 pages.
  */
 public final class Viewers {
-  /** Each has a thread of the server. */
+  /** The most open pages. Each occupies a thread of the server. */
   public static final int MAX = 64;
 
   private final Runnable onFirst;
@@ -49,10 +49,10 @@ public final class Viewers {
   }
 
   /**
-   * Waits for an overview.
+   * Waits for a new overview.
    *
-   * @param shown the one that the page has; empty for none
-   * @return empty if there is no other within the time
+   * @param shown the overview that the page has; empty for none
+   * @return empty if no other overview arrives in time
    */
   public synchronized Optional<String> next(String shown, Duration timeout)
       throws InterruptedException {

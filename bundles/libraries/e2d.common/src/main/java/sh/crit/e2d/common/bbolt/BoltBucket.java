@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** A sorted map from bytes to bytes or to a nested bucket; valid while its file is open. */
 public final class BoltBucket {
-  /** More levels than any database has; stops a walk through a cycle. */
+  /** The depth limit, which is more than any database has. It stops a walk through a cycle. */
   private static final int DEEPEST = 32;
 
   private static final byte[] NO_KEY = {};
@@ -55,7 +55,7 @@ public final class BoltBucket {
   }
 
   /**
-   * Passes the keys from this one on to the reader, in order and with values of any size.
+   * Passes the entries to the reader in order, starting at the given key. Values may have any size.
    *
    * @return false if the reader has stopped
    */
@@ -82,9 +82,10 @@ public final class BoltBucket {
   }
 
   /**
-   * Tells where the entries beyond a key are, without reading them.
+   * Reports the file offsets of the entries beyond a key, without reading them.
    *
-   * @param beyond is left out; an empty one begins at the first or the last entry
+   * @param beyond the exclusive start key; if it is empty, the walk begins at the first or the last
+   *     entry
    * @return false if the locator has stopped
    */
   public boolean locate(byte[] beyond, boolean ascending, Locator locator)
@@ -201,7 +202,9 @@ public final class BoltBucket {
 
   /** The locator of {@link #locate}. */
   public interface Locator {
-    /** Takes the place of a key and the value behind it, and returns whether it wants the next. */
+    /**
+     * Receives the offset of a key, which its value follows, and returns whether it wants the next.
+     */
     boolean take(long offset, int keyLength, int valueLength)
         throws IOException, CorruptDataException;
   }
@@ -247,7 +250,9 @@ public final class BoltBucket {
     }
   }
 
-  /** Stops a walk through pages that refer to each other: it has visited more pages than exist. */
+  /**
+   * Counts visited pages. A walk that visits more pages than exist is in a cycle, and is stopped.
+   */
   private static final class Budget {
     private long spent;
   }

@@ -12,13 +12,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Puts a single key into a database that nobody has open, in a time that does not depend on its
- * size. Like bbolt, it writes new copies of the pages on the way to the key. It splits none, which
- * bbolt does when it next changes them. A crash leaves the old or the new value, which is durable
- * once the caller syncs the file.
+ * Puts a single key into a database that nobody has open, in a time that does not depend on the
+ * database's size. Like bbolt, it writes new copies of the pages on the path to the key. It does
+ * not split pages; bbolt does that when it next changes them. A crash leaves the old or the new
+ * value, which is durable once the caller syncs the file.
  */
 public final class BoltEditor {
-  /** Makes bbolt find the free pages by itself, as it always does for etcd. */
+  /** Makes bbolt scan for the free pages, as it always does for etcd. */
   private static final long NO_FREE_LIST = -1;
 
   private final BoltFile file;
@@ -31,7 +31,7 @@ public final class BoltEditor {
   }
 
   /** An entry of a leaf has a value, and one of a branch has a child. */
-  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   private record Element(int flags, byte[] key, Value value, long child) {}
 
   private BoltEditor(BoltFile file, FileChannel out) {
@@ -91,7 +91,7 @@ public final class BoltEditor {
     return elements;
   }
 
-  /** Writes a page behind the last one, and returns its number. */
+  /** Appends a page after the last one, and returns its number. */
   private long append(boolean leaf, List<Element> elements)
       throws IOException, CorruptDataException {
     long number = pages;
@@ -121,7 +121,9 @@ public final class BoltEditor {
     return number;
   }
 
-  /** bbolt writes a transaction to the meta page of its parity. */
+  /**
+   * Writes the new meta page. As in bbolt, the parity of the transaction number selects the page.
+   */
   private void commit(long rootPage) throws IOException {
     out.force(false);
     long transaction = file.transaction() + 1;

@@ -59,15 +59,15 @@ public final class BoltFile implements AutoCloseable {
   }
 
   /**
-   * Whether no transaction was committed since the file was opened. Only then is what was read
-   * valid in a file that is in use: bbolt overwrites no page of its last transaction, but may
-   * overwrite those of the one before.
+   * Whether no transaction was committed since the file was opened. Data read from a file that is
+   * in use is valid only then: bbolt overwrites no page of its last transaction, but may overwrite
+   * pages of the one before.
    */
   public boolean isUnchanged() throws IOException, CorruptDataException {
     blockOffset = -1;
     Optional<Meta> first = metaAt(0);
     Optional<Meta> second = metaAt(meta.pageSize());
-    // A meta page that is not valid is being written.
+    // An invalid meta page means that bbolt is writing it.
     return first.isPresent()
         && second.isPresent()
         && Math.max(first.get().transaction(), second.get().transaction()) == meta.transaction();
@@ -86,7 +86,7 @@ public final class BoltFile implements AutoCloseable {
         .orElseThrow(() -> corrupt("is not a database: neither of its meta pages is valid"));
   }
 
-  /** Finds the second meta page when the first one, which would tell the page size, is damaged. */
+  /** Finds the second meta page when the first one, which holds the page size, is damaged. */
   private Optional<Meta> secondMetaOfUnknownPageSize() throws IOException, CorruptDataException {
     for (int pageSize = SMALLEST_PAGE; pageSize <= LARGEST_PAGE; pageSize <<= 1) {
       Optional<Meta> found = metaAt(pageSize);
@@ -102,7 +102,7 @@ public final class BoltFile implements AutoCloseable {
     return offset + Meta.BYTES > size ? Optional.empty() : Meta.parse(read(offset, Meta.BYTES));
   }
 
-  /** bbolt grows the file before it uses a page, so a shorter file has lost its end. */
+  /** bbolt grows the file before it uses a page, so a shorter file was truncated. */
   private void checkLength() throws CorruptDataException {
     if (meta.pages() < 0 || meta.pages() > size / meta.pageSize()) {
       throw corrupt(

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A branch or leaf page with its overflow, or the page that a small bucket has inside its value. A
- * header of 16 bytes is followed by one element of 16 bytes per key, then keys and values. Elements
- * refer to these relative to their own position.
+ * A branch or leaf page with its overflow, or the inline page that a small bucket has inside its
+ * value. A header of 16 bytes is followed by one element of 16 bytes per key, then by the keys and
+ * values. An element refers to its key and value by an offset from its own position.
  */
 final class BoltPage {
   static final int HEADER = 16;
@@ -28,9 +28,10 @@ final class BoltPage {
   private static final int MAX_VALUE_LENGTH = 1 << 20;
 
   /**
-   * A copy of a database holds an entry in a few buffers at once. This fits the default heap, and
-   * the 10 MiB above which etcd warns of its limit for requests. It must not depend on the heap:
-   * initial members that apply changes in different ways may keep different leases.
+   * The largest value that is passed on. Copying a database holds an entry in a few buffers at
+   * once. This limit fits the default heap, and covers the 10 MiB above which etcd warns about its
+   * request size limit. It must not depend on the heap size, because initial members that apply
+   * changes in different ways may keep different leases.
    */
   private static final long MAX_PASSED = 11 << 20;
 
@@ -116,7 +117,10 @@ final class BoltPage {
     }
   }
 
-  /** Tells where the entries of a leaf are, from one of them on, and returns false if stopped. */
+  /**
+   * Reports the offsets of a leaf's entries, starting at the given one. Returns false if the
+   * locator has stopped.
+   */
   boolean locate(int first, int step, BoltBucket.Locator locator)
       throws IOException, CorruptDataException {
     ByteBuffer elements = file.read(elementOffset(0), count * ELEMENT);

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * Writes a new bbolt database from front to back. It has no free pages, and no bucket is inline;
  * bbolt makes a small one inline when it next changes it. Not thread-safe.
  */
-@SuppressWarnings("ByteBufferBackingArray") // It has allocated these buffers itself.
+@SuppressWarnings("ByteBufferBackingArray") // This class allocates these buffers itself.
 public final class BoltWriter {
   private static final int META = 4;
   private static final int FREE_LIST = 16;
@@ -22,7 +22,7 @@ public final class BoltWriter {
   private final BucketWriter root;
   private long pages = FREE_LIST_PAGE;
 
-  /** Begins with blank meta pages, so that an unfinished file is no database. */
+  /** Begins with blank meta pages, so that an unfinished file is not a valid database. */
   public BoltWriter(OutputStream out, int pageSize) throws IOException {
     this.out = out;
     this.pageSize = pageSize;
@@ -55,8 +55,8 @@ public final class BoltWriter {
       int at = page * pageSize;
       both.putLong(at, page).putShort(at + BoltPage.FLAGS, (short) META);
       ByteBuffer raw = both.slice(at + Meta.OFFSET_IN_PAGE, Meta.BYTES).order(both.order());
-      // bbolt writes a transaction to the page of its parity. A snapshot of transaction 0 would
-      // get a second meta page with a number that has wrapped around.
+      // In bbolt the parity of the transaction number selects the meta page. Start above 0, because
+      // a snapshot of transaction 0 would get a second meta page whose number has wrapped around.
       new Meta(pageSize, rootPage, pages, 2L + page).write(raw, FREE_LIST_PAGE);
     }
     return both.array();
@@ -66,7 +66,7 @@ public final class BoltWriter {
     return pageSize;
   }
 
-  /** Returns how many pages so many bytes take. */
+  /** Returns how many pages the given bytes need. */
   int pagesFor(int bytes) {
     return (bytes + pageSize - 1) / pageSize;
   }

@@ -15,13 +15,16 @@ import java.util.List;
  * would double.
  */
 public final class BucketWriter implements EntrySink {
-  /** bbolt splits no node with so few elements. */
+  /** bbolt never splits a node with at most this many elements. */
   private static final int NEVER_SPLIT = 4;
 
   /** bbolt panics when it rebalances the only child of a branch. */
   private static final int MIN_CHILDREN = 2;
 
-  /** So many bytes do not wait for more entries. It also keeps the count of a leaf in 16 bits. */
+  /**
+   * A leaf of this many bytes is written without waiting for more entries. This also keeps a leaf's
+   * entry count within 16 bits.
+   */
   private static final int ENOUGH = 1 << 20;
 
   private final BoltWriter file;
@@ -33,7 +36,7 @@ public final class BucketWriter implements EntrySink {
 
   private record Lengths(int key, int value) {}
 
-  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   private record Child(byte[] firstKey, long page) {}
 
   BucketWriter(BoltWriter file, int flags) {
@@ -74,7 +77,7 @@ public final class BucketWriter implements EntrySink {
     return Math.min(ENOUGH, file.pageSize());
   }
 
-  /** Returns how many of the waiting entries fill their pages best. */
+  /** Returns how many of the pending entries fill their pages best. */
   private int densest() {
     int best = 1;
     double bestShare = 0;
@@ -122,7 +125,10 @@ public final class BucketWriter implements EntrySink {
       }
     }
 
-    /** Only the highest level can have a single child, which is the root. */
+    /**
+     * Writes the remaining branches, and returns the root page. Only the highest level can have a
+     * single child, which is the root.
+     */
     long finish() throws IOException {
       if (children.size() == 1) {
         return children.get(0).page();

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param transaction the transaction that wrote it
  */
 record Meta(int pageSize, long rootPage, long pages, long transaction) {
-  /** A page header comes before it. */
+  /** The offset of the meta data, which follows the page header. */
   static final int OFFSET_IN_PAGE = 16;
 
   static final int BYTES = 64;
@@ -49,7 +49,7 @@ record Meta(int pageSize, long rootPage, long pages, long transaction) {
         : Optional.empty();
   }
 
-  /** Writes the 64 bytes, for a database whose list of free pages is on that page. */
+  /** Writes the 64 bytes, for a database whose free list is on the given page. */
   void write(ByteBuffer raw, long freeListPage) {
     raw.putInt(0, MAGIC).putInt(4, VERSION).putInt(8, pageSize).putLong(16, rootPage);
     raw.putLong(32, freeListPage).putLong(40, pages).putLong(48, transaction);

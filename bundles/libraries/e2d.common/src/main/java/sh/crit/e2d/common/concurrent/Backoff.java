@@ -6,7 +6,7 @@ import java.time.Duration;
 public record Backoff(Duration first, Duration max) {
   private static final int MAX_DOUBLINGS = 20;
 
-  /** The pause after so many failures in a row. */
+  /** Returns the pause after this many consecutive failures. */
   public Duration after(int failures) {
     Duration pause = first.multipliedBy(1L << Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS));
     return pause.compareTo(max) < 0 ? pause : max;

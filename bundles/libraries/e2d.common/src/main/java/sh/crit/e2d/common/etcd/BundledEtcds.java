@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The etcds that come with an e2d process. The oldest is {@code etcd/etcd}, a path that users rely
- * on. Each later one has a directory that is named after its minor version, as in {@code
+ * The etcd binaries that are bundled with e2d. The oldest is {@code etcd/etcd}, a path that users
+ * rely on. Each later one has a directory that is named after its minor version, as in {@code
  * etcd/3.6/etcd}.
  */
 public final class BundledEtcds {
@@ -16,7 +16,7 @@ public final class BundledEtcds {
 
   private BundledEtcds() {}
 
-  /** Returns those that can be executed, the oldest first. */
+  /** Returns the binaries that can be executed, oldest first. */
   public static List<Path> in(Path home) {
     Path directory = home.toAbsolutePath().normalize().resolve(ETCD);
     String[] names = directory.toFile().list((parent, name) -> name.matches("\\d+\\.\\d+"));

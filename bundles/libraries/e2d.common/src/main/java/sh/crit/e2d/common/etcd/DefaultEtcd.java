@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The one of the {@link BundledEtcds} that new clusters get. A later one runs only after an
+ * Selects which of the {@link BundledEtcds} new clusters get. A later one runs only after an
  * upgrade, or on data of its version.
  */
 public final class DefaultEtcd {
@@ -13,7 +13,7 @@ public final class DefaultEtcd {
 
   private DefaultEtcd() {}
 
-  /** Returns its position, or the last position if it is missing. */
+  /** Returns the index of the default binary, or the last index if it is missing. */
   public static int indexIn(List<Path> etcds) {
     return IntStream.range(0, etcds.size())
         .filter(index -> etcds.get(index).endsWith(FILE))

@@ -1,25 +1,28 @@
 package sh.crit.e2d.common.etcd;
 
-/** The size of its database at which etcd accepts no more writes, as its flag sets it. */
+/** The database size at which etcd accepts no more writes, as set by its flag. */
 public final class EtcdQuota {
   public static final String FLAG = "quota-backend-bytes";
 
-  /** What etcd takes without the flag, and for 0. */
+  /** The quota that etcd uses without the flag, or if the flag is 0. */
   private static final long DEFAULT = 2L << 30;
 
   private EtcdQuota() {}
 
   /**
-   * In bytes; {@link Long#MAX_VALUE} for none.
+   * Returns the quota in bytes; {@link Long#MAX_VALUE} for none.
    *
-   * @param value of the flag; etcd itself refuses what is no number, which counts as its default
+   * @param value the flag's value; a non-numeric one counts as the default, because etcd itself
+   *     rejects it
    */
   public static long of(String value) {
     long bytes = number(value);
     return bytes == 0 ? DEFAULT : bytes < 0 ? Long.MAX_VALUE : bytes;
   }
 
-  /** The same for an etcd with these flags, each as name=value. The last one counts. */
+  /**
+   * Returns the quota of an etcd with these flags, each as name=value. The last occurrence counts.
+   */
   public static long among(String... flags) {
     String value = "";
     for (String flag : flags) {

@@ -16,9 +16,10 @@ import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.common.process.ProgramOutput;
 
 /**
- * Lets an etcd check its flags, which it does only at a start, and some of them only when it has a
- * database or certificates. The starts use no port of anybody and leave nothing behind. A failure
- * counts against the flags only if the same start without them does not fail alike.
+ * Validates flags by starting an etcd with them. etcd checks its flags only at startup, and some
+ * only when it has a database or certificates. The trial starts use no port that anybody else
+ * needs, and leave nothing behind. A failure counts against the flags only if the same start
+ * without them does not fail in the same way.
  */
 public final class EtcdTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -29,17 +30,22 @@ public final class EtcdTrial {
   /** etcd 3.7 logs that it serves clients just before it checks its cipher suites. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
-  /** No directory can be created there, so a start ends before it uses anything. */
+  /**
+   * A path at which no directory can be created, so that a start fails before it uses any
+   * resources.
+   */
   private static final Path NOWHERE = Path.of("/proc/e2d");
 
-  /** etcd reserves two files for its log. */
+  /** The disk space for a trial. etcd reserves two files for its log. */
   private static final long DATA_BYTES = 130_000_000;
 
-  /** If this process is killed meanwhile, etcd ends when it has used some seconds of a CPU. */
+  /**
+   * Limits etcd's CPU time, so that it exits eventually if this process is killed during the trial.
+   */
   private static final List<String> LIMITED =
       List.of("sh", "-c", "ulimit -t 20; exec \"$0\" \"$@\"");
 
-  /** What etcd says before it gives up. */
+  /** Matches the error that etcd logs before it exits. */
   private static final Pattern REFUSAL =
       Pattern.compile(
           "(?:\"level\":\"(?:fatal|panic)\"|\"msg\":\"failed to (?:verify flags|start etcd)\")"
@@ -47,21 +53,21 @@ public final class EtcdTrial {
               + "|^(?:panic|fatal error): ([^\\n]*)",
           Pattern.MULTILINE);
 
-  /** An etcd that says this of its own first request neither serves nor ends. */
+  /** An etcd that logs this error for its own first request neither serves nor exits. */
   private static final String TOO_LARGE = "etcdserver: request is too large";
 
-  /** etcd starts with this, but refuses the lock that the next change of flags needs. */
+  /** etcd starts with this flag, but then refuses the lock that the next change of flags needs. */
   private static final Pattern FEW_OPERATIONS = Pattern.compile("--max-txn-ops=0*[0-3]");
 
-  /** These say something about the machine, not about the flags. */
+  /** These errors are caused by the machine, not by the flags. */
   private static final Pattern CIRCUMSTANCE =
       Pattern.compile(
           "cannot access data directory|no space left|bind: |permission denied|read-only"
               + "|too many open files|cannot allocate memory|operation not permitted");
 
   /**
-   * An etcd that gives up late, while it already begins to serve, may crash with this before it has
-   * told why.
+   * An etcd that fails late, while it is already starting to serve, may crash with this panic
+   * before it has logged the reason.
    */
   private static final Optional<String> UNTOLD = Optional.of("send on closed channel");
 
@@ -71,7 +77,10 @@ public final class EtcdTrial {
   private final Optional<Certificate> server;
   private final Optional<Certificate> peer;
 
-  /** The files of a port with TLS. While they cannot be used, etcd makes its own for the trial. */
+  /**
+   * The certificate files of a port with TLS. If they cannot be used, etcd generates its own for
+   * the trial.
+   */
   public record Certificate(Path cert, Path key) {
     private static final Certificate MISSING = new Certificate(NOWHERE, NOWHERE);
 
@@ -105,10 +114,10 @@ public final class EtcdTrial {
   }
 
   /**
-   * Tells what this etcd refuses.
+   * Checks whether this etcd binary accepts the flags.
    *
    * @param flags each as {@code --name=value}
-   * @return its words; empty if it takes them
+   * @return etcd's error message; empty if it accepts them
    */
   public Optional<String> refusal(Path binary, List<String> flags)
       throws IOException, InterruptedException {
@@ -137,7 +146,10 @@ public final class EtcdTrial {
         throws IOException, InterruptedException;
   }
 
-  /** e2d reads more forms of certificates than etcd, and gives the real one copies. */
+  /**
+   * Repeats the trial without the certificates. e2d reads more certificate formats than etcd, and
+   * gives the real etcd copies.
+   */
   private Optional<String> withoutCertificates(Path binary, List<String> flags)
       throws IOException, InterruptedException {
     Optional<Certificate> noServer = server.map(any -> Certificate.MISSING);
@@ -159,12 +171,13 @@ public final class EtcdTrial {
       return Optional.empty();
     }
     List<String> some = new ArrayList<>(flags);
-    // The etcd that serves meanwhile has these ports.
+    // The running etcd is using these ports.
     some.removeIf(flag -> flag.startsWith("--listen-"));
     if (flags.stream().anyMatch(flag -> flag.matches("--listen-metrics-urls=.*s://.*"))) {
       some.add("--listen-metrics-urls=https" + LOCAL + 0);
     }
-    // The first start has checked these. With them, etcd serves at once and says so.
+    // The first start has checked the user's values for these flags. With these values, etcd serves
+    // at once and logs it.
     some.addAll(List.of("--log-level=info", "--heartbeat-interval=5", "--election-timeout=25"));
     Path place = Files.createTempDirectory(temporary, "e2d-trial");
     try {
@@ -188,7 +201,7 @@ public final class EtcdTrial {
     ChildEnvironment.isolate(builder);
     Process process = builder.start();
     ProgramOutput said = ProgramOutput.of(process, TIMEOUT, MAX_BYTES, EtcdTrial::isDecided, GRACE);
-    // It was killed, and must not write any more when its directory is deleted.
+    // Wait for the killed process, which must have stopped writing before its directory is deleted.
     process.waitFor();
     return complaint(said)
         .filter(why -> !CIRCUMSTANCE.matcher(why).find() && !why.contains(place.toString()))
@@ -230,7 +243,7 @@ public final class EtcdTrial {
     if (text.contains(TOO_LARGE)) {
       return Optional.of("--max-request-bytes is too small for etcd's own requests");
     }
-    // Go's parser of flags prints a plain line.
+    // Go's flag parser prints a plain line.
     return said.ended() && said.exitCode() == 2
         ? text.lines().filter(line -> !line.isBlank() && !line.startsWith("{")).findFirst()
         : Optional.empty();

@@ -1,11 +1,11 @@
 package sh.crit.e2d.common.etcd;
 
 /**
- * The past changes that a new watch would ask for. For each thousand revisions that etcd sends, it
- * loads all that are left into memory, and applies no write meanwhile. Beyond the limits, a full
- * backup costs its clients less.
+ * The past changes that a new watch would request. For each thousand revisions that etcd sends, it
+ * loads all remaining ones into memory, and applies no write meanwhile. Beyond the limits, a full
+ * backup costs etcd's clients less.
  *
- * @param revisions by how many etcd is ahead
+ * @param revisions how many revisions etcd is ahead
  * @param dbInUse how many bytes of its database are not free
  */
 public record WatchBacklog(long revisions, long dbInUse) {
@@ -15,19 +15,19 @@ public record WatchBacklog(long revisions, long dbInUse) {
   /** More than etcd accepts in one request by default. */
   private static final long LARGE_REVISION = 2 << 20;
 
-  /** What etcd stores with each change beside its key and value. */
+  /** The bytes that etcd stores with each change in addition to its key and value. */
   private static final long RECORD_BYTES = 128;
 
   /** The mean size of fewer revisions says little about later ones. */
   private static final long SAMPLE = 1000;
 
   /**
-   * Estimates whether they exceed {@link #MAX_BYTES}, which only etcd's file tells exactly. A burst
-   * shows in the growth of the database. Compaction hides that of steady writes, but these are as
-   * large as before.
+   * Estimates whether the changes exceed {@link #MAX_BYTES}; only etcd's file has the exact size. A
+   * burst shows in the growth of the database. Compaction hides the growth from steady writes, but
+   * those are as large as the earlier ones.
    *
    * @param backupBytes the size of the database in the last backup
-   * @param knownRevisions how many lie between that backup and the backlog
+   * @param knownRevisions the number of revisions between that backup and the backlog
    * @param knownBytes their size
    */
   public boolean seemsTooLarge(long backupBytes, long knownRevisions, long knownBytes) {

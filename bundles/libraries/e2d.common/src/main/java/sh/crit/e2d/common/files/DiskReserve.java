@@ -22,19 +22,19 @@ import sh.crit.e2d.common.text.HumanText;
  * @param database the size of etcd's database, or 0 if it is unknown
  */
 public record DiskReserve(Path directory, FreeSpace space, long database, boolean repair) {
-  /** How each warning begins that is worth an alert about the disk. */
+  /** The prefix of each disk warning that is worth an alert. */
   public static final String WARNING = "etcd's disk is filling up: ";
 
-  /** etcd takes this much at once for a file of its log, and ends if it cannot. */
+  /** etcd allocates this much at once for a WAL file, and exits if it cannot. */
   public static final long LOG_FILE = 64_000_000;
 
-  /** The least with which etcd and e2d run, if the log needs no new file. */
+  /** The minimum free space with which etcd and e2d run, if the log needs no new file. */
   public static final long TO_RUN = 8L << 20;
 
-  /** The least with which etcd can begin a file of its log. */
+  /** The minimum free space with which etcd can start a new WAL file. */
   public static final long TO_BEGIN = LOG_FILE + TO_RUN;
 
-  /** The first file of a log, and the one that etcd prepares. */
+  /** The space for a new log: its first file, and the one that etcd preallocates. */
   public static final long NEW_LOG = 128L << 20;
 
   /** How much a guarded stream writes between two checks. */
@@ -45,7 +45,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
 
   private static final Pattern REMOTE = Pattern.compile("nfs.*|cifs|smb.*|ceph|fuse\\..*");
 
-  /** Says that a write would take what is kept for etcd. */
+  /** Signals that a write would use the space that is reserved for etcd. */
   public static final class ReservedException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -54,12 +54,12 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     }
   }
 
-  /** For all that e2d does beside a serving etcd. */
+  /** Returns the reserve for all work that e2d does alongside a serving etcd. */
   public static DiskReserve of(Path directory, long database) {
     return new DiskReserve(directory, FreeSpace::ofSystem, database, false);
   }
 
-  /** For work that brings a cluster or its data back. */
+  /** Returns the smaller reserve for work that recovers a cluster or its data. */
   public static DiskReserve forRepair(Path directory) {
     return new DiskReserve(directory, FreeSpace::ofSystem, 0, true);
   }
@@ -73,16 +73,16 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /**
-   * The bytes that may still be written, or below zero those that should be freed.
+   * Returns the bytes that may still be written; if negative, the bytes that should be freed.
    *
-   * @param held how much the same work has on this disk already
+   * @param held the bytes that the same work already uses on this disk
    */
   public long balance(long held) {
     DiskSpace now = measure(held);
     return now.free() - kept(now, held);
   }
 
-  /** Measures the disk, on which the caller's own files take so many bytes. */
+  /** Measures the disk, given the bytes that the caller's own files use on it. */
   public DiskSpace measure(long held) {
     Path place = existing(directory);
     long threshold = repair ? 0 : space.evictionThreshold(place);
@@ -104,7 +104,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     return now.threshold() > 0 && above >= 0 && above < database;
   }
 
-  /** Fails unless so many more bytes fit. */
+  /** Fails unless this many more bytes fit. */
   public void require(long bytes, long held) throws ReservedException {
     DiskSpace now = measure(held);
     long free = now.free();
@@ -121,12 +121,14 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     }
   }
 
-  /** Returns a stream that fails before it takes the reserve, whoever fills the disk meanwhile. */
+  /**
+   * Returns a stream that fails before it uses the reserve, even if others fill the disk meanwhile.
+   */
   public OutputStream guard(OutputStream file, long held) {
     return checked(file, (bytes, written) -> require(bytes, held + written));
   }
 
-  /** Fails unless so many bytes may follow those that were written. */
+  /** Fails unless the given bytes fit in addition to those already written. */
   public interface SpaceCheck {
     void before(long bytes, long written) throws IOException;
   }
@@ -173,7 +175,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     }
   }
 
-  /** Whether two places may take their space from each other. They need not exist. */
+  /** Whether two paths may share their free space. They need not exist. */
   public static boolean mayShare(Path one, Path other) {
     try {
       return shareSpace(existing(one), existing(other));

@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
  * @param hasEtcd whether etcd may use the disk
  */
 public record DiskSpace(long free, long log, long copy, long threshold, boolean hasEtcd) {
-  /** The five files of its log that etcd keeps, and the one that it prepares. */
+  /** The space for the five WAL files that etcd keeps, and the one that it preallocates. */
   private static final long GROWN_LOG = 3 * DiskReserve.NEW_LOG;
 
   /**
@@ -32,7 +32,7 @@ public record DiskSpace(long free, long log, long copy, long threshold, boolean 
     return new DiskSpace(free, log, 0, threshold, false);
   }
 
-  /** The same disk after so many more bytes were written. */
+  /** Returns the same disk after this many more bytes were written. */
   public DiskSpace after(long bytes) {
     return new DiskSpace(free - bytes, log, copy, threshold, hasEtcd);
   }

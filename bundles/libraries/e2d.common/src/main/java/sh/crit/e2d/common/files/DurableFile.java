@@ -27,8 +27,8 @@ public final class DurableFile {
   private DurableFile() {}
 
   /**
-   * Syncs a file or the names in a directory to disk (fsync). Some file systems do not support the
-   * latter and write names at their own time.
+   * Syncs a file, or the entries of a directory, to disk (fsync). Some file systems do not support
+   * the latter, and write the entries whenever they choose.
    */
   public static void sync(Path path) throws IOException {
     try {
@@ -48,9 +48,9 @@ public final class DurableFile {
   }
 
   /**
-   * Some mounts of CIFS and Ceph reject the fsync of a directory as an invalid argument. Java
-   * reports that only in the system's words, which are in the user's language, so they are compared
-   * with the answer for this device, which is the same.
+   * Whether the error means that fsync is not supported. Some CIFS and Ceph mounts reject the fsync
+   * of a directory as an invalid argument. Java reports that only as the system's localized
+   * message, so it is compared with the message for /dev/null, which fails in the same way.
    */
   private static boolean isUnsupported(IOException e) {
     try {
@@ -81,8 +81,8 @@ public final class DurableFile {
   }
 
   /**
-   * The same without waiting for the disk, for data that may be lost: a power failure can leave an
-   * empty file.
+   * Replaces a file without waiting for the disk, for data that may be lost: a power failure can
+   * leave an empty file.
    */
   public static void replaceUnsynced(Path file, String text) throws IOException {
     replace(file, text, false);

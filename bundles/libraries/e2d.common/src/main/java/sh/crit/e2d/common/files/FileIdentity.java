@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Tells a file from one that has replaced it. */
+/** Distinguishes a file from one that has replaced it. */
 public final class FileIdentity {
   private FileIdentity() {}
 

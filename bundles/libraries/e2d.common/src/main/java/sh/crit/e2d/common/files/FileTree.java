@@ -46,8 +46,8 @@ public final class FileTree {
   }
 
   /**
-   * Deletes like {@link #delete}, but shortens large files step by step. A disk that is told of a
-   * gigabyte of free blocks at once holds etcd's writes meanwhile. No process may use the files.
+   * Deletes like {@link #delete}, but truncates large files step by step. Freeing a gigabyte of
+   * blocks at once stalls etcd's writes to that disk. No process may be using the files.
    */
   public static void deleteGradually(Path root) throws IOException {
     if (exists(root)) {
@@ -56,7 +56,7 @@ public final class FileTree {
           shorten(path);
           Files.deleteIfExists(path);
         } catch (IOException e) {
-          // Neither a read-only file nor an interrupt may keep it from being deleted.
+          // Delete the file even if it is read-only, or if the thread was interrupted.
           Files.deleteIfExists(path);
         }
       }
@@ -67,7 +67,7 @@ public final class FileTree {
     Map<String, Object> file =
         Files.readAttributes(path, "unix:size,nlink,isRegularFile", LinkOption.NOFOLLOW_LINKS);
     long size = (Long) file.get("size");
-    // The content of a file with a second name must stay.
+    // A file with a second hard link must keep its content.
     if (size > STEP && file.get("nlink").equals(1) && file.get("isRegularFile").equals(true)) {
       try (FileChannel channel =
           FileChannel.open(path, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {

@@ -34,8 +34,8 @@ public interface FreeSpace {
   }
 
   /**
-   * Does not use a FileStore, which looks for the mount point. A container may hide that, while the
-   * system answers for any path.
+   * Asks the system for the free space. It does not use a FileStore, which needs the mount point. A
+   * container may hide that, whereas the system answers for any path.
    */
   static long ofSystem(Path path) {
     File file = path.toFile();

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
  * @param defaultPercent its threshold if the settings have none
  */
 record Kubelet(List<Path> paths, String settings, int defaultPercent) {
-  /** The default for images. It is higher than that for pods, and most machines have one disk. */
+  /**
+   * The kubelet's default threshold for the image disk. It is higher than the one for pods, and
+   * most machines have only one disk.
+   */
   private static final int UPSTREAM_PERCENT = 15;
 
   /** The default of k3s and RKE2. */
@@ -64,8 +67,8 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   }
 
   /**
-   * A pod cannot see its kubelet. Its root is on the image disk, and its hosts file on the
-   * kubelet's.
+   * A pod cannot see its kubelet. But its root is on the image disk, and its hosts file is on the
+   * kubelet's disk.
    */
   private static Kubelet ofPod(Path proc) {
     return new Kubelet(
@@ -93,7 +96,8 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   }
 
   /**
-   * Other users must not be able to have backups deleted by giving a process the kubelet's name.
+   * Trusts only processes of root and of this user. Other users must not be able to get backups
+   * deleted by giving a process the kubelet's name.
    */
   private static boolean isTrusted(Path process) {
     try {

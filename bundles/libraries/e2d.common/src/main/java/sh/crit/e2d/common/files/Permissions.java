@@ -22,8 +22,9 @@ public final class Permissions {
   private Permissions() {}
 
   /**
-   * Whether a directory is open to others than its owner. Its group does not count if the directory
-   * has the setgid bit: Kubernetes sets both for a pod's {@code fsGroup}, at any start of the pod.
+   * Whether users other than the owner can access a directory. Its group does not count if the
+   * directory has the setgid bit: Kubernetes sets both for a pod's {@code fsGroup}, at every start
+   * of the pod.
    */
   public static boolean isOpen(Path directory) throws IOException {
     int mode = (Integer) Files.getAttribute(directory, "unix:mode");

@@ -33,14 +33,17 @@ public final class SavedText {
         : bytes;
   }
 
-  /** The bytes of a text in the encoding of a previous content, and with its byte order mark. */
+  /** Encodes a text like the previous content, with a byte order mark if that had one. */
   public static byte[] encodeLike(byte[] previous, String text) {
     Charset charset = charset(previous);
     boolean marked = new String(previous, charset).startsWith(BYTE_ORDER_MARK);
     return (marked ? BYTE_ORDER_MARK + text : text).getBytes(charset);
   }
 
-  /** The files that people write for a program begin with an ASCII character, or with a mark. */
+  /**
+   * Detects the encoding. Files that people write for an application begin with an ASCII character
+   * or a byte order mark.
+   */
   private static Charset charset(byte[] bytes) {
     int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
     if (first == 0xfffe || (first > 0 && (first & 0xff) == 0)) {

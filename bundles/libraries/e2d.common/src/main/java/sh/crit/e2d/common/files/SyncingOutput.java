@@ -13,11 +13,12 @@ import java.util.concurrent.FutureTask;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Syncs data to the disk continuously. The kernel would only start when a tenth of the memory is
- * full, and then all other durable writes, such as etcd's, would have to wait for all of it. A
- * writer that is faster than the disk waits, so no sync has more than one step to write.
+ * Syncs data to the disk continuously. The kernel would only start writing back when a tenth of the
+ * memory is full, and all other durable writes, such as etcd's, would then have to wait for all of
+ * that data. A writer that is faster than the disk waits, so no sync has more than one step to
+ * write.
  *
- * <p>One thread writes. Another, which exists only while the disk works, waits for the disk.
+ * <p>One thread writes. A second thread exists only during a sync, and waits for the disk.
  */
 public final class SyncingOutput extends FilterOutputStream {
   private static final long STEP = 16 << 20;
@@ -27,7 +28,7 @@ public final class SyncingOutput extends FilterOutputStream {
   private long since;
   private long waitedNanos;
 
-  /** The kernel reports a failure only once, so it is kept here. */
+  /** The last sync. The kernel reports a failure only once, so the result is kept here. */
   private Optional<FutureTask<Void>> running = Optional.empty();
 
   /** Returns when everything written until now is on the disk. Any thread. */
@@ -41,7 +42,7 @@ public final class SyncingOutput extends FilterOutputStream {
   }
 
   /**
-   * Creates it.
+   * Creates the stream.
    *
    * @param step the number of bytes between two syncs
    */

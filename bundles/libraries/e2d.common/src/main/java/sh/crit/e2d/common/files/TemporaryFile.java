@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A temporary file on a disk that etcd may be using. Writing appends to it. An interrupt of the
- * thread ends its work with an exception. One thread at a time may use it.
+ * A temporary file on a disk that etcd may be using. Writing appends to it. If the thread is
+ * interrupted, operations fail with an exception. One thread at a time may use it.
  */
 public final class TemporaryFile extends OutputStream {
-  /** After so many bytes, the free space is checked, and a gentle file waits for the disk. */
+  /** After this many bytes, the free space is checked, and a file in gentle mode is synced. */
   private static final long STEP = 16 << 20;
 
   private final Disk disk;
@@ -28,10 +28,10 @@ public final class TemporaryFile extends OutputStream {
   private boolean closed;
 
   /**
-   * Where such files are, and how they spare etcd.
+   * Where temporary files are stored, and how they avoid disturbing etcd.
    *
-   * @param gentle whether files grow and shrink in steps, because etcd's writes would wait behind a
-   *     gigabyte at once
+   * @param gentle whether files grow and shrink in steps, because etcd's writes would have to wait
+   *     behind a gigabyte written at once
    */
   public record Disk(DiskReserve reserve, boolean gentle) {
     /** Creates a file without a name. */
@@ -39,7 +39,7 @@ public final class TemporaryFile extends OutputStream {
       return new TemporaryFile(this, Optional.empty(), openUnnamed(reserve.directory()));
     }
 
-    /** Creates a file that only its owner can read, in place of one that was left there. */
+    /** Creates a file that only its owner can read, replacing any leftover file. */
     public TemporaryFile named(Path name) throws IOException {
       Files.deleteIfExists(name);
       Files.createFile(name, Permissions.OWNER_FILE);
@@ -54,8 +54,8 @@ public final class TemporaryFile extends OutputStream {
   }
 
   /**
-   * Opens a file without a name, of which not even a killed process leaves anything. It is not a
-   * channel, which the interrupt of one thread would close for all.
+   * Opens an unlinked file, which leaves nothing behind even if the process is killed. It is not a
+   * channel, which the interrupt of one thread would close for all threads.
    */
   public static RandomAccessFile openUnnamed(Path directory) throws IOException {
     Path name = Files.createTempFile(directory, ".scratch-", ".tmp");
@@ -81,7 +81,7 @@ public final class TemporaryFile extends OutputStream {
     return size;
   }
 
-  /** How long this file has waited for the disk in order to be gentle. */
+  /** Returns how long this file has waited for the syncs of gentle mode. */
   public long waitedNanos() {
     return waitedNanos;
   }
@@ -112,7 +112,7 @@ public final class TemporaryFile extends OutputStream {
     waitedNanos += System.nanoTime() - before;
   }
 
-  /** Reads exactly so many bytes. */
+  /** Reads exactly the given number of bytes. */
   public void read(long position, byte[] bytes, int length) throws IOException {
     stopIfInterrupted();
     file.seek(position);
@@ -135,7 +135,7 @@ public final class TemporaryFile extends OutputStream {
     return file.getChannel().map(FileChannel.MapMode.READ_WRITE, position, length);
   }
 
-  /** Replaces the beginning of a named file, and closes it so that it stays. */
+  /** Overwrites the beginning of a named file, and closes the file without deleting it. */
   public void complete(byte[] beginning) throws IOException {
     file.seek(0);
     file.write(beginning);
@@ -143,7 +143,10 @@ public final class TemporaryFile extends OutputStream {
     file.close();
   }
 
-  /** Deletes the file. It is emptied too, because a mapping holds space until it is collected. */
+  /**
+   * Deletes the file. It is truncated too, because a mapping holds its disk space until it is
+   * garbage collected.
+   */
   @Override
   public void close() {
     if (closed) {

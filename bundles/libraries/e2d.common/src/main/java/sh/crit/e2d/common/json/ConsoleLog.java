@@ -14,7 +14,7 @@ public final class ConsoleLog {
 
   private ConsoleLog() {}
 
-  /** Returns an entry as etcd writes it by default, and any other line as it is. */
+  /** Converts an entry to etcd's default JSON format, and returns any other line unchanged. */
   public static String asJson(String line) {
     Matcher entry = ENTRY.matcher(line);
     if (!entry.matches()) {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The limits of a process: those of its cgroups in version 1 or 2, of their parents as far as these
- * are visible, and of the machine. The groups are found once, and can still be read when the
- * process has ended. Any thread; nothing here waits for a disk.
+ * are visible, and of the machine. The cgroups are looked up once, and can still be read after the
+ * process has exited. Thread-safe; nothing here waits for a disk.
  */
 public final class ControlGroups {
   /** The lines of memory.stat that count what cannot be reclaimed, in version 1 and 2. */
@@ -26,10 +26,10 @@ public final class ControlGroups {
   private final List<Path> cpu;
 
   /**
-   * A limit of memory.
+   * A memory limit.
    *
-   * @param usedBytes what the kernel cannot reclaim, so without cached files
-   * @param ofGroup whether a cgroup sets it, and not the size of the machine
+   * @param usedBytes the memory that the kernel cannot reclaim, which excludes cached files
+   * @param ofGroup whether a cgroup sets the limit, rather than the size of the machine
    */
   public record MemoryLimit(long limitBytes, long usedBytes, boolean ofGroup) {}
 
@@ -47,14 +47,14 @@ public final class ControlGroups {
     return new ControlGroups(Path.of("/proc"), pid);
   }
 
-  /** The groups of a process, if it lives and is in others than these. */
+  /** Returns the cgroups of a process, if it is alive and they differ from these. */
   public Optional<ControlGroups> othersOf(long pid) {
     KernelFile now = KernelFile.read(proc.resolve(pid + "/cgroup"));
     if (now.equals(membership)) {
       return Optional.empty();
     }
     ControlGroups others = new ControlGroups(proc, pid);
-    // A process that is ending has no memory any more, and version 1 lists it in the root group.
+    // An exiting process has no memory any more, and cgroup version 1 lists it in the root group.
     boolean lives = KernelFile.read(proc.resolve(pid + "/statm")).number().orElse(0) > 0;
     return lives ? Optional.of(others) : Optional.empty();
   }
@@ -93,7 +93,7 @@ public final class ControlGroups {
         .flatMap(parts -> ListedDisk.path(parts[2]));
   }
 
-  /** The limit that has the least left; empty if none can be read. */
+  /** Returns the limit with the least memory left; empty if none can be read. */
   public Optional<MemoryLimit> memory() {
     List<MemoryLimit> limits = new ArrayList<>();
     KernelFile machine = KernelFile.read(proc.resolve("meminfo"));
@@ -125,8 +125,8 @@ public final class ControlGroups {
   }
 
   /**
-   * How many processes of the group the kernel has killed for lack of memory, whichever limit was
-   * reached. Without a group that counts them, those of the whole machine.
+   * Returns how many processes of the cgroup the kernel has killed for lack of memory, whichever
+   * limit was reached. If no cgroup counts them, returns the count of the whole machine.
    */
   public OptionalLong killsForMemory() {
     Stream<Path> ofGroups =
@@ -139,10 +139,10 @@ public final class ControlGroups {
   }
 
   /**
-   * How much limits of CPU time have held the group up so far.
+   * How much CPU limits have throttled the cgroup so far.
    *
    * @param nanos summed over all CPUs
-   * @param periodNanos the length of all periods in which that happened
+   * @param periodNanos the total length of the periods in which it was throttled
    */
   record Throttling(long nanos, long periodNanos) {}
 

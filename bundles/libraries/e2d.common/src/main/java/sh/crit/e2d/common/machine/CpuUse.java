@@ -23,7 +23,7 @@ public final class CpuUse {
     String[] ids = tasks.toFile().list();
     for (String id : ids == null ? new String[0] : ids) {
       KernelFile counters = KernelFile.read(tasks.resolve(id + "/schedstat"));
-      // A kernel that does not count shows zeros.
+      // A kernel that does not collect these counters shows zeros.
       if (counters.number().orElse(0) > 0) {
         threads.put(id, counters);
       }

@@ -5,14 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import sh.crit.e2d.common.files.DurableFile;
 
-/** The machine on which data was last used. A copy of the data names that of its original. */
+/**
+ * The machine on which data was last used. A copy of the data still records the machine of its
+ * original.
+ */
 public final class LastMachine {
   private LastMachine() {}
 
   /**
    * Records this machine.
    *
-   * @param file lies with the data
+   * @param file is stored with the data
    */
   public static void record(Path file) throws IOException {
     if (!Files.exists(file) || isAnother(file)) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param place its mount point
  * @param source what is mounted there; for a bind mount a directory
  * @param options as in fstab
- * @param listedIn the file that says so
+ * @param listedIn the file that lists it
  */
 public record ListedDisk(Path place, String source, List<String> options, Path listedIn) {
   private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|\\S)+");
@@ -44,7 +44,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     return disks;
   }
 
-  /** The line that {@link #inTable} reads as a disk at this place. */
+  /** Returns a line that {@link #inTable} reads as a disk with this mount point. */
   public static String line(Path place) {
     StringBuilder line = new StringBuilder("none ");
     for (char c : place.toString().toCharArray()) {
@@ -73,7 +73,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
       // A masked unit is empty.
       return Optional.empty();
     }
-    // Without Where, systemd takes the place from the name of the unit.
+    // Without Where, systemd derives the mount point from the name of the unit.
     String name = unit.getFileName().toString();
     String named = "/" + name.substring(0, name.length() - UNIT.length()).replace('-', '/');
     return of(
@@ -92,7 +92,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     return options.contains("bind") || options.contains("rbind") ? path(source) : Optional.empty();
   }
 
-  /** Whether it may be a part of the file system that it is mounted on. */
+  /** Whether it may be a part of the same file system that it is mounted on. */
   boolean mayShowItsOwnPlace() {
     return boundFrom().isPresent() || options.stream().anyMatch(o -> o.startsWith("subvol"));
   }
@@ -129,7 +129,10 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     return List.copyOf(files);
   }
 
-  /** A comment in another encoding does not make the other lines unreadable. */
+  /**
+   * Reads the lines leniently, so that a comment in another encoding does not make the other lines
+   * unreadable.
+   */
   static List<String> lines(Path file) {
     try {
       return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();

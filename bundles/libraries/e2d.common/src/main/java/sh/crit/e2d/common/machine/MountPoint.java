@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A line of the kernel's table of mounts.
+ * A line of the kernel's mount table.
  *
- * @param root the directory of the file system that is shown at the place
- * @param options those of the file system
+ * @param root the directory of the file system that appears at the mount point
+ * @param options the options of the file system
  */
 record MountPoint(
     String id,
@@ -37,14 +37,14 @@ record MountPoint(
     return all;
   }
 
-  /** Whether it only stands in for a disk that is mounted at the first access. */
+  /** Whether it is only a placeholder for a disk that is mounted at the first access. */
   boolean isTrigger() {
     return type.equals("autofs");
   }
 
   /**
-   * Whether it shows what would be there without it. systemd mounts a service's writable
-   * directories on themselves, whether their disks are there or not.
+   * Whether the mount shows the same directory that would be there without it. systemd mounts a
+   * service's writable directories on themselves, whether their disks are there or not.
    */
   boolean showsItsOwnPlace(List<MountPoint> all) {
     return all.stream()

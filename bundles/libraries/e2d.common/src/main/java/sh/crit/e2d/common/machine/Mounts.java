@@ -33,13 +33,13 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
   /** As many links as the kernel follows. */
   private static final int MAX_LINKS = 40;
 
-  /** Returns a disk on the way to a path that should be mounted and is not. */
+  /** Returns a disk along the path that should be mounted and is not. */
   public Optional<ListedDisk> missingAbove(Path path) {
     return missingAbove(List.of(path), List.of());
   }
 
   /**
-   * The same for several paths.
+   * Returns a missing disk along any of several paths.
    *
    * @param further disks that are expected although the machine does not list them
    */
@@ -61,7 +61,7 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
   }
 
   private Optional<ListedDisk> missing(Path path, List<ListedDisk> listed) {
-    // Walking the path comes first, because it mounts the disks that are mounted on demand.
+    // Walk the path first, because that mounts the disks that are mounted on demand.
     List<Path> way = way(path);
     List<MountPoint> all = MountPoint.read(mounted);
     if (all.isEmpty()) {
@@ -69,7 +69,8 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
     }
     Path holder = holder(end(way), all);
     for (ListedDisk disk : listed) {
-      // Links are followed last, because that would need an answer from every mounted server.
+      // Resolve links only as a last resort, because that would need an answer from every mounted
+      // server.
       boolean known = all.stream().anyMatch(m -> m.place().equals(disk.place()));
       Path place = known ? disk.place() : end(way(disk.place()));
       boolean covered = holder.startsWith(place) && !holder.equals(place);
@@ -96,7 +97,8 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
             .filter(m -> m.place().equals(place) && !m.isTrigger())
             .anyMatch(m -> disk.mayShowItsOwnPlace() || !m.showsItsOwnPlace(all));
     try {
-      // A directory that was bound before its disk came still shows the empty mount point.
+      // A directory that was bind-mounted before its disk was mounted still shows the empty mount
+      // point.
       return disk.boundFrom().isPresent() ? Files.isSameFile(disk.boundFrom().get(), place) : there;
     } catch (IOException e) {
       return there;
@@ -133,8 +135,8 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
   }
 
   /**
-   * Returns every directory that is passed on the way to a path, and last the path without links.
-   * Also follows links whose targets do not exist, since those may be on the missing disk.
+   * Returns every directory that is traversed to resolve a path, ending with the path without
+   * links. Also follows links whose targets do not exist, since those may be on the missing disk.
    */
   private static List<Path> way(Path path) {
     Deque<Path> names = new ArrayDeque<>();
@@ -166,7 +168,7 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
     try {
       return Optional.of(Files.readSymbolicLink(link));
     } catch (IOException e) {
-      // It is no link, or does not exist.
+      // It is not a link, or does not exist.
       return Optional.empty();
     }
   }

@@ -15,15 +15,15 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.text.ShellQuoting;
 
 /**
- * What a node had, so that a missing key, an empty directory or an unmounted disk does not weaken
- * it. Only an explicit value or a command changes a fact.
+ * Facts about a node's earlier setup, so that a missing configuration key, an empty directory or an
+ * unmounted disk does not weaken the node. Only an explicit value or a command changes a fact.
  *
  * <p>Each fact is a small file with up to two copies. The copy in the data directory moves with the
  * data, and survives a new installation of e2d. The copy outside survives the loss of the data.
  * Every call reads the files again, so the launcher and the bundles share no other state.
  *
  * @param dataDir absolute and normalized
- * @param directories where the copy outside may be, the preferred one first
+ * @param directories where the outside copy may be, the preferred one first
  */
 public record NodeMemory(Path dataDir, List<Path> directories) {
   /** The framework property that passes the directories to the bundles. */
@@ -68,7 +68,7 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return ofData("store", true);
   }
 
-  /** Present if the node's etcd has used TLS. It names the certificates that the node issues. */
+  /** Present if the node's etcd has used TLS. It lists the certificates that the node issues. */
   public Fact certificates() {
     return outside("certificates-" + digest(dataDir), false);
   }
@@ -93,7 +93,9 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return outside("data-dir-" + digest(node), false);
   }
 
-  /** Takes over what the node had in its previous data directory, unless that was moved with it. */
+  /**
+   * Copies the facts of the node's previous data directory, unless they were moved with the data.
+   */
   public void continueFrom(Path previous) throws IOException {
     NodeMemory before = new NodeMemory(previous, directories);
     for (Function<NodeMemory, Fact> fact :

@@ -8,18 +8,21 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 
-/** What a port answers to one connection. */
+/** The result of one connection attempt to a port. */
 public enum PortState {
   /** The machine says that nothing listens there. */
   REFUSED,
-  /** The machine is off, cannot be reached, or has a name without an address. */
+  /** The machine is off or unreachable, or its name does not resolve. */
   UNREACHABLE,
   /** The connection was made, and nothing came over it. */
   OPEN,
-  /** A program has answered, or has closed the connection. */
+  /** A server has answered, or has closed the connection. */
   REACTS;
 
-  /** Needs no database. From etcd 3.6 on, the path /version does, and hangs with it. */
+  /**
+   * A request that etcd answers without its database. From etcd 3.6 on, the path /version needs the
+   * database, and hangs when the database does.
+   */
   private static final String OF_RAFT = "GET /raft/probing HTTP/1.0\r\n\r\n";
 
   private static final int PEER_MILLIS = 1_000;
@@ -29,7 +32,9 @@ public enum PortState {
     return send("", port, millis);
   }
 
-  /** Asks the peer port of an etcd. One with TLS reacts by closing the connection. */
+  /**
+   * Sends a request to the peer port of an etcd. A port with TLS reacts by closing the connection.
+   */
   public static PortState askPeerPort(InetSocketAddress port) {
     return send(OF_RAFT, port, PEER_MILLIS);
   }

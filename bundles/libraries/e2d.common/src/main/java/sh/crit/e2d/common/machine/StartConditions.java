@@ -20,9 +20,9 @@ import java.util.zip.CRC32;
 import sh.crit.e2d.common.files.FileIdentity;
 
 /**
- * What must be as it was for a program to be started again just as it ran.
+ * The conditions that must be unchanged for a binary to be restarted exactly as it ran before.
  *
- * @param values by names for people, such as {@code machine}
+ * @param values by human-readable names, such as {@code machine}
  */
 public record StartConditions(Map<String, String> values) {
   private static final Path MACHINE_ID = Path.of("/etc/machine-id");
@@ -36,10 +36,10 @@ public record StartConditions(Map<String, String> values) {
    * Examines the machine.
    *
    * @param configuration the content of the configuration file
-   * @param environment the variables of this process, of which some are configuration too
-   * @param programs executable files and what belongs to them; missing ones do not matter
-   * @param data the program's data, a directory
-   * @param host where other machines reach the program
+   * @param environment the variables of this process, some of which are configuration too
+   * @param programs the binaries and their associated files; missing ones do not matter
+   * @param data the binary's data directory
+   * @param host the address at which other machines reach it
    * @throws IOException if one of them cannot be examined
    */
   public static StartConditions of(
@@ -62,7 +62,10 @@ public record StartConditions(Map<String, String> values) {
     return new StartConditions(values);
   }
 
-  /** A digest of Java's security package would cost a fifth of the start. */
+  /**
+   * Uses a CRC, because a digest from Java's security package would cost a fifth of the startup
+   * time.
+   */
   private static String sum(byte[] content) {
     CRC32 sum = new CRC32();
     sum.update(content);
@@ -75,12 +78,14 @@ public record StartConditions(Map<String, String> values) {
     return sorted.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Tells this machine from others, without saying its ID. */
+  /** Returns a value that distinguishes this machine from others, without revealing its ID. */
   public static String machine() throws IOException {
     return sum(identity().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A copied machine has the same ID, but other network cards. */
+  /**
+   * Includes the MAC addresses, because a cloned machine has the same ID but other network cards.
+   */
   private static String identity() throws IOException {
     String id = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID).strip() : "";
     if (!Files.isDirectory(INTERFACES)) {
@@ -104,7 +109,10 @@ public record StartConditions(Map<String, String> values) {
     }
   }
 
-  /** Whether this machine lacks the address. Names are left to those who resolve them. */
+  /**
+   * Whether the host is an IP address that this machine does not have. Host names are not resolved
+   * here.
+   */
   private static boolean isElsewhere(String host) throws IOException {
     if (!ADDRESS.matcher(host).matches()) {
       return false;
@@ -113,7 +121,7 @@ public record StartConditions(Map<String, String> values) {
     return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;
   }
 
-  /** Returns the name of the first one that has changed. */
+  /** Returns the name of the first condition that has changed. */
   public Optional<String> changedSince(StartConditions before) {
     return values.keySet().stream()
         .filter(name -> !Objects.equals(values.get(name), before.values.get(name)))

@@ -28,7 +28,7 @@ public final class SyncTime {
     }
   }
 
-  /** The same at the position of an open file. */
+  /** Measures a write at the current position of an open file. */
   public static Duration measure(FileChannel channel) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     // Some file systems skip a block of zeros, or one that has not changed.
@@ -44,7 +44,10 @@ public final class SyncTime {
     return Duration.ofNanos(Math.max(1, System.nanoTime() - start - Math.max(0, waited)));
   }
 
-  /** A busy CPU must not look like a slow disk. */
+  /**
+   * Returns how long this thread has waited for a CPU, so that a busy CPU does not look like a slow
+   * disk.
+   */
   private static long waitedForCpu() {
     return KernelFile.read(Path.of("/proc/thread-self/schedstat")).secondNumber().orElse(0);
   }

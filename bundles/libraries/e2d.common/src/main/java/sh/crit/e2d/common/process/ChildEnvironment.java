@@ -6,9 +6,9 @@ import java.util.Set;
 /**
  * The environment variables that etcd and its tools inherit from e2d.
  *
- * <p>This is a list of what is passed on, not of what is held back: etcd takes every {@code ETCD_*}
- * variable for a flag, e2d's environment has credentials of clouds that nobody can list completely,
- * and with {@code NOTIFY_SOCKET} etcd would report e2d as ready to the service manager.
+ * <p>This is an allowlist, not a denylist: etcd treats every {@code ETCD_*} variable as a flag,
+ * e2d's environment has cloud credentials that nobody can list completely, and with {@code
+ * NOTIFY_SOCKET} etcd would report e2d as ready to the service manager.
  */
 public final class ChildEnvironment {
   private static final Set<String> PASSED_ON =

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Executes a program that outlives this one: in a session of its own, which neither Ctrl-C nor a
- * signal to our process group reaches; without a pipe to us, which would break; and with a reduced
- * environment.
+ * Starts a process that outlives this one. It runs in its own session, which neither Ctrl-C nor a
+ * signal to this process group reaches. It has no pipe to this process, which would break, and a
+ * reduced environment.
  */
 public final class DetachedProcess {
   private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(10);
@@ -20,12 +20,12 @@ public final class DetachedProcess {
   private DetachedProcess() {}
 
   /**
-   * Returns when the process has ended, or has become the program itself instead of the setsid that
-   * executes it. Without a setsid, a Ctrl-C ends the program too.
+   * Returns when the process has exited, or when setsid has executed the binary. Without a setsid,
+   * Ctrl-C stops that process too.
    *
-   * @param commandLine the program and at least one argument
+   * @param commandLine the binary and at least one argument
    * @param directory its working directory
-   * @param log appended to
+   * @param log the file to which its output is appended
    */
   public static Process start(
       List<String> commandLine, Path directory, Path log, SearchPath searchPath)
@@ -55,9 +55,9 @@ public final class DetachedProcess {
   }
 
   /**
-   * Whether the process has become the program. Before, it is the JDK's helper, which has other
-   * arguments, and then setsid. The program's name does not help: it may be a script that executes
-   * another.
+   * Whether the process has executed the binary. Before that it is the JDK's helper, which has
+   * other arguments, and then setsid. The binary's name does not help, because it may be a script
+   * that executes another binary.
    */
   private static boolean isItself(Process process, String argument) {
     List<String> now = ProcessInfo.of(process.toHandle()).commandLine();

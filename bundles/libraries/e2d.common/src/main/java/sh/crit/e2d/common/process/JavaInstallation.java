@@ -40,7 +40,10 @@ public final class JavaInstallation {
     return loading ? warning() : Optional.empty();
   }
 
-  /** The kernel's link follows a program that is renamed, and marks one that is deleted. */
+  /**
+   * Compares /proc/self/exe with the installed Java. That link follows a binary that is renamed,
+   * and marks one that is deleted.
+   */
   private static boolean isReplaced(Path home) {
     try {
       Path running = Files.readSymbolicLink(Path.of("/proc/self/exe"));

@@ -18,11 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A process as /proc shows it. A process may end at any moment, and those of other users may be
+ * A process as /proc shows it. A process may exit at any moment, and those of other users may be
  * hidden, so every result is empty if it cannot be read.
  *
- * <p>The JDK's own view of arguments ends after one page, and it treats an ended process that was
- * not reaped yet as alive.
+ * <p>The JDK truncates the arguments after one page, and treats an exited process that was not
+ * reaped yet as alive.
  */
 public final class ProcessInfo {
   private static final Path PROC = Path.of("/proc");
@@ -57,14 +57,14 @@ public final class ProcessInfo {
           new String(Files.readAllBytes(directory.resolve("cmdline")), StandardCharsets.UTF_8);
       return text.isEmpty() ? List.of() : List.of(text.split("\0", -1));
     } catch (IOException e) {
-      // There is no /proc on this system, or the process has just ended.
+      // There is no /proc on this system, or the process has just exited.
       List<String> words = new ArrayList<>(process.info().command().stream().toList());
       process.info().arguments().ifPresent(arguments -> words.addAll(List.of(arguments)));
       return words;
     }
   }
 
-  /** The kernel's state letter: T for stopped, Z for ended and not reaped yet. */
+  /** The kernel's state letter: T for stopped, Z for exited and not reaped yet. */
   public char state() {
     try {
       String line = Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
@@ -97,9 +97,9 @@ public final class ProcessInfo {
   }
 
   /**
-   * A mark for each thread that computes or waits for a disk. A mark changes when the thread begins
-   * something else, so one that is seen twice stands for one long piece of work. A thread that
-   * syncs a log again and again has another mark each time.
+   * Returns a fingerprint for each thread that is running or waiting for a disk. A fingerprint
+   * changes when the thread begins something else, so one that is seen twice means one long piece
+   * of work. A thread that syncs a log repeatedly has a different fingerprint each time.
    */
   public Set<String> busyThreads() {
     Set<String> marks = new HashSet<>();
@@ -119,10 +119,10 @@ public final class ProcessInfo {
     return counted("io", CALLS);
   }
 
-  /** Its limit of open files, if it may open no more than so many further ones. */
+  /** Returns its limit of open files, if it can open at most the given number of further files. */
   public OptionalLong reachedFileLimit(long reserve) {
     long limit = counted("limits", "Max open files");
-    // The size of the table is known at once, while the files have to be counted.
+    // Check the size of the descriptor table first, which is cheaper than counting the open files.
     if (limit == 0 || counted("status", "FDSize") < limit - reserve) {
       return OptionalLong.empty();
     }
@@ -152,7 +152,10 @@ public final class ProcessInfo {
     return counted("io", "rchar|wchar|read_bytes|write_bytes");
   }
 
-  /** The same without what it has read from the cache or the network. */
+  /**
+   * The bytes that it has written, or read from disks. Reads from the cache or the network are
+   * excluded.
+   */
   public long bytesWrittenOrReadFromDisk() {
     return counted("io", "wchar|read_bytes|write_bytes");
   }
@@ -212,7 +215,7 @@ public final class ProcessInfo {
     }
   }
 
-  /** Its open files, by their last names. */
+  /** Returns its open files, by their last known names. */
   public List<Path> openFiles() {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(directory.resolve("fd"))) {
@@ -226,8 +229,8 @@ public final class ProcessInfo {
   }
 
   /**
-   * Whether it has a file of this name open, but only in another directory: the record of a process
-   * may lie in a copy of its directory.
+   * Whether it has a file of this name open, but only in another directory. The record of a process
+   * may be stored in a copy of its directory.
    */
   public boolean holdsOnlyAnother(Path file) {
     List<Path> same =

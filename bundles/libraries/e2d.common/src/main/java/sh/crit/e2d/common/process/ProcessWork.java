@@ -7,8 +7,8 @@ import java.util.function.ToLongFunction;
 import sh.crit.e2d.common.files.FileTree;
 
 /**
- * Measures the work of a process, because neither etcd nor its tool reports how far it has come.
- * Used by one thread at a time.
+ * Measures the work of a process, because neither etcd nor its tool reports its progress. Used by
+ * one thread at a time.
  */
 public final class ProcessWork {
   private final ProcessInfo process;
@@ -40,8 +40,9 @@ public final class ProcessWork {
   }
 
   /**
-   * Returns bytes that grow while a process reads a database from disk, builds its index in memory,
-   * or receives or writes one. A {@link StallDetector} tells when they stop growing.
+   * Returns a byte count that grows while a process reads a database from disk, builds its index in
+   * memory, or receives or writes a database. A {@link StallDetector} detects when it stops
+   * growing.
    *
    * @param directory where the database is; it counts as empty while it cannot be read
    */

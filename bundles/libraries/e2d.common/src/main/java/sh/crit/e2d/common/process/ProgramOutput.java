@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * What a program printed within a time and a size, because it may be anything: one that never ends,
- * or never stops printing.
+ * The output of a process, limited in time and size, because the process may never exit or never
+ * stop printing.
  *
- * @param text the beginning, one character for each byte
- * @param ended whether it ended by itself in time
- * @param exitCode its exit code, meaningless unless it ended
+ * @param text the beginning of the output, one character for each byte
+ * @param ended whether the process exited on its own in time
+ * @param exitCode its exit code, meaningless unless it exited
  */
 public record ProgramOutput(String text, boolean ended, int exitCode) {
   private static final long POLL_MILLIS = 5;
@@ -25,10 +25,10 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
   }
 
   /**
-   * The same, until it has printed enough.
+   * Reads the output of a process until it has printed enough, and then kills it.
    *
-   * @param enough gets all that was printed so far
-   * @param grace how long the output is still read after that, unless the process ends
+   * @param enough receives all that was printed so far
+   * @param grace how long the output is still read after that, unless the process exits
    */
   public static ProgramOutput of(
       Process process,
@@ -42,7 +42,8 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
     StringBuilder text = new StringBuilder();
     try (InputStream output = process.getInputStream()) {
       while (true) {
-        // Before the last look, because this thread may stall while the program answers.
+        // Check the deadline before the last read, because this thread may stall while the process
+        // answers.
         boolean late = System.nanoTime() - deadline > 0;
         boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         // Reads only what is there: a grandchild may keep the pipe open forever.

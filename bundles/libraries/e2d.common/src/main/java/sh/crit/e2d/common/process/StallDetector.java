@@ -3,9 +3,12 @@ package sh.crit.e2d.common.process;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Tells when another process has stopped making progress. Used by one thread at a time. */
+/** Detects when another process has stopped making progress. Used by one thread at a time. */
 public final class StallDetector {
-  /** A process that only waits also writes its log and takes some memory. */
+  /**
+   * The minimum that counts as progress, because even a waiting process writes its log and takes
+   * some memory.
+   */
   private static final long MIN_BYTES = 16 << 20;
 
   private final Duration limit;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The one style in which people see sizes, durations and times. */
+/** Formats sizes, durations and times for people, in one consistent style. */
 public final class HumanText {
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
@@ -32,12 +32,12 @@ public final class HumanText {
     return count(number, noun, noun + "s");
   }
 
-  /** Likewise where more changes than an s, as in {@code 1 node is} and {@code 3 nodes are}. */
+  /** A number with an irregular plural, as in {@code 1 node is} and {@code 3 nodes are}. */
   public static String count(long number, String one, String several) {
     return number + " " + (number == 1 ? one : several);
   }
 
-  /** Keys are many, so their digits are grouped, as in {@code 12,000 keys}. */
+  /** Formats a number of keys with grouped digits, as in {@code 12,000 keys}. */
   public static String keys(long count) {
     return String.format(Locale.ROOT, count == 1 ? "%,d key" : "%,d keys", count);
   }
@@ -67,7 +67,7 @@ public final class HumanText {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** The time with its age, which does not suit a text that is hashed or compared. */
+  /** Formats the time with its age. Do not use this in a text that is hashed or compared. */
   public static String time(Instant time, Instant now) {
     long age = now.getEpochSecond() - time.getEpochSecond();
     // A time that was read just after now is not in the future.

@@ -5,14 +5,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The time between two recorded changes. etcd keeps no times, so a change gets the time at which a
- * recorder receives it. In the store, a recorder that was away looks like a cluster without writes.
+ * The time between two recorded changes. etcd keeps no timestamps, so a change gets the time at
+ * which a recorder receives it. In the store, a recorder that was down looks like a cluster without
+ * writes.
  */
 public record RecordingPause(Instant last, Instant next) {
-  /** So many last writes may be missing from any state in the store. */
+  /** The writes of this last period may be missing from any state in the store. */
   private static final Duration USUAL = Duration.ofSeconds(10);
 
-  /** Says that the last state before the pause may not be that of a time well within it. */
+  /**
+   * Returns a warning if the wanted time is well within the pause, because the last state before
+   * the pause may lack writes up to that time.
+   */
   public Optional<String> note(Instant wanted) {
     if (!wanted.isAfter(last.plus(USUAL)) || !wanted.isBefore(next)) {
       return Optional.empty();

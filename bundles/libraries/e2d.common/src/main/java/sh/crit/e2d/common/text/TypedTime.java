@@ -46,7 +46,7 @@ public final class TypedTime {
   }
 
   /**
-   * Returns the time. A time of day is the last such one.
+   * Parses a time. A time of day means its most recent occurrence.
    *
    * @param now its zone applies to a time without one
    * @throws IllegalArgumentException with a sentence for the operator

@@ -19,12 +19,15 @@ public final class Awaited {
     return code;
   }
 
-  /** Adds words to what is awaited, such as a time limit. They bring their own punctuation. */
+  /**
+   * Appends a detail, such as a time limit, to what is awaited. The detail must include its own
+   * punctuation.
+   */
   public Awaited with(String detail) {
     return new Awaited(code, what + detail, ending);
   }
 
-  /** Likewise adds another way to end the wait. */
+  /** Appends another way to end the wait. It must include its own punctuation. */
   public Awaited or(String remedy) {
     return new Awaited(code, what, ending + remedy);
   }
@@ -35,8 +38,8 @@ public final class Awaited {
   }
 
   /**
-   * Converts the code and the line. Each bundle has its own copy of this class, so it cannot be
-   * passed to another.
+   * Converts the code and the line to another type. Each bundle has its own copy of this class, so
+   * an instance cannot be passed to another bundle.
    */
   public <T> T as(BiFunction<String, String, T> factory) {
     return factory.apply(code, line());

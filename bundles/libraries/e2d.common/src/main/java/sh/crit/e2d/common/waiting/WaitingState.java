@@ -5,7 +5,7 @@ package sh.crit.e2d.common.waiting;
  * patterns, in which each {@code %s} takes one detail.
  *
  * <p>{@code docs/repair/troubleshooting.md} has an entry for each code. Scripts match the codes, so
- * never change one. States with the same remedy share a code, also with a warning.
+ * never change one. States with the same remedy share a code, and may share it with a warning too.
  */
 public enum WaitingState {
   // Nobody has to act.
@@ -123,7 +123,7 @@ public enum WaitingState {
       "this standby applies no changes: %s",
       "run e2d follow to resynchronize it"),
 
-  // The operator has ordered it.
+  // The operator has requested the wait.
   PAUSED("paused", "the operator: this node is paused,", "use e2d resume to continue"),
   ADOPTION(
       "adoption-refused",
@@ -139,7 +139,7 @@ public enum WaitingState {
       "the operator: cluster.healing is manual, so this node does not %s",
       "do that yourself, or set cluster.healing to automatic"),
 
-  // The configuration or the machine needs mending.
+  // The configuration or the machine needs fixing.
   CONTRADICTION(
       "conflict", "the operator:", "resolve the conflict that e2d status reports as [refused]"),
   SPLIT_BRAIN(

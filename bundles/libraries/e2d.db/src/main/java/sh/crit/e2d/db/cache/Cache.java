@@ -30,7 +30,7 @@ public interface Cache<T> extends View<T>, AutoCloseable {
   boolean awaitRevision(long revision, Duration timeout);
 
   /**
-   * Returns how long ago the rows were known to be those of etcd: a few seconds, unless there is a
+   * Returns how long ago the rows were last known to match etcd: a few seconds, unless there is a
    * {@link #problem}.
    */
   Duration age();

@@ -8,8 +8,8 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * One row in memory that follows etcd within milliseconds, such as the configuration of a program.
- * Safe for use by several threads.
+ * One row in memory that follows etcd within milliseconds, such as the configuration of an
+ * application. Safe for use by several threads.
  *
  * @param <T> the row
  */
@@ -31,7 +31,7 @@ public interface Live<T> extends Supplier<T>, AutoCloseable {
   void onChange(Consumer<T> listener);
 
   /**
-   * Returns how long ago the row was known to be that of etcd: a few seconds, unless there is a
+   * Returns how long ago the row was last known to match etcd: a few seconds, unless there is a
    * {@link #problem}.
    */
   Duration age();

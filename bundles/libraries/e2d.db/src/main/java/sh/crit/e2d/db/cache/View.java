@@ -7,8 +7,8 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.Query;
 
 /**
- * Rows in memory, in the state of one revision. Each call returns new objects, or the same one
- * again if it is a record that nobody can change.
+ * Rows in memory, as of one revision. Each call returns new objects, except that an immutable
+ * record may be returned again.
  *
  * @param <T> the row
  */

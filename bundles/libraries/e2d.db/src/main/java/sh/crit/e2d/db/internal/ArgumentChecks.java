@@ -25,10 +25,10 @@ public final class ArgumentChecks {
   }
 
   /**
-   * Returns when a wait ends, in the time of {@link System#nanoTime}. One of more than a century
-   * ends after that.
+   * Returns the deadline of a wait, as a {@link System#nanoTime} value. A wait is capped at a
+   * century.
    *
-   * @param subject the method that received it
+   * @param subject the method that received the wait
    * @throws E2dbException BAD_QUERY if it is null
    */
   public static long end(Duration wait, String subject) {

@@ -8,14 +8,17 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Transaction;
 
-/** Knows in which transaction of a database each thread works. */
+/** Tracks which transaction of a database each thread is working in. */
 final class CurrentTransaction {
   private static final Logger LOGGER = LoggerFactory.getLogger(CurrentTransaction.class);
 
   /** The innermost transaction of the thread, of whichever database. */
   private static final ThreadLocal<SharedTransaction> ANY = new ThreadLocal<>();
 
-  /** Not static, because a transaction of another database may run inside of it. */
+  /**
+   * The thread's transaction of this database. Not static, because a transaction of another
+   * database may run inside of it.
+   */
   @SuppressWarnings("ThreadLocalUsage")
   private final ThreadLocal<SharedTransaction> own = new ThreadLocal<>();
 

@@ -19,7 +19,10 @@ import sh.crit.e2d.db.internal.txn.Scope;
 
 /** Writes rows in transactions that are as large as possible. */
 final class DefaultBulkWriter<T> implements BulkWriter<T> {
-  /** Operations for the token, the description, the sequence and the deletion marker. */
+  /**
+   * The operations that a transaction needs for the token, the description, the sequence and the
+   * deletion marker.
+   */
   private static final int OVERHEAD = 4;
 
   private static final int KEPT = 10_000;
@@ -118,7 +121,7 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
     return query.list().stream().map(table.model()::keyOfRow).toList();
   }
 
-  /** The row may have changed since it was found, and may no longer match. */
+  /** Deletes the row only if it still matches, because it may have changed since it was found. */
   private boolean delete(Attempt attempt, ByteString key, BoundFilter condition) {
     return attempt.row(table, key).filter(condition::matches).isPresent()
         && attempt.delete(table, key);
@@ -164,7 +167,7 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
     return written;
   }
 
-  /** After a failure that the caller did not correct, nothing more is written. */
+  /** Flushes, unless the last flush failed and the caller has not corrected that. */
   @Override
   public void close() {
     if (!failed) {

@@ -77,7 +77,7 @@ public final class DefaultE2db implements E2db {
     return connect(config, Clock.systemUTC());
   }
 
-  /** Does the same with another clock for expiry times. */
+  /** Connects with another clock for expiry times. */
   public static DefaultE2db connect(E2dbConfig config, Clock clock) {
     ArgumentChecks.notNull(config, Reason.BAD_CONFIGURATION, "E2db.connect", "an E2dbConfig");
     try {
@@ -223,8 +223,8 @@ public final class DefaultE2db implements E2db {
   }
 
   /**
-   * Runs each operation in the transaction whose work the thread runs, else in one of its own. So
-   * nothing is committed apart from a transaction because somebody forgot {@link Transaction#in}.
+   * Runs each operation in the thread's current transaction, or else in one of its own. So nothing
+   * is committed outside a transaction just because somebody forgot {@link Transaction#in}.
    */
   private final class Joining implements Scope {
     private Scope now() {

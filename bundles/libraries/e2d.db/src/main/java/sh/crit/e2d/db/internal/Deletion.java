@@ -13,7 +13,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 import sh.crit.e2d.db.internal.txn.Scope;
 
-/** Deletes a row by its key, also one that cannot be read. */
+/** Deletes a row by its key, even if the row cannot be read. */
 final class Deletion {
   private static final ByteString SEPARATOR = KeyBytes.terminated(List.of(ByteString.EMPTY));
 
@@ -22,13 +22,13 @@ final class Deletion {
   /** Deletes a row; returns false if there is none. */
   static boolean of(Attempt attempt, OpenTable table, Scope scope, ByteString key) {
     try {
-      // Its index entries are computed from its values.
+      // Test that the row is readable, because its index entries are computed from its values.
       attempt
           .row(table, key)
           .ifPresent(row -> table.entries(attempt.state(table), key, row, ByteString.EMPTY));
       return attempt.delete(table, key);
     } catch (E2dbException e) {
-      // The latter if no migration fits the row.
+      // BAD_VALUE means that no migration fits the row.
       if (e.reason() != Reason.BAD_DATA && e.reason() != Reason.BAD_VALUE) {
         throw e;
       }
@@ -37,7 +37,7 @@ final class Deletion {
     }
   }
 
-  /** Searches all indexes for entries of the row. */
+  /** Deletes an unreadable row, and searches all indexes for its entries. */
   private static void unreadable(Attempt attempt, OpenTable table, Scope scope, ByteString key) {
     ByteString place = table.row(key);
     Optional<KeyValue> row = attempt.peek(table, List.of(place)).get(0);

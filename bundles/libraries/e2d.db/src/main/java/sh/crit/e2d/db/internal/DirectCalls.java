@@ -27,7 +27,7 @@ import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.SnapshotReader;
 import sh.crit.e2d.db.internal.txn.Transactions;
 
-/** Makes the calls that are not part of a transaction, and tells the listener of them. */
+/** Makes the calls that are not part of a transaction, and reports them to the listener. */
 final class DirectCalls {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectCalls.class);
 
@@ -76,7 +76,7 @@ final class DirectCalls {
             work.apply(
                 new SnapshotReader(etcd, operationLimit, revision, of -> state(of, revision)));
         if (connection != etcd.connection()) {
-          // A restore may have taken back the description.
+          // A restore may have reverted the table's description.
           refresh.accept(table);
           if (used.revision() != table.state().revision() || used.contradicts(table.state())) {
             throw new Conflict("the description");
@@ -94,7 +94,7 @@ final class DirectCalls {
   }
 
   /**
-   * Returns the state of a table for reads at a revision. That of today may know indexes and
+   * Returns the state of a table for reads at a revision. The current state may have indexes and
    * secrets that the table did not have then.
    */
   private TableState state(OpenTable table, long revision) {
@@ -125,9 +125,9 @@ final class DirectCalls {
     private Set<OpenTable> tables = Set.of();
 
     /**
-     * Counts one.
+     * Counts an attempt.
      *
-     * @param used its tables, also those that are added later
+     * @param used the tables of the attempt, including those that are added later
      */
     void next(Set<OpenTable> used) {
       count++;

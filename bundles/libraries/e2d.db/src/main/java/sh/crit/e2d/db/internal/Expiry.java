@@ -31,35 +31,42 @@ import sh.crit.e2d.db.internal.txn.Transactions;
 
 /**
  * Deletes the rows whose {@link Expires} has passed, both by this client's clock and by the {@link
- * WriterClocks}, in a thread that ends with the connection.
+ * WriterClocks}, in a thread that stops when the connection is closed.
  *
- * <p>etcd's leases would delete them without any program. But they leave index entries behind that
- * an older program has written without the lease, and transactions do not notice what they delete.
+ * <p>etcd's leases would delete rows without any application running. But they would leave behind
+ * the index entries that an older application has written without the lease, and transactions do
+ * not notice what leases delete.
  */
 final class Expiry {
   private static final Logger LOGGER = LoggerFactory.getLogger(Expiry.class);
   private static final long PAUSE_MILLIS = 4_000;
 
-  /** How many are deleted in one transaction, if it takes that many. */
+  /** How many rows are deleted in one transaction, if that many fit. */
   private static final int ROWS = 16;
 
   /** A writer's clock that is further behind than this is logged. */
   private static final Duration NOTABLE_LAG = Duration.ofMinutes(2);
 
-  /** A table that was dropped has no rows, and those of a newer model are left to its programs. */
+  /**
+   * Failures that cause no warning: a dropped table has no rows, and a table with a newer model is
+   * left to the applications that have that model.
+   */
   private static final Set<Reason> QUIET = Set.of(Reason.CLOSED, Reason.SCHEMA_DIFFERS);
 
   private final Etcd etcd;
   private final Transactions transactions;
   private final Clock clock;
 
-  /** By their names. */
+  /** The tables with expiring rows, by name. */
   private final Map<String, Expiring> tables = new ConcurrentHashMap<>();
 
-  /** Why the rows of a table stay, by its name, so that it is logged once. For the thread only. */
+  /**
+   * Why the expired rows of a table are not deleted, by table name, so that it is logged only once.
+   * Only for the expiry thread.
+   */
   private final Map<String, String> problems = new HashMap<>();
 
-  /** The tables for which a slower clock was logged. For the thread only. */
+  /** The tables for which a lagging clock was logged. Only for the expiry thread. */
   private final Set<String> lagging = new HashSet<>();
 
   private final AtomicBoolean running = new AtomicBoolean();
@@ -73,7 +80,7 @@ final class Expiry {
       return table.model().expires().orElseThrow().name();
     }
 
-    /** Returns rows in the order of their times. */
+    /** Returns rows in the order of their expiry times. */
     List<Row> rows(Attempt attempt, Filter<?> filter, boolean reverse, int limit) {
       QuerySpec query = new QuerySpec(filter, List.of(field()), reverse, 0, limit);
       return new Execution(table, query, attempt).rows().toList();
@@ -86,7 +93,7 @@ final class Expiry {
     this.clock = clock;
   }
 
-  /** Begins with a table whose rows can expire. */
+  /** Starts deleting the expired rows of a table. */
   void begin(OpenTable table) {
     Expiring known = tables.get(table.model().name());
     WriterClocks clocks =
@@ -103,9 +110,9 @@ final class Expiry {
   private void run() {
     try {
       while (true) {
-        // To look into a table that its program has dropped would create it anew.
+        // Skip a table that the application has dropped, because reading it would create it again.
         tables.values().stream().filter(one -> !one.table().dropped()).forEach(this::tryToClean);
-        // Programs that were started together should not all find the same rows.
+        // Add jitter, so that applications that started together do not all find the same rows.
         etcd.pause(PAUSE_MILLIS + ThreadLocalRandom.current().nextLong(PAUSE_MILLIS / 2));
       }
     } catch (E2dbException e) {
@@ -118,8 +125,8 @@ final class Expiry {
       clean(table);
       problems.remove(table.name());
     } catch (Throwable e) {
-      // Also what a migration throws: the rows of other tables go on to expire. Each failure may
-      // pass, such as a full database, so the next round tries again.
+      // Catch even what a migration throws, so that the rows of other tables keep expiring. Any
+      // failure may be temporary, such as a full database, so the next round tries again.
       String problem = e.toString();
       if (e instanceof E2dbException failure
           && (QUIET.contains(failure.reason()) || BackgroundMaintenance.isPassing(failure))) {
@@ -150,7 +157,9 @@ final class Expiry {
     delete(table, clocks, after, now);
   }
 
-  /** Finds future times whose writers have published no clock, such as those of e2db 1.1.0. */
+  /**
+   * Finds the latest future expiry time whose writer has published no clock, as with e2db 1.1.0.
+   */
   private Optional<Instant> latestUnprotected(Expiring table, List<Published> clocks) {
     Instant after =
         clocks.stream()
@@ -206,7 +215,10 @@ final class Expiry {
     }
   }
 
-  /** Whether a writer of the attempt's rows may have published its clock after these were read. */
+  /**
+   * Whether a writer of the attempt's rows may have published its clock after the given clocks were
+   * read.
+   */
   private static boolean hasNewClock(Attempt attempt, Expiring table, List<Published> clocks) {
     List<Long> known = clocks.stream().map(Published::lease).toList();
     return !attempt

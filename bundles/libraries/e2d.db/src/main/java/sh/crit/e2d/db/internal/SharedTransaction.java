@@ -16,14 +16,14 @@ import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.lock.HeldLock;
 
-/** Runs all operations in one transaction. Threads take turns in it. */
+/** Runs all operations in one transaction. Threads use it one at a time. */
 final class SharedTransaction implements Scope, Transaction {
   private final Attempt attempt;
   private final Scope home;
   private final ReentrantLock turn = new ReentrantLock();
   private volatile boolean over;
 
-  /** Why a part of it failed; null if none has. For the thread that runs the work. */
+  /** Why a nested transaction failed; null if none has. Only for the thread that runs the work. */
   private Throwable failure;
 
   SharedTransaction(Attempt attempt, Scope home) {
@@ -46,7 +46,10 @@ final class SharedTransaction implements Scope, Transaction {
     }
   }
 
-  /** Lets a running operation end, and refuses to commit a part of what belongs together. */
+  /**
+   * Waits for a running operation to finish. Throws if a nested transaction has failed, so that no
+   * partial work is committed.
+   */
   void finish() {
     takeTurn();
     end();
@@ -111,7 +114,10 @@ final class SharedTransaction implements Scope, Transaction {
     }
   }
 
-  /** Waits for a limited time only: the function of an update may wait for this thread. */
+  /**
+   * Takes the lock, with a timeout, because the function of an update that holds it may be waiting
+   * for this thread.
+   */
   private void takeTurn() {
     long millis = TimeUnit.MILLISECONDS.convert(home.etcd().timeout());
     try {

@@ -39,7 +39,10 @@ final class TableView<T> implements E2dbTable<T> {
     this.whole = whole;
   }
 
-  /** A table of another database would write into this one, to other rows. */
+  /**
+   * Returns the view of a table, which must belong to this database. A table of another database
+   * would write to the wrong rows in this one.
+   */
   static <T> TableView<T> of(String method, E2dbTable<T> table, Scope home) {
     TableView<T> view =
         (TableView<T>) ArgumentChecks.asked(table, method, "a table of this database");

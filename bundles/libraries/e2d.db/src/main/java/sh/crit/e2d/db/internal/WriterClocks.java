@@ -31,8 +31,8 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
  * The clocks of the clients that have written expiry times to a table. Safe for use by several
  * threads.
  *
- * <p>etcd does not tell the time, but it counts leases down. So a writer publishes its clock as a
- * key with a lease, whose value is the time at which the lease ends. Every client can then read
+ * <p>etcd does not report the time, but it counts leases down. So a writer publishes its clock as a
+ * key with a lease, whose value is the time at which the lease expires. Every client can then read
  * that clock, even after the writer has gone. Clients whose clocks agree share one key.
  *
  * <p>An election or a restart of etcd extends all leases, so a published clock can fall behind. The
@@ -44,13 +44,18 @@ final class WriterClocks {
   /** Clocks agree if they differ by no more than this. etcd reports whole seconds. */
   private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
-  /** A clock is replaced at this age, which limits its loss in an election that no client sees. */
+  /**
+   * A clock is replaced at this age, which limits how far it falls behind in an election that no
+   * client sees.
+   */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
-  /** A horizon lies at least this far after an expiry time, so that few writes must extend it. */
+  /** A horizon is at least this far after an expiry time, so that few writes must extend it. */
   private static final Duration MARGIN = Duration.ofMinutes(5);
 
-  /** A clock that no client agrees with ends after this time, because it may be the wrong one. */
+  /**
+   * A clock that no client agrees with expires after this time, because it may be the wrong one.
+   */
   private static final Duration MAX_LEASE = Duration.ofDays(7);
 
   private static final Instant LAST_TIME = Instant.parse("9999-12-31T23:59:59.999999999Z");
@@ -65,10 +70,11 @@ final class WriterClocks {
   private volatile Own own = new Own(Set.of(), Instant.MIN, Instant.EPOCH, 0, 0);
 
   /**
-   * A clock in etcd. Rows with a time from its reading to its horizon must not be deleted yet.
+   * A clock in etcd. Rows with an expiry time between its reading and its horizon must not be
+   * deleted yet.
    *
-   * @param reading the time that it showed at least when it was read
-   * @param horizon no earlier than any expiry time that its clients have written
+   * @param reading a lower bound for the time that it showed when it was read
+   * @param horizon an upper bound for the expiry times that its clients have written
    * @param lag how far it was behind this client's clock
    */
   record Published(long lease, Instant reading, Instant horizon, Duration lag, Duration age) {
@@ -81,8 +87,9 @@ final class WriterClocks {
    * The published clock that this client shares.
    *
    * @param origin this client's time at which {@link System#nanoTime} was 0
-   * @param connection changes with a restore, which can take the clock back
-   * @param description the revision of the table's description, because a drop deletes the clock
+   * @param connection changes with a restore, which can revert the published clock
+   * @param description the revision of the table's description, because dropping the table deletes
+   *     the clock
    */
   private record Own(
       Set<Long> leases, Instant horizon, Instant origin, int connection, long description) {}
@@ -103,7 +110,7 @@ final class WriterClocks {
     boolean alone = awaitTurn();
     try {
       if (!covers(table, time)) {
-        // Otherwise a series of ever later times would extend the horizon with each write.
+        // Add headroom, or a series of ever later times would extend the horizon with each write.
         extend(table, time.plusSeconds(Duration.between(now, time).toSeconds() / 4));
       }
     } finally {

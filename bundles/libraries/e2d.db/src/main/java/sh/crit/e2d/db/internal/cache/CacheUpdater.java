@@ -21,7 +21,9 @@ final class CacheUpdater implements AutoCloseable {
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PAUSE_MILLIS = 1000;
 
-  /** A member answers every five seconds. */
+  /**
+   * How long etcd may send nothing before that is a problem. A member answers every five seconds.
+   */
   private static final Duration SILENCE = Duration.ofSeconds(12);
 
   private final OpenTable table;
@@ -33,7 +35,7 @@ final class CacheUpdater implements AutoCloseable {
   /** The {@link RowChecksum} of the whole range, including rows that a filter leaves out. */
   private long checksum;
 
-  /** When the rows were known to be those of etcd. */
+  /** When the rows were last known to match etcd. */
   private volatile long current;
 
   /** The last error of the thread, which is logged once; empty if there is none. */
@@ -44,7 +46,7 @@ final class CacheUpdater implements AutoCloseable {
 
   /** The rows in memory. */
   interface Rows {
-    /** Replaces them by those of etcd. */
+    /** Replaces the rows with those in etcd. */
     Present load();
 
     /** Applies the changes of a later revision, of which there may be none. */
@@ -93,7 +95,7 @@ final class CacheUpdater implements AutoCloseable {
           load();
           lost = false;
         }
-        // Only after all changes are applied, so that unreadable rows are not skipped.
+        // Reload unless all changes get applied, so that unreadable rows are not skipped.
         lost = true;
         feed.next(TURN_NANOS).ifPresent(this::apply);
         lost = false;
@@ -104,7 +106,7 @@ final class CacheUpdater implements AutoCloseable {
       } catch (E2dbException e) {
         failed(e);
       } catch (Throwable e) {
-        // Without this thread the rows would become outdated unnoticed.
+        // Keep this thread alive, or the rows would become outdated unnoticed.
         warn(e.toString());
       }
     }

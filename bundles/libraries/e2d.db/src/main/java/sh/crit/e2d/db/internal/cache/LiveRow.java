@@ -30,7 +30,10 @@ public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
   private final ByteString key;
   private final CacheUpdater follower;
 
-  /** Also the lock under which they are called, so that each sees all values in order. */
+  /**
+   * The listeners. The list is also the lock under which they are called, so that each sees all
+   * values in order.
+   */
   private final List<Consumer<T>> listeners = new ArrayList<>();
 
   private volatile T row;
@@ -48,7 +51,7 @@ public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
     follower.start();
   }
 
-  /** The row in the state of etcd. */
+  /** The row as it was read from etcd. */
   private record Now(CacheUpdater.Present at, Optional<KeyValue> row) {}
 
   @Override
@@ -86,7 +89,7 @@ public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
       row = now;
       revision = since;
       if (!same) {
-        // One of them may add another.
+        // Iterate over a copy, because a listener may add another.
         List.copyOf(listeners).forEach(listener -> call(listener, now));
       }
     }

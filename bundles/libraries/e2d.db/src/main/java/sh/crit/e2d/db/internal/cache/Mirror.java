@@ -29,13 +29,15 @@ import sh.crit.e2d.db.internal.txn.Reader;
 final class Mirror implements Reader {
   private final OpenTable table;
 
-  /** Unique indexes with duplicates count as building, so that queries avoid them. */
+  /**
+   * The table state. Unique indexes with duplicates count as building, so that queries avoid them.
+   */
   private TableState state;
 
   private final BoundFilter condition;
   private final NavigableMap<ByteString, KeyValue> keys = new TreeMap<>(KeyBytes.ORDER);
 
-  /** Rows that were asked for, unless somebody could change them. */
+  /** The decoded objects of rows that were requested, if they are immutable. */
   private final Map<ByteString, Object> objects = new ConcurrentHashMap<>();
 
   private volatile long revision;
@@ -123,14 +125,17 @@ final class Mirror implements Reader {
 
   private void putEntry(ByteString key, ByteString value) {
     if (keys.put(key, KeyValue.newBuilder().setKey(key).setValue(value).build()) != null) {
-      // Rows that are older than a unique constraint may share a value, but not its entry.
+      // Rows that are older than a unique constraint may share a value, but cannot share its index
+      // entry.
       Set<String> incomplete = new HashSet<>(state.building());
       incomplete.add(table.indexOf(key).orElseThrow().name());
       state = state.withBuilding(incomplete);
     }
   }
 
-  /** Returns the row with a key as an object, which others may have too if it is immutable. */
+  /**
+   * Returns the row with a key as an object, which is shared with other callers if it is immutable.
+   */
   Optional<Object> object(ByteString row) {
     Object known = objects.get(row);
     if (known != null) {
@@ -152,7 +157,7 @@ final class Mirror implements Reader {
     return requests.stream().map(this::range).toList();
   }
 
-  /** Only reads; nothing is written here. */
+  /** Does nothing, because a mirror is only read. */
   @Override
   public void rely(OpenTable of, RangeRequest.Builder request, RangeResponse answer) {}
 

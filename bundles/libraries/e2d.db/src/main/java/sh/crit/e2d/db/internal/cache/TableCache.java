@@ -62,11 +62,12 @@ public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
 
   @Override
   public void apply(Revision next) {
-    // A confirmed progress may already be ahead.
+    // The cache may already have advanced beyond this revision, after confirming that nothing
+    // changed.
     change(Math.max(revision(), next.number()), () -> mirror.apply(next.events()));
   }
 
-  /** All rows in the state of etcd. */
+  /** All rows as they were read from etcd. */
   private record All(CacheUpdater.Present at, List<KeyValue> rows) {}
 
   private All readAll(Reader reader) {

@@ -1,2 +1,2 @@
-/** Tables in memory, which the same query code reads as etcd. */
+/** Tables in memory, which are read by the same query code as tables in etcd. */
 package sh.crit.e2d.db.internal.cache;

@@ -27,7 +27,10 @@ public final class JsonCodec implements DocumentCodec {
   /** Only caches buffers, so sharing it is safe. */
   public static final JsonCodec INSTANCE = new JsonCodec();
 
-  /** Documents of more bytes than this are not copied into a joint parse. */
+  /**
+   * Documents with more bytes than this in total are not copied into one array to be parsed
+   * together.
+   */
   private static final int MAX_TOGETHER = 4 << 20;
 
   /** Any escape of JSON. The group has the digits of a surrogate. */
@@ -105,8 +108,8 @@ public final class JsonCodec implements DocumentCodec {
   }
 
   /**
-   * Older rows may have names with half of a character, which Jackson accepts only unescaped and in
-   * a text.
+   * The fallback after a failed parse. Older rows may have names with an unpaired surrogate, which
+   * Jackson accepts only unescaped and when it parses characters instead of bytes.
    */
   private Map<String, Object> decode(byte[] bytes, IOException failure) {
     try {

@@ -40,7 +40,7 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
     return at;
   }
 
-  /** Whether rows from before some version are migrated. */
+  /** Whether there is a migration from any older version. */
   boolean any() {
     return steps.keySet().stream().anyMatch(from -> from < model.version());
   }
@@ -71,7 +71,7 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
     if (result == null) {
       throw bad(version, "returns null for the row " + key + "; return the changed document");
     }
-    // Row and indexes stay where they are, so nothing would find the row by another key.
+    // The row and its index entries stay at their keys, so nothing would find the row by a new key.
     if (!model.keyText(result).equals(key)) {
       throw bad(
           version,
@@ -87,7 +87,10 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
     return object(result);
   }
 
-  /** What a function throws is thrown unchanged, and has the row with it. */
+  /**
+   * Runs a migration. Its exception is rethrown unchanged, with a suppressed exception that
+   * identifies the row.
+   */
   private Map<String, Object> run(
       UnaryOperator<Map<String, Object>> step,
       Map<String, Object> document,
@@ -104,7 +107,10 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
     }
   }
 
-  /** Refuses a misspelt name. What a row had before may stay, and is ignored. */
+  /**
+   * Refuses a misspelt field name. Unknown fields that the row had before may stay, and are
+   * ignored.
+   */
   private void mustKnow(Map<String, Object> row, Set<String> before, int version) {
     row.forEach((name, value) -> {
       if (value != null && !before.contains(name) && model.struct().field(name).isEmpty()) {
@@ -123,7 +129,9 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
         Reason.BAD_VALUE, model.typeName(), "the migration from version " + version + " " + what);
   }
 
-  /** Returns a copy with the two types of numbers that documents have. */
+  /**
+   * Returns a copy in which numbers are converted to Long and Double, the types that documents use.
+   */
   private static Map<String, Object> object(Map<?, ?> document) {
     Map<String, Object> plain = new LinkedHashMap<>();
     document.forEach((name, value) -> plain.put((String) name, value(value)));

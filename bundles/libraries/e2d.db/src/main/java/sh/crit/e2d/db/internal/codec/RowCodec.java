@@ -25,7 +25,10 @@ public final class RowCodec {
   /** The version of the model that wrote the row; omitted for version 1. */
   public static final String VERSION = "_v";
 
-  /** Belongs to no table, so that no row can be used as a page token. */
+  /**
+   * The place for encrypting page tokens. It belongs to no table, so that no row can be used as a
+   * page token.
+   */
   private static final Place PLACE = new Place("", "", ByteString.EMPTY);
 
   private final TableModel model;
@@ -76,7 +79,7 @@ public final class RowCodec {
     return model.struct().fromDocument(document);
   }
 
-  /** Whether nobody can change an object that was read. */
+  /** Whether an object that was read is immutable. */
   public boolean isImmutable(Object row) {
     return model.struct().isImmutable(row);
   }
@@ -203,8 +206,8 @@ public final class RowCodec {
   }
 
   /**
-   * Encodes a position in the order of a query for a token that leaves the program. For encrypted
-   * rows it is encrypted, because it may contain values.
+   * Encodes a position in the order of a query, for a token that leaves the application. For
+   * encrypted rows it is encrypted, because it may contain values.
    */
   public ByteString sealPlace(String secret, ByteString place) {
     return model.encrypted()
@@ -237,7 +240,7 @@ public final class RowCodec {
         : part;
   }
 
-  /** Reads a row; its place is for messages, and empty if it is unknown. */
+  /** Decodes a row. The place is only for error messages, and is empty if it is unknown. */
   private Map<String, Object> read(ByteString place, ByteString bytes) {
     byte[] stored = bytes.toByteArray();
     try {

@@ -29,7 +29,7 @@ final class Seal {
     this.indexes = new SecretKeySpec(secret.derive("indexes"), HMAC);
   }
 
-  /** Nonce, ciphertext and tag. */
+  /** Encrypts a value, and returns the nonce, the ciphertext and the tag. */
   byte[] seal(byte[] place, byte[] plain) {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);

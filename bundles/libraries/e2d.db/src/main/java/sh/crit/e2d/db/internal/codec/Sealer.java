@@ -29,7 +29,7 @@ public final class Sealer {
   private static final int HASH_BYTES = 16;
   private static final String VALUE = "v";
 
-  /** In the order in which the caller gave them. */
+  /** The seals by secret ID, in the order in which the caller gave the secrets. */
   private final Map<String, Seal> seals = new LinkedHashMap<>();
 
   /**
@@ -39,7 +39,7 @@ public final class Sealer {
    * @param key the row's key in etcd, without prefix
    */
   record Place(String table, String field, ByteString key) {
-    /** The separator; none of the three parts contains a zero. */
+    /** Joins the three parts with a zero byte, which none of them contains. */
     byte[] bytes() {
       return join(table, field, key);
     }

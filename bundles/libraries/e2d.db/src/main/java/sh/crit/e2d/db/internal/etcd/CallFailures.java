@@ -15,7 +15,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 /** Determines whether a failed call was refused, may have been applied, or was never sent. */
 final class CallFailures {
   /**
-   * etcd's answer to a refused write, but also to the write that took the last space and was
+   * etcd's error for a refused write, but also for the write that used the last space and was
    * applied.
    */
   private static final String NO_SPACE = "database space exceeded";
@@ -23,7 +23,8 @@ final class CallFailures {
   /** Answers of etcd after which a retry does not help. */
   private static final Map<String, Reason> FINAL =
       Map.of(
-          // It "has been compacted", or "is a future revision" after a restore.
+          // etcd says that the revision "has been compacted", or "is a future revision" after a
+          // restore.
           "required revision",
           Reason.COMPACTED,
           NO_SPACE,
@@ -45,7 +46,10 @@ final class CallFailures {
           "user name is empty",
           Reason.REFUSED);
 
-  /** What keeps a connection from being made; later the network reports other failures. */
+  /**
+   * The exceptions that prevent a connection from being made. Once it is made, the network reports
+   * other ones.
+   */
   private static final List<Class<? extends IOException>> UNCONNECTED =
       List.of(ConnectException.class, NoRouteToHostException.class, UnknownHostException.class);
 

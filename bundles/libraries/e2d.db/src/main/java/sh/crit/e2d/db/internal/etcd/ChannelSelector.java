@@ -43,7 +43,7 @@ final class ChannelSelector implements AutoCloseable {
 
   private final Map<MemberUrl, ManagedChannel> open = new LinkedHashMap<>();
 
-  /** Those that calls use; the others are only tried. */
+  /** The channels that calls use. The other open channels are only being tried. */
   private volatile List<ManagedChannel> used = List.of();
 
   private boolean closed;
@@ -69,15 +69,15 @@ final class ChannelSelector implements AutoCloseable {
     return used.size();
   }
 
-  /** Returns one of the channels; numbers beyond the last begin with the first again. */
+  /** Returns one of the channels; the number wraps around. */
   ManagedChannel get(int number) {
     List<ManagedChannel> now = used;
     return now.get(Math.floorMod(number, now.size()));
   }
 
   /**
-   * Opens a channel that no call uses yet. Empty if there is one to that URL, or if it is not to be
-   * trusted.
+   * Opens a channel that no call uses yet. Empty if there already is one to that URL, or if the URL
+   * is not trusted.
    */
   synchronized Optional<ManagedChannel> open(MemberUrl url) {
     if (closed || open.containsKey(url) || !(given.contains(url) || isTrusted(url))) {
@@ -89,8 +89,9 @@ final class ChannelSelector implements AutoCloseable {
   }
 
   /**
-   * Whether a URL may be used that only etcd has named. Without TLS anybody may answer there, and
-   * would get passwords, or data that is otherwise encrypted on its way.
+   * Whether a URL may be used that was learned from etcd, and is not configured. Without TLS
+   * anybody may answer there, and would get passwords, or data that is otherwise encrypted in
+   * transit.
    */
   private boolean isTrusted(MemberUrl url) {
     return url.tls() ? tls.isPresent() : tls.isEmpty() && !user.isNamed();

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Holds a random ID that changes with every reconnect. Safe for use by several threads.
  *
  * <p>A gRPC proxy keeps the connection open during a restore, so the ID also changes if a response
- * header shows one.
+ * header reveals a restore.
  */
 final class ConnectionTracker {
   /** Less than any restore takes. */
