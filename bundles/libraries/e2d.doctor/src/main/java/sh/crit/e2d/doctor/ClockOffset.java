@@ -5,19 +5,19 @@ import java.util.concurrent.TimeUnit;
 /** The bounds of how far another clock is ahead, in milliseconds; negative if it is behind. */
 public record ClockOffset(long least, long most) {
   /**
-   * Compares the time in an answer that has just arrived. It may have been read at any moment since
-   * the question.
+   * Computes the offset from the time in a response that has just arrived. The other clock may have
+   * been read at any moment since the request was sent.
    *
-   * @param askedNanos when the question was sent, by {@link System#nanoTime}
+   * @param askedNanos when the request was sent, by {@link System#nanoTime}
    */
   public static ClockOffset of(long otherMillis, long askedNanos) {
     long least = otherMillis - System.currentTimeMillis();
-    // Both clocks and the duration are cut to whole milliseconds.
+    // Widen the bounds, because both clocks and the duration are truncated to whole milliseconds.
     return new ClockOffset(
         least - 1, least + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos) + 2);
   }
 
-  /** The part of the offset that no delay explains. */
+  /** The part of the offset that network delay cannot explain. */
   public long certain() {
     return least > 0 ? least : Math.min(most, 0);
   }

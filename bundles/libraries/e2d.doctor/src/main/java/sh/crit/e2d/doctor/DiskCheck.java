@@ -25,10 +25,10 @@ import sh.crit.e2d.common.machine.SyncTime;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Measures how long the disk of the data needs to sync. It leaves no file or directory behind.
+ * Measures how long the data directory's disk takes to sync. It leaves no file or directory behind.
  * Thread-safe.
  *
- * <p>A file system in memory is a warning. The check fails if the median is half of etcd's
+ * <p>An in-memory file system causes a warning. The check fails if the median is half of etcd's
  * heartbeat interval or more, or if the disk is not mounted, cannot be written, or is stalled.
  */
 public final class DiskCheck {
@@ -36,7 +36,7 @@ public final class DiskCheck {
   private static final Duration MEASURING = Duration.ofSeconds(2);
   private static final long TIMEOUT_SECONDS = 8;
 
-  /** etcd's documentation asks for this as the 99th percentile. */
+  /** The 99th percentile of the sync time that etcd's documentation recommends. */
   private static final double ADVISED_MILLIS = 10;
 
   private static final String FASTER =
@@ -46,13 +46,13 @@ public final class DiskCheck {
   private final Timers timers;
   private FutureTask<Finding> last;
 
-  /** If the directory does not exist yet, the nearest one above it is measured. */
+  /** If the directory does not exist yet, its nearest existing ancestor is measured. */
   public DiskCheck(Path directory, Timers timers) {
     this.directory = directory;
     this.timers = timers;
   }
 
-  /** Returns within seconds, also if the disk is stalled. */
+  /** Runs the check. Returns within seconds, even if the disk is stalled. */
   public Finding run(String node) {
     try {
       return measurement(node).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -71,7 +71,10 @@ public final class DiskCheck {
     }
   }
 
-  /** Callers share one that is under way, so a disk that is stalled holds only one thread. */
+  /**
+   * Starts a measurement, or returns the running one, so that a stalled disk blocks only one
+   * thread.
+   */
   private synchronized Future<Finding> measurement(String node) {
     if (last == null || last.isDone()) {
       FutureTask<Finding> next = new FutureTask<>(() -> measure(node));

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.command.TextStyle;
 public final class DoctorText {
   private DoctorText() {}
 
-  /** The findings by node, and then their sum. */
+  /** Formats the findings by node, followed by a summary. */
   public static String of(DoctorView view, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     for (String node : view.findings().stream().map(Finding::node).distinct().toList()) {
@@ -34,7 +34,10 @@ public final class DoctorText {
     return page.gap().line(view.passed() ? TextStyle.PLAIN : TextStyle.BAD, sum).text();
   }
 
-  /** Joins what has passed by its check, and names each remedy once. */
+  /**
+   * Adds the findings of a node. Passed findings are merged by check, and each remedy is printed
+   * once.
+   */
   private static void add(TextBuilder page, List<Finding> findings) {
     Map<String, String> passed = new LinkedHashMap<>();
     Map<String, List<Finding>> byRemedy = new LinkedHashMap<>();

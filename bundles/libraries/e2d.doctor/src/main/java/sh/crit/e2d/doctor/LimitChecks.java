@@ -15,17 +15,20 @@ import sh.crit.e2d.common.text.HumanText;
 /**
  * Checks the limits of memory and of open files.
  *
- * @param proc a directory that has the form of /proc
- * @param pid etcd, or the process that stands for it while it does not run
- * @param subject what the findings call that process
+ * @param proc a directory with the layout of /proc
+ * @param pid the process ID of etcd, or of a stand-in process while etcd is not running
+ * @param subject the name of that process in the findings
  */
 public record LimitChecks(String node, Path proc, long pid, String subject) {
-  /** What the manual advises for e2d itself. */
+  /** The memory that the manual recommends for e2d itself. */
   private static final long RESERVE = 300L << 20;
 
   private static final long ADVISED_FILES = 8_192;
 
-  /** etcd keeps this many descriptors from its clients, and does not start without more. */
+  /**
+   * etcd reserves this many file descriptors for its own use, and does not start unless the limit
+   * is higher.
+   */
   private static final long RESERVED_FILES = 150;
 
   private static final double NEARLY_ALL = 0.9;

@@ -20,18 +20,18 @@ import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Checks the way from one node to another. Each method blocks for some seconds at most.
+ * Checks the network path from one node to another. Each method blocks for a few seconds at most.
  *
- * <p>The shortest of five round trips is a warning from half of the heartbeat interval on, and a
- * failure above a tenth of the election timeout.
+ * <p>The shortest of five round trips causes a warning if it is at least half of the heartbeat
+ * interval, and a failure if it exceeds a tenth of the election timeout.
  *
  * <p>Behind a TCP proxy, such as the sidecar of a service mesh, ports, round trips and packets are
- * checked only as far as the proxy. Behind a proxy or NAT, a warning about a rejected client has
+ * checked only as far as the proxy. Behind a proxy or NAT, a warning about a rejected client shows
  * the address of the proxy.
  *
  * @param node the name of this node
- * @param other the name of the other one; empty if it is not known
- * @param ports the other's ports, at least one
+ * @param other the name of the other node; empty if it is not known
+ * @param ports the other node's ports, at least one
  */
 public record LinkChecks(String node, Timers timers, String other, Map<Port, HostPort> ports) {
   private static final int SAMPLES = 5;
@@ -39,18 +39,19 @@ public record LinkChecks(String node, Timers timers, String other, Map<Port, Hos
   /** etcd warns of clocks that differ by more. */
   private static final long SKEW_MILLIS = 1_000;
 
-  /** etcd's guide to tuning asks for an election timeout of this many round trips. */
+  /** etcd's tuning guide recommends an election timeout of this many round trips. */
   private static final int ROUND_TRIPS_PER_ELECTION = 10;
 
-  /** The other's name, or else an address. */
+  /** The other node's name, or its address if the name is unknown. */
   public String label() {
     return other.isEmpty() ? ports.get(Collections.max(ports.keySet())).toString() : other;
   }
 
   /**
-   * Checks the ports, and through those that are open the round trip and large packets.
+   * Checks the ports, and then uses the open ones to check the round trip and large packets.
    *
-   * @param listens whether the other should listen at a port; if not, a refusal proves nothing
+   * @param listens whether the other node should be listening on a port; if not, a refused
+   *     connection proves nothing
    */
   public List<Finding> network(Predicate<Port> listens) {
     List<Finding> findings = new ArrayList<>();
@@ -135,8 +136,8 @@ public record LinkChecks(String node, Timers timers, String other, Map<Port, Hos
   }
 
   /**
-   * Judges the most exact of several comparisons of the clocks. It stops at the first without an
-   * answer.
+   * Compares the clocks several times, and evaluates the most precise result. It stops at the first
+   * comparison that gets no response.
    */
   public Finding clock(Supplier<Optional<ClockOffset>> compare) {
     Optional<ClockOffset> best =

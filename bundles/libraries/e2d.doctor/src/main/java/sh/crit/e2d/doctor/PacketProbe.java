@@ -11,11 +11,11 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DoctorView.Result;
 
 /**
- * Finds paths that lose large packets without telling the sender: MTU black holes.
+ * Detects MTU black holes: paths that drop large packets without notifying the sender.
  *
- * <p>It writes more than a small send buffer holds. The socket becomes writable again when the
- * other kernel has acknowledged the data, so the program there need not answer. Gossip of all
- * versions discards these bytes without a warning.
+ * <p>The probe writes more than its small send buffer holds. The socket becomes writable again when
+ * the remote kernel has acknowledged the data, so the remote application need not respond. All
+ * versions of gossip discard these bytes without a warning.
  */
 final class PacketProbe {
   /** More than a jumbo frame, and less than any receive window. */
@@ -23,7 +23,10 @@ final class PacketProbe {
 
   private static final int SEND_BUFFER = 2_048;
 
-  /** Gossip closes a silent connection after two seconds, which must not count as an answer. */
+  /**
+   * Shorter than the two seconds after which gossip closes an idle connection, because that close
+   * must not count as a response.
+   */
   private static final int WAIT_MILLIS = 1_500;
 
   private PacketProbe() {}

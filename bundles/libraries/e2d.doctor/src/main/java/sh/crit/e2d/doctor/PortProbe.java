@@ -15,11 +15,12 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Port;
 
 /**
- * One attempt to connect to a port, which the program behind the port does not notice.
+ * One attempt to connect to a port, which the application behind the port does not notice.
  *
- * <p>etcd logs each connection to a TLS port that ends without a handshake, and handshakes are
+ * <p>etcd logs each connection to a TLS port that closes without a handshake, and handshakes are
  * expensive. So the probe delays the last packet of TCP's own handshake and resets the connection
- * instead. Only the two kernels take part, and a busy or hung program is reached like any other.
+ * instead. Only the two kernels take part, and a busy or hung application is as reachable as any
+ * other.
  *
  * <p>Without Linux's TCP_QUICKACK, etcd may log each probe, so the node then probes only every five
  * minutes.
@@ -30,7 +31,7 @@ import sh.crit.e2d.internal.cluster.Measurements.Port;
  * @param millis the round trip, if the port is open
  */
 public record PortProbe(HostPort address, Outcome outcome, long millis) {
-  /** Linux repeats a lost first packet after one second. */
+  /** Allows for one retransmission: Linux resends a lost first packet after one second. */
   static final int TIMEOUT_MILLIS = 2_000;
 
   /** How an attempt has ended. */
@@ -46,7 +47,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
         "no route to the host",
         "check that the machine is up, and check its address, the routes and the firewalls"),
     NO_SUCH_NAME("no such name", "correct the name, or add it to DNS or /etc/hosts"),
-    /** Says nothing about the other side. */
+    /** A local failure, which says nothing about the other node. */
     UNTRIED("no socket could be opened", "check the limit of open files on this machine");
 
     private final String words;
@@ -74,7 +75,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
     }
   }
 
-  /** Whether this system can hide probes from the other program, as Linux can. */
+  /** Whether this system can hide probes from the remote application, as Linux can. */
   public static boolean isUnnoticed() {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       return delaysAcknowledgements(socket);
@@ -124,7 +125,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
     return !isOpen() && outcome != Outcome.UNTRIED;
   }
 
-  /** Words a failure as a clause without a subject. The name of the node may be empty. */
+  /** Describes a failure as a clause without a subject. The name of the node may be empty. */
   public String problem(String node, Port port) {
     return "cannot reach the %s port%s at %s: %s"
         .formatted(word(port), node.isEmpty() ? "" : " of " + node, address, outcome.words);

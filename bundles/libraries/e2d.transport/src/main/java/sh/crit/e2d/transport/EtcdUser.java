@@ -25,13 +25,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A user of etcd's authentication, for the channels to all members of a cluster.
+ * Logs in as an etcd user, for the channels to all members of a cluster.
  *
- * <p>etcd gives a token for name and password. It loses its tokens when it restarts, and ends one
- * that was not used for some minutes. So a call that is refused for its token gets a new one and is
- * repeated; etcd has done nothing of it. After a restore, etcd waits for the revision that a
- * previous token names, so a call that takes too long gives its token up. Nobody logs in while
- * authentication is disabled.
+ * <p>etcd issues a token in exchange for name and password. It loses its tokens when it restarts,
+ * and expires a token that was not used for some minutes. So a call that is refused because of its
+ * token gets a new token and is retried, which is safe because etcd has not executed it. After a
+ * restore, etcd waits for the revision that an old token refers to, so a call that times out
+ * discards its token. No login happens while authentication is disabled.
  */
 public final class EtcdUser implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
@@ -41,13 +41,19 @@ public final class EtcdUser implements ClientInterceptor {
   private static final List<String> OUTDATED =
       List.of("invalid auth token", "revision of auth store is old");
 
-  /** Its answers to a call without a token; a certificate may have named a user. */
+  /**
+   * etcd's responses to a call without a token, in which case the client certificate may have
+   * specified a user.
+   */
   private static final List<String> NOBODY =
       List.of("user name is empty", "user name not found", "permission denied");
 
   private static final long LOGIN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** A password is slow to check on purpose, so a wrong one is not sent with each call. */
+  /**
+   * The pause before a refused password is sent again. Checking a password is deliberately slow, so
+   * a wrong one is not sent with each call.
+   */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
@@ -71,7 +77,10 @@ public final class EtcdUser implements ClientInterceptor {
   private final Map<String, Lock> logins = new ConcurrentHashMap<>();
   private long forgottenNanos = System.nanoTime() - PAUSE_NANOS;
 
-  /** Each member has its own, because a refusal also shows that this member has a quorum. */
+  /**
+   * The last refused login of each member. Refusals are kept per member, because a refusal also
+   * shows that this member has a quorum.
+   */
   private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
   private static final class Refusal {
@@ -86,18 +95,19 @@ public final class EtcdUser implements ClientInterceptor {
   }
 
   /**
-   * Creates it; nobody logs in yet.
+   * Creates the user without logging in.
    *
-   * @param name empty for none; then etcd may take the name in the client's certificate
+   * @param name empty for none; etcd may then use the name in the client's certificate
    */
   public EtcdUser(String name, String password) {
     this(name, () -> password, false);
   }
 
   /**
-   * Creates one whose password may change. While etcd refuses a new one, the former is used.
+   * Creates a user whose password may change. While etcd refuses the new password, the old one is
+   * used.
    *
-   * @param patient whether a login may outlast its call after several have taken too long
+   * @param patient whether a login may outlast its call after several logins have timed out
    */
   public EtcdUser(String name, Supplier<String> password, boolean patient) {
     this.patient = patient;
@@ -115,7 +125,10 @@ public final class EtcdUser implements ClientInterceptor {
     return !name.isEmpty();
   }
 
-  /** The header {@code token} for calls without gRPC's channel; empty for none. */
+  /**
+   * The value of the {@code token} header, for calls that do not use a gRPC channel; empty for
+   * none.
+   */
   public String token() {
     return token;
   }
@@ -128,9 +141,9 @@ public final class EtcdUser implements ClientInterceptor {
   }
 
   /**
-   * Makes a call, and again after a login if etcd wants one.
+   * Makes a call. If etcd requires a login, logs in and retries the call.
    *
-   * @param channel to the member that is called
+   * @param channel the channel to the member that is called
    * @param rpc sends the current token, and throws a StatusRuntimeException when it is refused
    */
   public <T> T call(Channel channel, Supplier<T> rpc) {
@@ -138,8 +151,8 @@ public final class EtcdUser implements ClientInterceptor {
   }
 
   /**
-   * The same within a limited time. A member without a quorum lets a login wait, and others may
-   * have to be asked after it.
+   * Makes a call, with a time limit for the login. A login blocks at a member without a quorum, and
+   * other members may have to be tried afterwards.
    *
    * @param left the remaining time in nanoseconds
    */
@@ -159,7 +172,10 @@ public final class EtcdUser implements ClientInterceptor {
     }
   }
 
-  /** A login after each slow call would make a busy etcd slower still. */
+  /**
+   * Discards the token, but not too often, because a login after each slow call would make a busy
+   * etcd even slower.
+   */
   private synchronized void forget(String used) {
     long now = System.nanoTime();
     if (!used.isEmpty() && token.equals(used) && now - forgottenNanos >= PAUSE_NANOS) {
@@ -168,7 +184,10 @@ public final class EtcdUser implements ClientInterceptor {
     }
   }
 
-  /** A member that hangs must hold up neither the logins at others, nor a call beyond its time. */
+  /**
+   * Logs in under a per-member lock with a timeout, so that a hung member neither blocks logins at
+   * other members nor delays a call past its deadline.
+   */
   private void logIn(Channel channel, String used, long nanos) {
     long end = System.nanoTime() + nanos;
     Lock lock = logins.computeIfAbsent(channel.authority(), any -> new ReentrantLock());
@@ -203,7 +222,7 @@ public final class EtcdUser implements ClientInterceptor {
       refused = offer(auth, accepted);
     }
     if (refused.isPresent()) {
-      // etcd would log each further use of the outdated token.
+      // Discard the outdated token, because etcd would log each further use of it.
       token = "";
       accepted = "";
       refusals.put(channel.authority(), new Refusal(wanted, refused.get()));
@@ -216,9 +235,10 @@ public final class EtcdUser implements ClientInterceptor {
     if (!patient || timeouts.get() < HASTY_LOGINS) {
       return auth.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
     }
-    // The member may hang instead, and then the next calls must get to the others in time.
+    // Allow only one long login. The member may be hung rather than busy, and the next calls must
+    // then reach other members in time.
     timeouts.set(0);
-    // A token that is so hard to get is not given up for the next slow call.
+    // Keep a token that is so hard to get, even if the next call is slow.
     forgottenNanos = System.nanoTime() + PATIENT_NANOS;
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
@@ -226,7 +246,7 @@ public final class EtcdUser implements ClientInterceptor {
         .withDeadlineAfter(PATIENT_NANOS, TimeUnit.NANOSECONDS);
   }
 
-  /** Gets a token, or returns the answer that the password is wrong. */
+  /** Gets a token, or returns etcd's error if the password is wrong. */
   private Optional<StatusRuntimeException> offer(AuthBlockingStub auth, String offered) {
     try {
       token =
@@ -248,7 +268,10 @@ public final class EtcdUser implements ClientInterceptor {
     }
   }
 
-  /** The member has just answered, but only a quorum can give a token. */
+  /**
+   * Reports a login timeout as a missing leader: the member has just answered, but issuing a token
+   * needs a quorum.
+   */
   private StatusRuntimeException noLogin(StatusRuntimeException timeout) {
     return Status.UNAVAILABLE
         .withDescription("there is no leader to authenticate etcd user " + name)
@@ -256,7 +279,7 @@ public final class EtcdUser implements ClientInterceptor {
         .asRuntimeException();
   }
 
-  /** Whether the last login has succeeded with another password than this one. */
+  /** Whether the last successful login used a different password than the given one. */
   public boolean usesOtherThan(String wanted) {
     String last = accepted;
     return !last.isEmpty() && !last.equals(wanted);

@@ -21,8 +21,9 @@ public final class MemberChannels {
   private MemberChannels() {}
 
   /**
-   * One daemon thread, which is enough for the channels to all members. The type is deprecated in
-   * Netty 4.2, and the only one that 4.1 has too, which programs that use e2db may bring.
+   * Creates an event loop with one daemon thread, which is enough for the channels to all members.
+   * The type is deprecated in Netty 4.2, but it is the only one that also exists in 4.1, which
+   * applications that use e2db may depend on.
    */
   @SuppressWarnings("deprecation")
   public static EventLoopGroup eventLoop(String threadName) {
@@ -30,7 +31,8 @@ public final class MemberChannels {
   }
 
   /**
-   * A channel that never repeats a call by itself, because a write must not be sent twice.
+   * Returns a builder for a channel that never retries a call automatically, because a write must
+   * not be sent twice.
    *
    * @param host a name or an address, IPv6 without brackets
    */
@@ -47,7 +49,10 @@ public final class MemberChannels {
         .disableRetry();
   }
 
-  /** gRPC refuses names with underscores, as containers have them, so these are resolved here. */
+  /**
+   * Resolves the host name here, because gRPC refuses names with underscores, which container names
+   * can have.
+   */
   private static NettyChannelBuilder resolved(String host, int port) {
     InetAddress found = new InetSocketAddress(host, port).getAddress();
     String address = found == null ? "unknown.invalid" : found.getHostAddress();
@@ -55,10 +60,10 @@ public final class MemberChannels {
   }
 
   /**
-   * Ends an event loop after its channels. Otherwise pending calls would find a loop that accepts
-   * no work, and log stack traces.
+   * Shuts down an event loop. Close its channels first, or pending calls would find a loop that
+   * accepts no work, and log stack traces.
    *
-   * @return whether it ended in time
+   * @return whether the loop terminated in time
    */
   public static boolean end(EventLoopGroup eventLoop) {
     return eventLoop

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parts of a member's URL. Its host may have underscores, as names of containers do: etcd takes
- * them, though Java's URIs have no host then.
+ * The parts of a member's URL. The host may contain underscores, as container names do. etcd
+ * accepts them, but Java's URI class then reports no host.
  *
  * @param host a name or an address, IPv6 without brackets
  * @param port 1 to 65535

@@ -1,2 +1,2 @@
-/** The database, put together of its parts. */
+/** Assembles the database from its parts. */
 package sh.crit.e2d.db.internal;

@@ -6,18 +6,19 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * One leader at a time, which every client can look up. Safe for use by several threads.
+ * An election, which has one leader at a time that every client can look up. Safe for use by
+ * several threads.
  *
  * <p>The leader holds a lock with a value; the description of {@link Locks} applies to it.
  */
 @ProviderType
 public interface Election {
   /**
-   * Waits to become the leader, in the order of the calls.
+   * Waits to become the leader. Candidates are elected in the order of their calls.
    *
-   * @param value for the others, for example an address
+   * @param value the value that other clients see, for example an address
    * @param timeout zero to try once
-   * @return empty if another one was the leader all the time
+   * @return empty if another client was the leader until the timeout
    * @throws E2dbException UNAVAILABLE, CLOSED
    */
   Optional<Leadership> campaign(String value, Duration timeout);
@@ -29,7 +30,7 @@ public interface Election {
    * Waits until the leader or its value changes. If it changes several times in a short time, only
    * the last state is returned.
    *
-   * @param known what was returned before, or by {@link #leader}
+   * @param known the result of the previous call, or of {@link #leader}
    * @return the current leader; {@code known} if nothing has changed
    */
   Optional<Leader> observe(Optional<Leader> known, Duration timeout);

@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A lock that was acquired, until it is closed or lost. A thread of its own renews it. Safe for use
- * by several threads.
+ * An acquired lock, held until it is closed or lost. A background thread renews it. Safe for use by
+ * several threads.
  */
 @ProviderType
 public interface HeldLock extends AutoCloseable {

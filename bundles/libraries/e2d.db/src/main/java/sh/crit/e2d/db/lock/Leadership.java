@@ -7,9 +7,9 @@ import sh.crit.e2d.db.E2dbException;
 @ProviderType
 public interface Leadership extends HeldLock {
   /**
-   * Changes the value that the others see.
+   * Changes the value that other clients see.
    *
-   * @throws E2dbException LOCK_LOST if another one is the leader now
+   * @throws E2dbException LOCK_LOST if another client has become the leader
    */
   void proclaim(String value);
 }

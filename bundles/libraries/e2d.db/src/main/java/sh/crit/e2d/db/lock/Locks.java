@@ -6,23 +6,23 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * The locks and elections of a namespace, which all its clients share by name. Any text can be a
- * name, except for one with half of a character (BAD_VALUE). Safe for use by several threads.
+ * The locks and elections of a namespace, which all its clients share by name. Any string can be a
+ * name, except one with an unpaired surrogate (BAD_VALUE). Safe for use by several threads.
  *
  * <p>The locks of a process that dies are released after the time to live. A process that is
- * disconnected from etcd is notified in time, by its own clock; but one that was paused may
- * continue for a moment although another one holds the lock. So put work that must not happen twice
- * into a transaction with {@link sh.crit.e2d.db.Transaction#holding}, and pass {@link
+ * disconnected from etcd is notified in time, by its own clock, but a process that was paused may
+ * continue for a moment while another process holds the lock. So put work that must not happen
+ * twice into a transaction with {@link sh.crit.e2d.db.Transaction#holding}, and pass {@link
  * HeldLock#token} to every other system that is changed.
  */
 @ProviderType
 public interface Locks {
   /**
-   * Waits for a lock, in the order of the calls. Locks are not reentrant: the owner is the returned
-   * object, not the thread.
+   * Waits for a lock. Callers get it in the order of their calls. Locks are not reentrant: the
+   * owner is the returned object, not the thread.
    *
    * @param timeout zero to try once
-   * @return empty if it was not free in time
+   * @return empty if the lock was not free in time
    * @throws E2dbException UNAVAILABLE, CLOSED
    */
   Optional<HeldLock> acquire(String name, Duration timeout);

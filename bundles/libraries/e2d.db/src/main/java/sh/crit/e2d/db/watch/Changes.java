@@ -3,12 +3,12 @@ package sh.crit.e2d.db.watch;
 import java.util.List;
 
 /**
- * The changes of one transaction to the rows of a query, or after a reset all rows.
+ * The changes of one transaction to the rows of a query, or all rows after a reset.
  *
- * @param revision of etcd; the same for all tables that the transaction wrote
+ * @param revision etcd's revision, which is the same for all tables that the transaction wrote
  * @param reset whether everything known before must be discarded. The list then has all rows of
  *     this revision, as inserted
- * @param list in the order of keys
+ * @param list the changes, in key order
  * @param <T> the row
  */
 public record Changes<T>(long revision, boolean reset, List<Change<T>> list) {

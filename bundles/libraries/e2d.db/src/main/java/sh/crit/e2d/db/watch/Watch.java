@@ -18,8 +18,8 @@ import sh.crit.e2d.db.E2dbException;
 @ProviderType
 public interface Watch<T> extends AutoCloseable {
   /**
-   * Waits for the next changes. It may take a second longer to find that no member answers, and as
-   * long as it takes to read the rows of a reset.
+   * Waits for the next changes. The call may exceed the timeout by a second if no member answers,
+   * and by the time needed to read the rows of a reset.
    *
    * @return empty if there were none in time, or no member of etcd could be reached
    * @throws E2dbException CLOSED; REFUSED; SCHEMA_DIFFERS if a newer model has written a row

@@ -45,7 +45,7 @@ public final class EtcdPage implements AutoCloseable {
     ((HttpsURLConnection) connection).setSSLSocketFactory(tls);
   }
 
-  /** Accepts a certificate of a trusted CA also if it does not name the host of the URL. */
+  /** Accepts a certificate from a trusted CA even if it does not match the host of the URL. */
   public void acceptAnyHostName() {
     ((HttpsURLConnection) connection).setHostnameVerifier((host, session) -> true);
   }

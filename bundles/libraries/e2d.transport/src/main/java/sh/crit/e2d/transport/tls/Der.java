@@ -15,7 +15,7 @@ public final class Der {
   public static final int SEQUENCE = 0x30;
   public static final int SET = 0x31;
 
-  /** The tag of the optional element 0. Those of the others follow. */
+  /** The tag of the optional element 0. The tags of the following elements count up from it. */
   public static final int CONTEXT = 0xa0;
 
   private Der() {}

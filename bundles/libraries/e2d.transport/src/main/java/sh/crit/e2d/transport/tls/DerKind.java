@@ -2,7 +2,7 @@ package sh.crit.e2d.transport.tls;
 
 import java.nio.ByteBuffer;
 
-/** Tells by its structure what a file in DER contains. */
+/** Identifies the content of a DER file by its structure. */
 final class DerKind {
   static final String CERTIFICATE = "CERTIFICATE";
   static final String PKCS7 = "PKCS7";
@@ -28,12 +28,12 @@ final class DerKind {
       }
       return Der.isNext(content, Der.SEQUENCE) ? signed(content) : key(content);
     } catch (IllegalArgumentException e) {
-      // Text begins with other bytes.
+      // Not DER: a text file begins with other bytes.
       return "";
     }
   }
 
-  /** A certificate, or one of two kinds of keys that begin with their algorithm. */
+  /** Identifies a certificate, or one of the two kinds of keys that begin with their algorithm. */
   private static String signed(ByteBuffer content) {
     if (!Der.isNext(Der.content(content, Der.SEQUENCE), Der.OBJECT_ID)) {
       return CERTIFICATE;
@@ -41,7 +41,7 @@ final class DerKind {
     return Der.isNext(content, Der.OCTET_STRING) ? "ENCRYPTED PRIVATE KEY" : "PUBLIC KEY";
   }
 
-  /** All of these begin with their version. */
+  /** Identifies a private key or a key store. All these formats begin with a version. */
   private static String key(ByteBuffer content) {
     ByteBuffer version = Der.content(content, Der.INTEGER);
     if (Der.isNext(content, Der.OCTET_STRING)) {

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.transport.tls.PemText.Block;
 
 /**
- * PEM as Go's {@code encoding/pem} reads it: each mark on a line of its own, and nothing else in
- * that line. It skips other blocks without a word.
+ * PEM as Go's {@code encoding/pem} reads it: each BEGIN and END marker must be alone on its line.
+ * Go silently skips other blocks.
  */
 final class GoPem {
   private static final Pattern BLOCK =

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.transport.tls.PemText.Block;
 
 /**
- * The certificates and private keys of a file. All that people make of PEM files is read, as far as
- * its meaning is plain: {@link PemText}.
+ * The certificates and private keys of a file. Malformed PEM is accepted as long as its meaning is
+ * clear; see {@link PemText}.
  *
  * <p>Exception messages begin with the name of the file, contain the solution, and never quote the
  * file's content.
@@ -97,8 +97,8 @@ public final class PemFile {
   }
 
   /**
-   * All certificates, beginning with that of a server or client. Those that signed it follow, in
-   * whatever order the file has them.
+   * Returns all certificates, beginning with the server or client certificate. Its issuers follow,
+   * regardless of their order in the file.
    *
    * @throws GeneralSecurityException as {@link #certificates}
    */
@@ -115,7 +115,7 @@ public final class PemFile {
     return chain;
   }
 
-  /** The first that has issued none of the others. */
+  /** Returns the first certificate that has issued none of the others. */
   private static Optional<X509Certificate> leaf(List<X509Certificate> all) {
     return all.stream()
         .filter(
@@ -198,9 +198,9 @@ public final class PemFile {
   }
 
   /**
-   * The CAs for a program written in Go, which reads less.
+   * Returns the CAs as PEM for a Go program, whose parser is stricter.
    *
-   * @return empty if it reads the file as it is
+   * @return empty if Go can read the file as it is
    * @throws GeneralSecurityException as {@link #certificates}
    */
   public Optional<String> casForGo() throws GeneralSecurityException {
@@ -209,7 +209,10 @@ public final class PemFile {
     return alone && GoPem.reads(content, blocks) ? Optional.empty() : Optional.of(text(all));
   }
 
-  /** The same for a certificate and those that signed it. */
+  /**
+   * Returns the certificate and its issuers as PEM for a Go program; empty if Go can read the file
+   * as it is.
+   */
   public Optional<String> chainForGo() throws GeneralSecurityException {
     List<X509Certificate> chain = chain();
     boolean plain = blocks.stream().noneMatch(block -> GoPem.isOtherCertificate(block.label()));
@@ -218,7 +221,10 @@ public final class PemFile {
     return same ? Optional.empty() : Optional.of(text(chain));
   }
 
-  /** The same for the first private key, even one of a type that Java does not support. */
+  /**
+   * Returns the first private key as PEM for a Go program, even if Java does not support its type;
+   * empty if Go can read the file as it is.
+   */
   public Optional<String> keyForGo() throws GeneralSecurityException {
     byte[] pkcs8 = pkcs8Keys(1).get(0);
     Block block = blocks.stream().filter(Block::isPrivateKey).findFirst().orElseThrow();
@@ -239,8 +245,8 @@ public final class PemFile {
   }
 
   /**
-   * The content with another certificate in the place of the first of {@link #chain}. DER stays
-   * DER, and PEM keeps all its other bytes. Rarer forms become {@link #textWith plain PEM}.
+   * Returns the content with the first certificate of {@link #chain} replaced. DER stays DER, and
+   * PEM keeps all its other bytes. Rarer forms become {@link #textWith plain PEM}.
    */
   public byte[] contentWith(X509Certificate renewed) throws GeneralSecurityException {
     byte[] old = chain().get(0).getEncoded();
@@ -260,14 +266,14 @@ public final class PemFile {
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** All blocks as plain PEM, with another certificate in the place of the first of the chain. */
+  /** Returns all blocks as plain PEM, with the first certificate of the chain replaced. */
   public String textWith(X509Certificate renewed) throws GeneralSecurityException {
     List<X509Certificate> chain = chain();
     chain.set(0, renewed);
     StringBuilder text = new StringBuilder(text(chain));
     for (Block other : blocks) {
       if (other.isEncrypted()) {
-        // Its headers are needed to decrypt it.
+        // Copy an encrypted block unchanged, because its headers are needed to decrypt it.
         text.append(
             "-----BEGIN %1$s-----%2$s-----END %1$s-----\n".formatted(other.label(), other.text()));
       } else if (!other.isCertificate() && !other.label().equals(DerKind.PKCS7)) {

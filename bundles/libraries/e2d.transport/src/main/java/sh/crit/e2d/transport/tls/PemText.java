@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.common.files.SavedText;
 
 /**
- * Finds the blocks of a PEM file, whatever people and programs have made of it: another encoding,
- * one long line, line ends written as {@code \n}, dashes that a word CPU changed, or DER.
+ * Finds the blocks of a PEM file, however people and tools have mangled it: another encoding, one
+ * long line, line ends written as escape sequences, dashes that a word processor changed, or DER.
  */
 final class PemText {
-  /** More than all CAs trusted by an operating system need. */
+  /** The size limit, which is more than all CAs trusted by an operating system need. */
   private static final int MAX_BYTES = 4 << 20;
 
   private static final String DASHES = "[-\u2010-\u2015]{2,}";
@@ -43,7 +43,10 @@ final class PemText {
       return new Block(label, Base64.getEncoder().encodeToString(der));
     }
 
-    /** Also those of OpenSSL's older versions, which have the word in their labels. */
+    /**
+     * Whether the block is a certificate. This includes the labels of older OpenSSL versions, which
+     * also end in {@code CERTIFICATE}.
+     */
     boolean isCertificate() {
       return label.endsWith("CERTIFICATE");
     }
@@ -65,14 +68,14 @@ final class PemText {
       return Base64.getMimeDecoder().decode(HEADER.matcher(text).replaceAll(""));
     }
 
-    /** Without the text, which may be a key. */
+    /** Omits the text, which may be a key. */
     @Override
     public String toString() {
       return label;
     }
   }
 
-  /** The content of a file, with messages that begin with its name. */
+  /** Reads a file. Exception messages begin with its name. */
   static byte[] read(Path file) throws IOException, GeneralSecurityException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
@@ -112,7 +115,7 @@ final class PemText {
             file + " is incomplete: it ends within a " + label + "; copy it again");
       }
       blocks.add(new Block(label, text.substring(begin.end(), end.start())));
-      // The dashes may be followed by those of the next block.
+      // Continue before the closing dashes, because they may run into those of the next block.
       at = end.end();
     }
     return List.copyOf(blocks);

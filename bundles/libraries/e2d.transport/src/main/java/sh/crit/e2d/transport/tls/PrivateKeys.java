@@ -57,7 +57,7 @@ public final class PrivateKeys {
       signature.update(probe);
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {
-      // Keys of two types, or of two curves.
+      // The keys have different types or different curves.
       return false;
     }
   }
@@ -82,7 +82,7 @@ public final class PrivateKeys {
     };
   }
 
-  /** Whether a key is whole without {@link #pkcs8}, which adds a missing curve. */
+  /** Whether a key is complete as it is, so that {@link #pkcs8} need not add a missing curve. */
   static boolean namesItsCurve(String label, byte[] der) {
     if (!label.equals("EC PRIVATE KEY")) {
       return true;
@@ -119,7 +119,10 @@ public final class PrivateKeys {
     return Der.element(Der.OBJECT_ID, HexFormat.of().parseHex(hex));
   }
 
-  /** The encoding contains the algorithm, but Java requires it as an argument. */
+  /**
+   * Decodes a PKCS#8 key. The algorithm is parsed from the encoding first, because Java requires it
+   * as an argument.
+   */
   static PrivateKey decode(Path file, byte[] pkcs8) throws GeneralSecurityException {
     String algorithm = null;
     try {

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The certificate and key of a client or server. They are read from their files for each
  * connection, so a renewed certificate is used without a restart. While the files are unusable, for
- * example half written, the last ones are kept.
+ * example half written, the last usable pair is kept.
  *
- * <p>Java's own key managers take keys from a key store, which encrypts them first: that takes a
- * good part of a second while a node starts. Safe for use by several threads.
+ * <p>Java's own key managers take keys from a key store, which encrypts them first. That would add
+ * a good part of a second to the start of a node. Safe for use by several threads.
  */
 public final class ReloadingKeyManager extends X509ExtendedKeyManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingKeyManager.class);

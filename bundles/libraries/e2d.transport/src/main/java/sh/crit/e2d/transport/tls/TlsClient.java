@@ -12,9 +12,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** What Java needs for connections with PEM files. */
+/** Builds Java's TLS objects for connections that are configured with PEM files. */
 public final class TlsClient {
-  // These are extended key usages.
+  // The object identifiers of extended key usages.
   public static final String ANY_USAGE = "2.5.29.37.0";
   public static final String SERVER_USAGE = "1.3.6.1.5.5.7.3.1";
   public static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
@@ -82,7 +82,8 @@ public final class TlsClient {
           && !usages.contains(CLIENT_USAGE)
           && !usages.contains(ANY_USAGE);
     } catch (IOException | GeneralSecurityException e) {
-      // It has yet to be issued, or whoever uses the file reports what is wrong with it.
+      // Either the certificate has not been issued yet, or the code that uses the file reports the
+      // problem.
       return false;
     }
   }

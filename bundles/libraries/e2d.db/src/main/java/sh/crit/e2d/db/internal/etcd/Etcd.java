@@ -101,8 +101,8 @@ public final class Etcd implements AutoCloseable {
     if (channels.get(at).equals(failed)) {
       current.compareAndSet(at, at + 1);
     }
-    // There are few members, and they are near, so gRPC's pause after a refused connection is too
-    // long.
+    // A cluster has only a few members, all nearby, so gRPC's backoff after a refused connection is
+    // too long.
     failed.resetConnectBackoff();
   }
 
@@ -120,9 +120,9 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Returns the newest revision of the cluster, which its quorum knows.
+   * Returns the current revision of the cluster, from a linearizable read.
    *
-   * @param key which the user may read
+   * @param key any key that the user may read
    */
   public long revision(ByteString key) {
     return range(RangeRequest.newBuilder().setKey(key).setCountOnly(true).build())
@@ -133,7 +133,7 @@ public final class Etcd implements AutoCloseable {
   /**
    * Whether a member answers within a second, for callers that must not wait for the timeout.
    *
-   * @param key which the user may read
+   * @param key any key that the user may read
    */
   public boolean answers(ByteString key) {
     RangeRequest request =
@@ -155,7 +155,10 @@ public final class Etcd implements AutoCloseable {
     return read((channel, millis) -> txn(channel, millis, request));
   }
 
-  /** Does the same, and runs a precondition before each attempt. */
+  /**
+   * Runs a transaction that may be applied any number of times, and runs the precondition before
+   * each attempt.
+   */
   public TxnResponse repeatable(TxnRequest request, Runnable precondition) {
     return read((channel, millis) -> {
       connection.renewUnlessConnected(channel);
@@ -174,7 +177,8 @@ public final class Etcd implements AutoCloseable {
     Attempts attempts = new Attempts(timeout);
     while (true) {
       if (!connection.isConnected(channel()) || mayHaveStaleLogin()) {
-        // Unlike the write, a read can be repeated if etcd hangs on a login from before a restore.
+        // Read first. If etcd hangs on a login from before a restore, a read can be retried, but
+        // the write cannot.
         revision(request.getCompare(0).getKey());
       }
       precondition.run();
@@ -212,7 +216,7 @@ public final class Etcd implements AutoCloseable {
         : connection.track(call, TxnResponse::getHeader);
   }
 
-  /** Grants a lease of this many seconds, or of more if etcd says so. */
+  /** Grants a lease for this many seconds. etcd may choose a longer time to live. */
   public LeaseGrantResponse grant(long seconds) {
     return read((channel, millis) ->
         LeaseGrpc.newBlockingStub(channel)
@@ -233,7 +237,7 @@ public final class Etcd implements AutoCloseable {
     read((channel, millis) -> revoke(channel, millis, lease));
   }
 
-  /** Revokes a lease in one attempt. If that fails, the lease expires by itself. */
+  /** Revokes a lease in one attempt. If that fails, the lease is left to expire. */
   public void revokeOnce(long lease) {
     revoke(channel(), ATTEMPT_MILLIS, lease);
   }
@@ -285,7 +289,10 @@ public final class Etcd implements AutoCloseable {
     }
   }
 
-  /** A load balancer can send a new connection to a member that responds. */
+  /**
+   * Reconnects after a timeout behind a proxy, because a load balancer can route the new connection
+   * to a member that responds.
+   */
   private void reconnectIfStalled(ManagedChannel channel, StatusRuntimeException failure) {
     if (proxied
         && failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
@@ -322,9 +329,10 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Renews the login if necessary, before a stream, which cannot be repeated after it.
+   * Renews the login if necessary. Call this before opening a stream, because a stream cannot be
+   * retried after a new login.
    *
-   * @param key which the user may read
+   * @param key any key that the user may read
    */
   void logIn(ByteString key) {
     if (user.isNamed()) {
@@ -338,7 +346,7 @@ public final class Etcd implements AutoCloseable {
         .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Later calls do nothing. */
+  /** Closes the connections. Closing again has no effect. */
   @Override
   public void close() {
     closed.countDown();

@@ -25,12 +25,12 @@ public final class KeepAlive {
   /**
    * Renews a lease.
    *
-   * @param key bound to the lease; nobody else writes it
+   * @param key a key bound to the lease, which no other client writes
    * @param born the revision at which the key was created
    * @return the remaining time in seconds since the request was sent; 0 if the lease or the key no
    *     longer exists
    * @throws StreamBrokenException if this member did not answer in time; the next attempt goes to
-   *     another
+   *     another member
    */
   public static long ask(Etcd etcd, long lease, ByteString key, long born, long millis)
       throws StreamBrokenException, InterruptedException {

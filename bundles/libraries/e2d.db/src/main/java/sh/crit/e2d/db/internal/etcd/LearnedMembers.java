@@ -16,11 +16,12 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.transport.MemberUrl;
 
 /**
- * Learns the other members from the cluster, so that a program goes on when those of its
- * configuration are down or were replaced.
+ * Discovers the other members of the cluster, so that an application keeps working when the
+ * configured members are down or were replaced.
  *
- * <p>Members may tell URLs that only work elsewhere, such as {@code http://localhost:2379}. So a
- * URL is used once a member of the same cluster has answered there.
+ * <p>Members may advertise URLs that only work on another host, such as {@code
+ * http://localhost:2379}. A URL is therefore used only after a member of the same cluster has
+ * answered there.
  */
 final class LearnedMembers {
   private static final Logger LOGGER = LoggerFactory.getLogger(LearnedMembers.class);
@@ -32,9 +33,9 @@ final class LearnedMembers {
   private final AtomicBoolean begun;
 
   /**
-   * Does nothing yet.
+   * Creates the discovery without starting it.
    *
-   * @param fixed whether it never begins by itself
+   * @param fixed whether the endpoints are fixed, so that discovery never starts automatically
    */
   LearnedMembers(Etcd etcd, ChannelSelector channels, boolean fixed) {
     this.etcd = etcd;
@@ -42,7 +43,9 @@ final class LearnedMembers {
     this.begun = new AtomicBoolean(fixed);
   }
 
-  /** Begins if it has not; to be called when a member has answered. */
+  /**
+   * Starts the discovery thread, unless it has been started. Call this when a member has answered.
+   */
   void begin() {
     if (!begun.get() && !begun.getAndSet(true)) {
       Thread thread = new Thread(this::run, "e2db-members");
@@ -62,7 +65,7 @@ final class LearnedMembers {
     }
   }
 
-  /** Compares once. */
+  /** Fetches the member list once, and adds and drops channels to match it. */
   void refresh() {
     ManagedChannel from = etcd.channel();
     try {
@@ -104,7 +107,10 @@ final class LearnedMembers {
     }
   }
 
-  /** Asks a member. Each user may list the members; their status needs the role of root. */
+  /**
+   * Fetches the member list from a member. Any user may list the members, whereas their status
+   * requires the root role.
+   */
   private MemberListResponse members(ManagedChannel channel) {
     return etcd.asUser(
         channel,

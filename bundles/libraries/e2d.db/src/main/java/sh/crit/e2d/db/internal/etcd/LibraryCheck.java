@@ -23,11 +23,11 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 
 /**
- * Finds libraries that are too old, because an application's build can override their versions.
+ * Detects libraries that are too old, because an application's build can override their versions.
  *
- * <p>Each probe uses what older versions lack. Version numbers cannot decide: shaded jars and
- * bundles lose them, and fixes are backported. The probes are lambdas, not method references, so
- * that they are linked only when they run.
+ * <p>Each probe uses a feature that older versions lack. Version numbers are unreliable: shaded
+ * jars and bundles lose them, and fixes are backported. The probes are lambdas, not method
+ * references, so that they are linked only when they run.
  */
 public final class LibraryCheck {
   private static final Logger LOGGER = LoggerFactory.getLogger(LibraryCheck.class);
@@ -108,7 +108,10 @@ public final class LibraryCheck {
         () -> PooledByteBufAllocator.class);
   }
 
-  /** An old gRPC may work with an old Netty, and so may one that uses Netty's default allocator. */
+  /**
+   * Whether gRPC creates its own Netty allocator. If it does not, because it is old or uses Netty's
+   * default allocator, it may work with an old Netty.
+   */
   private static boolean grpcCreatesAllocator() {
     return grpcStreams().isEmpty()
         && Boolean.parseBoolean(System.getProperty("io.grpc.netty.useCustomAllocator", "true"));
@@ -121,7 +124,10 @@ public final class LibraryCheck {
         .map(failure -> "e2db needs Guava (com.google.guava:guava) 20.0 or later");
   }
 
-  /** Some mixtures work, so none is refused. */
+  /**
+   * Warns if the gRPC modules have different versions. Some combinations work, so this is not an
+   * error.
+   */
   private static void warnOfMixedGrpc() {
     Map<String, String> versions = new TreeMap<>();
     for (Class<?> type : List.of(Metadata.class, ClientCalls.class, NettyChannelBuilder.class)) {

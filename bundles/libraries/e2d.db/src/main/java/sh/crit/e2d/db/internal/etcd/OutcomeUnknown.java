@@ -6,8 +6,8 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
- * A write that may have been applied, or may still be. It had no answer, or one that leaves this
- * open.
+ * Thrown when a write may have been applied, or may still be. There was no response, or the
+ * response does not show the outcome.
  */
 public final class OutcomeUnknown extends Exception {
   private static final long serialVersionUID = 1L;
@@ -20,8 +20,8 @@ public final class OutcomeUnknown extends Exception {
   }
 
   /**
-   * Returns the exception to throw if the write was not applied. Empty if there was no answer: then
-   * it may still be applied.
+   * Returns the exception to throw if the write was not applied. Empty if there was no response, in
+   * which case the write may still be applied.
    */
   public Optional<E2dbException> refusal() {
     return Optional.ofNullable(refusal);

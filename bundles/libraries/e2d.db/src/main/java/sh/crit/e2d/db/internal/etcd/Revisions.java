@@ -10,9 +10,9 @@ public final class Revisions {
   private Revisions() {}
 
   /**
-   * Whether a revision can follow another without a restore. etcdutl and e2d recover can keep the
-   * cluster ID, so that only the jump reveals it. A table that was idle for so many real revisions
-   * is opened again without need.
+   * Whether one revision can follow another without a restore. etcdutl and e2d recover can keep the
+   * cluster ID, so only the jump in revision reveals the restore. A table that was idle for that
+   * many real revisions is reopened unnecessarily.
    */
   public static boolean isContinuous(long earlier, long later) {
     return later >= earlier && later - earlier < RESTORE_JUMP;

@@ -23,7 +23,7 @@ public final class StreamBrokenException extends Exception {
     this.silence = silence;
   }
 
-  /** Whether the member was silent for too long, but might have answered later. */
+  /** Whether the member did not respond for too long, but might have responded later. */
   public boolean isSilence() {
     return silence;
   }

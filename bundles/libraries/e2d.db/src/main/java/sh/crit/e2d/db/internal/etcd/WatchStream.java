@@ -28,8 +28,8 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
  */
 public final class WatchStream implements AutoCloseable {
   /**
-   * Numbers of fields that jetcd does not know: etcd may split a revision into several answers, and
-   * marks all but the last.
+   * Numbers of the protobuf fields for fragmentation, which jetcd does not know. etcd may split a
+   * revision into several responses, and flags all but the last as fragments.
    */
   private static final int ASK_FOR_FRAGMENTS = 8;
 
@@ -50,11 +50,11 @@ public final class WatchStream implements AutoCloseable {
   private boolean asked = true;
 
   /**
-   * Starts the watch, with the values before each change.
+   * Starts the watch. Its events include the previous values.
    *
    * @param start the first revision to report
-   * @param timeout in nanoseconds: after this silence a probe is sent to the member, and after the
-   *     same time without an answer the watch counts as broken
+   * @param timeout in nanoseconds: after this time without a response, a probe is sent to the
+   *     member; if the probe is not answered within the same time, the watch counts as broken
    */
   public WatchStream(Etcd etcd, ByteString from, ByteString to, long start, long timeout)
       throws StreamBrokenException, InterruptedException {
@@ -82,9 +82,9 @@ public final class WatchStream implements AutoCloseable {
   }
 
   /**
-   * Extends a range by keys that never exist. etcd's gRPC proxy merges watches of the same range.
-   * It then omits the cluster ID, and after a compaction or a restore, it attaches new watches to
-   * one that has ended, so that they never get an event.
+   * Makes a range unique by extending it with keys that never exist. etcd's gRPC proxy merges
+   * watches of the same range. It then omits the cluster ID, and after a compaction or a restore,
+   * it attaches new watches to a watch that has stopped, so that they never get an event.
    */
   private static ByteString unique(ByteString to) {
     return KeyBytes.after(to).concat(ByteString.copyFromUtf8(UUID.randomUUID().toString()));
@@ -129,12 +129,12 @@ public final class WatchStream implements AutoCloseable {
   }
 
   /**
-   * Returns the next answer.
+   * Returns the next response.
    *
    * @param nanos how long to wait for it
    * @return empty if there was none in time
-   * @throws StreamBrokenException if the member ended the watch, or is silent; the next stream goes
-   *     to another
+   * @throws StreamBrokenException if the member closed the watch or does not respond; the next
+   *     stream goes to another member
    */
   public Optional<WatchResponse> read(long nanos)
       throws StreamBrokenException, InterruptedException {
@@ -159,14 +159,14 @@ public final class WatchStream implements AutoCloseable {
     }
   }
 
-  /** Whether the last read ended with an answer, if only to a probe. */
+  /** Whether the last read received a response, even if only to a probe. */
   public boolean hasAnswered() {
     return !asked && silent == 0;
   }
 
   /**
-   * Probes the member by requesting a second watch that never reports anything: all versions of
-   * etcd confirm it at once. They answer a progress request too early, or not at all.
+   * Probes the member by creating a second watch that never reports an event, which all versions of
+   * etcd confirm at once. A progress request would be answered too early, or not at all.
    */
   private void sendProbe() throws StreamBrokenException, InterruptedException {
     if (asked) {
@@ -185,7 +185,8 @@ public final class WatchStream implements AutoCloseable {
   }
 
   /**
-   * Whether an answer belongs to the watch, not to a probe, whose watch is cancelled by its answer.
+   * Whether a response belongs to the real watch rather than to a probe. Cancels a probe's watch
+   * when its confirmation arrives.
    */
   private boolean isOurs(WatchResponse answer) throws StreamBrokenException, InterruptedException {
     if (id < 0) {

@@ -27,8 +27,9 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 
 /**
- * Reads the rows of a table of e2db for Go. They are below {@code /NAMESPACE/MODEL/}, beside {@code
- * _index} with its indexes, and {@code _table} with its description, lock and last number.
+ * Reads the rows of a table written by e2db for Go. The rows are stored under {@code
+ * /NAMESPACE/MODEL/}, alongside {@code _index}, which holds the indexes, and {@code _table}, which
+ * holds the table's description, lock and last sequence number.
  */
 public final class GoImport {
   private static final Logger LOGGER = LoggerFactory.getLogger(GoImport.class);
@@ -48,7 +49,7 @@ public final class GoImport {
   private long lastNumber;
 
   /**
-   * @param type of the rows in Java
+   * @param type the Java type of the rows
    */
   public GoImport(GoTable source, Struct type) {
     this.source = source;
@@ -89,7 +90,10 @@ public final class GoImport {
     return count;
   }
 
-  /** Returns the last number that a row was given, after {@link #read}; 0 if there is none. */
+  /**
+   * Returns the last sequence number that was assigned to a row, or 0 if there is none. Valid after
+   * {@link #read}.
+   */
   public long lastNumber() {
     return lastNumber;
   }
@@ -146,7 +150,10 @@ public final class GoImport {
     return hash(given(source.secretKey(), "withSecretKey"));
   }
 
-  /** The Go library appends the hash of nothing to the key, and takes the first bytes. */
+  /**
+   * Derives the table key as the Go library does: appends the hash of an empty input to the given
+   * key, and takes the first bytes.
+   */
   private byte[] tableKey() {
     byte[] given = given(source.tableKey(), "withTableKey");
     byte[] key = Arrays.copyOf(given, Math.max(given.length, KEY_BYTES));

@@ -13,10 +13,10 @@ import sh.crit.e2d.db.internal.key.Parts;
 import sh.crit.e2d.db.internal.model.PlainValues;
 
 /**
- * Reads one value that Go's package {@code encoding/gob} wrote, with the types that it describes. A
- * struct becomes a map of its fields; those that gob omits have Go's zero value. Numbers become
- * Long or Double, slices lists, times OffsetDateTime, and what other types encode themselves stays
- * bytes.
+ * Reads one value written by Go's {@code encoding/gob} package, using the type descriptions in the
+ * stream. A struct becomes a map of its fields, in which omitted fields have Go's zero value.
+ * Numbers become Long or Double, slices become lists, and times become OffsetDateTime. Values of
+ * other types that encode themselves stay bytes.
  */
 final class GobReader {
   private static final int BOOL = 1;
@@ -28,7 +28,7 @@ final class GobReader {
   private static final int COMPLEX = 7;
   private static final int INTERFACE = 8;
 
-  /** The types in which gob describes types, by the numbers that it gives them. */
+  /** The built-in types that gob uses to describe types, by their type IDs. */
   private static final Map<Integer, Type> DESCRIPTIONS =
       Map.of(
           16,
@@ -67,7 +67,7 @@ final class GobReader {
 
   private record Field(String name, int type) {}
 
-  /** A type that is no basic one. */
+  /** A type other than gob's basic types. */
   private sealed interface Type {
     record Struct(String name, List<Field> fields) implements Type {
       Struct(List<Field> fields) {
@@ -89,7 +89,7 @@ final class GobReader {
   /**
    * Reads the value.
    *
-   * @throws IllegalArgumentException if it is no gob, or ends too early
+   * @throws IllegalArgumentException if the stream is not in gob format, or is truncated
    */
   static Object read(byte[] stream) {
     try {
@@ -164,7 +164,10 @@ final class GobReader {
     return bits < 0 ? new BigInteger(Long.toUnsignedString(bits)) : (Object) bits;
   }
 
-  /** Texts of Go can have any bytes; those that are no text here stay as they are. */
+  /**
+   * Decodes a Go string, which can contain any bytes. Bytes that are not valid UTF-8 are returned
+   * unchanged.
+   */
   private static Object text(byte[] bytes) {
     Optional<String> text = Parts.ofUtf8(bytes);
     return text.isPresent() ? text.get() : bytes;
@@ -207,7 +210,7 @@ final class GobReader {
       }
       Field field = type.fields().get(at);
       Object value = value(field.type());
-      // Nothing else tells an embedded struct from a field.
+      // An embedded struct can only be recognized by a field that has the same name as its type.
       boolean embedded =
           types.get(field.type()) instanceof Type.Struct inner && inner.name().equals(field.name());
       values.put(field.name(), embedded ? new PlainValues.Embedded((Map<?, ?>) value) : value);
@@ -215,7 +218,10 @@ final class GobReader {
     return values;
   }
 
-  /** Pointers have the type of what they point to, and null as zero. */
+  /**
+   * Returns the zero value of a type. In gob a pointer has the type of its target; its zero value
+   * is null.
+   */
   private Object zero(int type) {
     return switch (type) {
       case BOOL -> false;
@@ -236,7 +242,10 @@ final class GobReader {
     return read;
   }
 
-  /** Below 128 one byte; else the negated number of bytes, and these. */
+  /**
+   * Reads an unsigned integer. A value below 128 is a single byte; any other is the negated byte
+   * count followed by those bytes.
+   */
   private long unsigned() {
     int first = in.get();
     if (first >= 0) {
@@ -249,7 +258,7 @@ final class GobReader {
     return value;
   }
 
-  /** The lowest bit tells whether the others are inverted. */
+  /** Reads a signed integer. The lowest bit indicates whether the other bits are inverted. */
   private long signed() {
     long value = unsigned();
     return (value & 1) == 0 ? value >>> 1 : ~(value >>> 1);

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
 
-/** Joins parts to keys, and computes the ends of ranges. */
+/** Joins parts into keys, and computes the ends of ranges. */
 public final class KeyBytes {
   /** Separates the parts of a key; lower than every byte in a part. */
   public static final char SEPARATOR = '+';
@@ -29,7 +29,10 @@ public final class KeyBytes {
     return joined;
   }
 
-  /** Whether bytes can be a key of parts. Encoded rows can too, unless they are JSON. */
+  /**
+   * Whether the bytes could be a key made of parts. An encoded row can also pass this check, unless
+   * it is JSON.
+   */
   public static boolean isKey(ByteString bytes) {
     for (int i = 0; i < bytes.size(); i++) {
       if ((bytes.byteAt(i) & 0xff) < SEPARATOR) {
@@ -60,7 +63,7 @@ public final class KeyBytes {
     return key.concat(ZERO);
   }
 
-  /** Returns the first key after a prefix whose value is not null. */
+  /** Returns the first key under the prefix whose next part is not null. */
   public static ByteString valuesOf(ByteString prefix) {
     return prefix.concat(LOWEST_VALUE);
   }

@@ -21,8 +21,8 @@ public record Layout(String root) {
   }
 
   /**
-   * Idempotency tokens of running transactions. They are useless in a backup, so e2d clears them
-   * after a restore.
+   * Returns the prefix of the idempotency tokens of running transactions. The tokens are useless in
+   * a backup, so e2d clears them after a restore.
    */
   public static ByteString marks(String session) {
     return key(VOLATILE_ROOT + "mark/" + session + "/");
@@ -63,14 +63,14 @@ public record Layout(String root) {
     return index.concat(key("@" + secret + "/"));
   }
 
-  /** The last number given to a row. */
+  /** The last sequence number that was assigned to a row. */
   public ByteString sequence(String table) {
     return key(root + "/data/" + table + "/sequence");
   }
 
   /**
-   * Written whenever a row or an index entry is deleted, because a compare of a range does not
-   * notice deletions.
+   * The key that is written whenever a row or an index entry is deleted, because etcd's range
+   * compares do not detect deletions.
    */
   public ByteString removals(String table) {
     return key(root + "/data/" + table + "/removals");

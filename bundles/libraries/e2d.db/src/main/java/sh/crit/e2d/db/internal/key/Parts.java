@@ -44,10 +44,10 @@ public final class Parts {
   }
 
   /**
-   * Returns the text. Unpaired surrogates have no UTF-8 form, so different texts would have the
-   * same key.
+   * Returns the text after checking it for unpaired surrogates. They have no UTF-8 form, so
+   * different texts would get the same key.
    *
-   * @throws IllegalArgumentException if it has one
+   * @throws IllegalArgumentException if the text has an unpaired surrogate
    */
   public static String wellFormed(String text) {
     int point;
@@ -61,7 +61,7 @@ public final class Parts {
     return text;
   }
 
-  /** Returns the text that the bytes are in UTF-8; empty if they are none. */
+  /** Decodes the bytes as UTF-8; empty if they are not valid UTF-8. */
   public static Optional<String> ofUtf8(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     return Optional.of(text).filter(t -> Arrays.equals(t.getBytes(StandardCharsets.UTF_8), bytes));
@@ -75,7 +75,7 @@ public final class Parts {
     return value.isEmpty() ? EMPTY_TEXT : escaped(value);
   }
 
-  /** Returns the common beginning of the parts of all texts with this prefix. */
+  /** Encodes a prefix. The encoded form of every text with this prefix starts with the result. */
   public static ByteString textPrefix(String prefix) {
     return escaped(prefix);
   }
@@ -209,7 +209,10 @@ public final class Parts {
     return new IllegalArgumentException(value + " is outside of the years 0 to 9999", cause);
   }
 
-  /** Characters above the escape character, which need no escape. */
+  /**
+   * Encodes ASCII text whose characters all sort above the escape character, and so need no
+   * escaping.
+   */
   public static ByteString ascii(String safe) {
     return ByteString.copyFrom(safe, StandardCharsets.US_ASCII);
   }

@@ -30,7 +30,10 @@ final class LockQueue {
     this.timeToLive = timeToLive;
   }
 
-  /** Waits until the ticket is the first; empty if that takes longer than the timeout. */
+  /**
+   * Joins the queue and waits until the new ticket is first; empty if that takes longer than the
+   * timeout.
+   */
   Optional<LockTicket> first(ByteString value, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.locks");
     if (timeout.isZero() && !leader().getKvsList().isEmpty()) {
@@ -58,7 +61,7 @@ final class LockQueue {
     while (ticket.isKept()) {
       RangeResponse last = readTickets(ticket.token(), SortOrder.DESCEND, 2);
       if (last.getKvsCount() == 0 || !last.getKvs(0).getKey().equals(ticket.key())) {
-        // A restore has removed the ticket, and its next renewal has not noticed that yet.
+        // A restore has removed the ticket, and no renewal has detected that yet.
         return false;
       }
       if (last.getKvsCount() == 1) {

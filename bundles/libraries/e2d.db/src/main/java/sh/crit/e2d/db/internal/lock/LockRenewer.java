@@ -43,9 +43,9 @@ final class LockRenewer {
   }
 
   /**
-   * Creates a keeper that is not started yet.
+   * Creates a renewer without starting it.
    *
-   * @param onLoss receives the reason; both threads may call it
+   * @param onLoss receives the reason for the loss; either thread may call it
    */
   LockRenewer(String name, Duration timeToLive, Renewal renewal, Consumer<String> onLoss) {
     this.name = name;
@@ -136,7 +136,8 @@ final class LockRenewer {
     } catch (StreamBrokenException e) {
       LOGGER.debug("{} is renewed at the next member: {}", name, e.getMessage());
     } catch (RuntimeException | Error e) {
-      // The lease is still valid, and a lack of memory, for example, may be temporary.
+      // Keep trying: the lease is still valid, and a failure such as a lack of memory may be
+      // temporary.
       if (failure == null) {
         failure = e;
         LOGGER.warn("failed to renew the lease of {}; retrying until it expires", name, e);

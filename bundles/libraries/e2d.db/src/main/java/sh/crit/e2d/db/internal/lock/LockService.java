@@ -24,7 +24,10 @@ import sh.crit.e2d.db.lock.Locks;
 
 /** The locks of a database, which are released when it is closed. */
 public final class LockService implements AutoCloseable {
-  /** etcd grants at least the duration of its longest election, rounded up to whole seconds. */
+  /**
+   * The shortest time to live. etcd grants no lease shorter than its longest election, rounded up
+   * to whole seconds.
+   */
   private static final Duration MIN = Duration.ofSeconds(2);
 
   private final Etcd etcd;
@@ -53,9 +56,9 @@ public final class LockService implements AutoCloseable {
   }
 
   /**
-   * Converts a text of the caller.
+   * Encodes a string from the caller as UTF-8.
    *
-   * @throws E2dbException BAD_VALUE for null, and for a text that UTF-8 has not
+   * @throws E2dbException BAD_VALUE for null, and for a string that has no UTF-8 form
    */
   static ByteString utf8(String subject, String what, String text) {
     if (text == null) {

@@ -26,7 +26,7 @@ import sh.crit.e2d.db.internal.etcd.StreamBrokenException;
 final class LockTicket implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(LockTicket.class);
 
-  /** Leases have whole seconds. */
+  /** Used to round up, because a lease's time to live is in whole seconds. */
   private static final long ALMOST_SECOND = TimeUnit.SECONDS.toNanos(1) - 1;
 
   private final Etcd etcd;
@@ -88,8 +88,8 @@ final class LockTicket implements AutoCloseable {
   }
 
   /**
-   * Writes another value; returns false if the ticket is lost. A delayed copy of the request must
-   * not bring back a former value, so each is for one revision of the key.
+   * Replaces the value; returns false if the ticket is lost. Each request compares the key's mod
+   * revision, so that a delayed copy of it cannot bring back an old value.
    */
   boolean write(ByteString value) {
     boolean written = false;
@@ -122,9 +122,9 @@ final class LockTicket implements AutoCloseable {
   }
 
   /**
-   * Ends the ticket once; later calls do nothing.
+   * Marks the ticket as released or lost; later calls do nothing.
    *
-   * @param cause null if it was released
+   * @param cause the reason for the loss, or null if the ticket was released
    */
   private synchronized boolean end(String cause) {
     boolean first = !ended;
@@ -167,10 +167,10 @@ final class LockTicket implements AutoCloseable {
   }
 
   /**
-   * Releases the ticket.
+   * Releases the ticket, and reports it as lost.
    *
    * @param ask whether to revoke the lease in etcd, in one attempt
-   * @return whether etcd did
+   * @return false if the revocation was not requested or has failed
    */
   boolean evict(String cause, boolean ask) {
     boolean done = ask;

@@ -73,7 +73,7 @@ sealed interface ContainerType extends ValueType {
 
     @Override
     public Object fromDocument(Object stored) {
-      // Lists have a null for an empty one.
+      // A list stores an empty Optional as null.
       return Optional.ofNullable(stored).map(held::fromDocument);
     }
 
@@ -123,8 +123,9 @@ sealed interface ContainerType extends ValueType {
     }
 
     /**
-     * Only unchanged elements can be recognized. Several may look the same without the unknown
-     * fields: in a list they are told apart by their order, and a set keeps all of them.
+     * Carries the unknown fields over to the new elements. Only unchanged elements can be matched.
+     * Several may look the same without their unknown fields: a list matches them by their order,
+     * and a set keeps all of them.
      */
     @Override
     public Object complete(Object before, Object after, String place, Set<String> others) {

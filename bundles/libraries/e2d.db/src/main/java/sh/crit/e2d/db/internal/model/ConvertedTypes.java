@@ -7,8 +7,9 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 
 /**
- * Types that a program stores as another one. Nothing in etcd tells them from that one, so programs
- * with and without the converter share a table.
+ * Types that an application converts to another type for storage. In etcd they are
+ * indistinguishable from the stored type, so applications with and without the converter can share
+ * a table.
  */
 public final class ConvertedTypes {
   private ConvertedTypes() {}

@@ -43,7 +43,7 @@ public final class DescribedModel {
         false);
   }
 
-  /** Returns the indexes including the encrypted ones, for programs that have the secret. */
+  /** Returns the indexes including the encrypted ones, for applications that have the secret. */
   public static List<IndexModel> allIndexes(TableInfo info) {
     return new DescribedModel(info).indexes();
   }

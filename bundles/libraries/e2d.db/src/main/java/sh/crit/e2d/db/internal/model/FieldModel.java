@@ -5,8 +5,8 @@ import java.lang.reflect.Field;
 /**
  * A field of a record or class.
  *
- * @param required never null: by annotation, because it is part of the key, or by its primitive
- *     type
+ * @param required whether the field is never null, because it is annotated, part of the key, or
+ *     primitive
  * @param nonZero whether zero, false and empty values are refused
  */
 public record FieldModel(

@@ -13,9 +13,10 @@ import sh.crit.e2d.db.internal.key.Parts;
  *
  * @param owner the type or table, for messages
  * @param name the names of the fields joined by dots
- * @param leaf the type at the end, without optionals
+ * @param leaf the type of the last field, with any Optional unwrapped
  * @param nullable whether rows may have no value
- * @param encrypted whether its first field is encrypted; in an index also whether whole rows are
+ * @param encrypted whether the first field is encrypted; for a path in an index, also true if whole
+ *     rows are encrypted
  */
 public record FieldPath(
     String owner,
@@ -24,7 +25,9 @@ public record FieldPath(
     ValueType leaf,
     boolean nullable,
     boolean encrypted) {
-  /** Stands for each value that has no order, and can only be compared with null. */
+  /**
+   * The key part for any value of an unordered type. Such a value can only be compared with null.
+   */
   private static final ByteString SOMETHING = Parts.text("");
 
   /** Returns the path with that name, empty if there is no such field. */
@@ -56,7 +59,7 @@ public record FieldPath(
     return new FieldPath(owner, name, steps, leaf, nullable, true);
   }
 
-  /** Whether it has several values. */
+  /** Whether the field is a collection. */
   public boolean collection() {
     return leaf instanceof ContainerType.OfCollection;
   }
@@ -86,26 +89,28 @@ public record FieldPath(
     return at;
   }
 
-  /** Returns the object with the field, null if there is none. */
+  /** Returns the object that contains the field, or null if there is none. */
   private Object holder(Map<?, ?> document) {
     return in(document, steps.subList(0, steps.size() - 1));
   }
 
-  /** Returns the part of the value that is read, {@link Parts#NULL} for null. */
+  /**
+   * Returns the key part for the field's value as a reader sees it, or {@link Parts#NULL} for null.
+   */
   public ByteString part(Map<?, ?> document) {
     ByteString part = storedPart(document);
     return part.equals(Parts.NULL) && holder(document) != null ? unset() : part;
   }
 
-  /** Returns the part of the stored value, {@link Parts#NULL} if there is none. */
+  /** Returns the key part for the stored value, or {@link Parts#NULL} if there is none. */
   ByteString storedPart(Map<?, ?> document) {
     Object stored = in(document);
     return stored == null ? Parts.NULL : part(stored);
   }
 
   /**
-   * Returns the part of what is read where no value is stored: zero for a primitive field, because
-   * rows may be older than the field; else {@link Parts#NULL}.
+   * Returns the key part that applies when no value is stored: zero for a primitive field, because
+   * rows may be older than the field, and otherwise {@link Parts#NULL}.
    */
   public ByteString unset() {
     return leaf.missing() == null ? Parts.NULL : part(zero());
@@ -115,7 +120,9 @@ public record FieldPath(
     return leaf.toDocument(leaf.missing());
   }
 
-  /** Stores the zero of a primitive field that has no value; returns whether it did. */
+  /**
+   * Stores zero in a primitive field that has no value, and returns whether the document changed.
+   */
   @SuppressWarnings("unchecked")
   boolean fill(Map<String, Object> document) {
     boolean lacking =

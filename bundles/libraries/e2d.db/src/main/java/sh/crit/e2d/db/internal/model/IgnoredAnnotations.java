@@ -14,9 +14,9 @@ import sh.crit.e2d.db.Table;
 import sh.crit.e2d.db.Unique;
 
 /**
- * Refuses annotations that would count on the row's own type, but stand on an embedded type, a
- * superclass or an interface. Where etcd has the field already, they are only logged, so that its
- * rows stay in use.
+ * Refuses annotations that would take effect on the row's own type, but are ignored because they
+ * are on an embedded type, a superclass or an interface. If the table in etcd already has the
+ * field, only a warning is logged, so that its rows stay usable.
  */
 public final class IgnoredAnnotations {
   private final Class<?> type;
@@ -66,7 +66,7 @@ public final class IgnoredAnnotations {
     return (type.isInterface() ? "interface " : "superclass ") + type.getSimpleName();
   }
 
-  /** The type first, then all that it extends or implements. */
+  /** Returns the type, followed by all its superclasses and interfaces. */
   private static Stream<Class<?>> lineage(Class<?> type) {
     Stream<Class<?>> parents =
         Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));

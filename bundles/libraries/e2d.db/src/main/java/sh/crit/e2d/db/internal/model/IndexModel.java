@@ -17,7 +17,7 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
     ByteString hide(FieldPath field, ByteString part);
   }
 
-  /** Whether it contains hashes that depend on a secret. */
+  /** Whether the index contains hashes that depend on a secret. */
   public boolean encrypted() {
     return fields.stream().anyMatch(FieldPath::encrypted);
   }
@@ -36,7 +36,7 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
   }
 
   /**
-   * Returns the beginning of the keys of a row's entries: its values, each followed by a separator.
+   * Returns the key prefixes of a row's entries: the row's values, each followed by a separator.
    * Empty if a unique constraint does not apply to the row.
    */
   public List<ByteString> values(Map<String, Object> document, FieldHasher hiding) {

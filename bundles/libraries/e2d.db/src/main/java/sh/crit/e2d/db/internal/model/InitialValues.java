@@ -11,19 +11,22 @@ import java.util.function.Predicate;
  * Lombok's {@code @Builder.Default}.
  *
  * <p>These values are never used for a field that a row lacks. A null is stored by omitting the
- * field, and filters, indexes and other programs see only what is stored.
+ * field, and filters, indexes and other applications see only what is stored.
  */
 public final class InitialValues {
   private InitialValues() {}
 
   /**
-   * A field whose initial value differs from what a row without the field reads as.
+   * A field whose initial value differs from the value that is read from a row without the field.
    *
-   * @param missing what such a row reads as
+   * @param missing the value that is read from such a row
    */
   public record Initialized(String path, Object missing) {}
 
-  /** Returns such fields, also those of embedded objects, if their path is wanted. */
+  /**
+   * Returns the initialized fields whose path the predicate accepts, including those of embedded
+   * objects.
+   */
   public static List<Initialized> find(Struct row, Predicate<String> wanted) {
     return find("", row, wanted);
   }
@@ -47,7 +50,10 @@ public final class InitialValues {
         .isPresent();
   }
 
-  /** Kotlin also gives a record this constructor if all its properties have default values. */
+  /**
+   * Calls the no-argument constructor, if there is one. Kotlin also generates one for a record
+   * whose properties all have default values.
+   */
   private static Optional<Object> newInstance(Class<?> type) {
     try {
       Constructor<?> constructor = type.getDeclaredConstructor();

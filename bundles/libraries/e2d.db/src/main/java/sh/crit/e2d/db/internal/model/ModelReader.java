@@ -45,7 +45,7 @@ public final class ModelReader {
   /**
    * Reads the model of a class.
    *
-   * @param converters by the program's own types of fields
+   * @param converters the application's converters, by field type
    * @throws E2dbException BAD_MODEL
    */
   public static TableModel read(Class<?> type, Map<Class<?>, Converter<?, ?>> converters) {
@@ -151,8 +151,8 @@ public final class ModelReader {
   /**
    * Returns the field of the row that has this annotation.
    *
-   * @param types those that it may have
-   * @param needed the same in words
+   * @param types the types that the field may have
+   * @param needed a description of those types, for the error message
    */
   private Optional<FieldModel> only(
       Class<? extends Annotation> annotation, Set<Class<?>> types, String needed) {
@@ -178,7 +178,8 @@ public final class ModelReader {
     found.addAll(ofType("", type));
     annotated("", struct, false, found);
     inherited("", struct, found);
-    // One with more fields lacks rows, or has them in another order.
+    // The expiry field needs an index of its own. An index with more fields omits rows, or sorts
+    // them differently.
     expires()
         .map(FieldModel::name)
         .filter(time ->
@@ -195,10 +196,10 @@ public final class ModelReader {
   }
 
   /**
-   * Adds the indexes of single fields, also of those in embedded objects. An embedded row of
-   * another table keeps its annotations for that table.
+   * Adds the indexes of single fields, including fields of embedded objects. If an embedded object
+   * is a row of another table, its annotations apply only to that table.
    *
-   * @param inMap whether the object is in a map, so that its path would name a single entry
+   * @param inMap whether the object is in a map, so that its path would refer to a single entry
    */
   private void annotated(String place, Struct of, boolean inMap, List<IndexModel> found) {
     for (FieldModel field : of.fields()) {
@@ -222,7 +223,7 @@ public final class ModelReader {
         }
         own.add(single(path, unique.name(), true, unique.fields(), unique.holds()));
       }
-      // That of an embedded field may stand on the type as well.
+      // The index of an embedded field may also be declared on the type, so skip duplicates.
       found.addAll(place.isEmpty() ? own : own.stream().filter(i -> !found.contains(i)).toList());
       Optional<Struct> inner = field.type().objects().filter(type -> !isRow(type));
       if (inner.isPresent()) {
@@ -231,7 +232,10 @@ public final class ModelReader {
     }
   }
 
-  /** Returns the indexes that stand on one class, of the row or of the object at a place. */
+  /**
+   * Returns the indexes declared on one class, which is the row's class or that of the object
+   * embedded at the given path.
+   */
   private List<IndexModel> ofType(String place, Class<?> annotated) {
     List<IndexModel> found = new ArrayList<>();
     for (Index index : annotated.getDeclaredAnnotationsByType(Index.class)) {
@@ -244,8 +248,8 @@ public final class ModelReader {
   }
 
   /**
-   * Adds the indexes that stand on superclasses and embedded types, unless the row has its own with
-   * the same name.
+   * Adds the indexes declared on superclasses and embedded types, unless the row has its own index
+   * with the same name.
    */
   private void inherited(String place, Struct of, List<IndexModel> found) {
     Class<?> first = place.isEmpty() ? type.getSuperclass() : of.java();
@@ -322,7 +326,10 @@ public final class ModelReader {
     return new IndexModel(given, unique, List.copyOf(paths), holds);
   }
 
-  /** An index beside encrypted rows must not reveal their content; keys of rows are visible. */
+  /**
+   * Marks an indexed field as encrypted if whole rows are, so that the index does not reveal their
+   * content. Primary key fields are visible anyway.
+   */
   private FieldPath hiddenIfRowsEncrypted(FieldPath path) {
     boolean inKey =
         struct

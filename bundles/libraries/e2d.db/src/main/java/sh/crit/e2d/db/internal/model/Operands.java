@@ -39,7 +39,8 @@ public final class Operands {
                             : " and has no order; use one of its fields")));
     boolean hidden = field.encrypted() || table.encrypted();
     try {
-      // As it would be stored, which also refuses what cannot be stored.
+      // Convert the value to its stored form first, which also rejects values that cannot be
+      // stored.
       return scalar.partOfStored(scalar.toDocument(fitted(scalar, plain)));
     } catch (ClassCastException e) {
       throw bad(
@@ -58,8 +59,8 @@ public final class Operands {
   }
 
   /**
-   * Returns the parts of all stored forms of a value: that of now, and for an address the one with
-   * an interface, which older rows have.
+   * Returns the key parts for all stored forms of a value: the current form and, for an IP address,
+   * the form with a network interface that older rows have.
    */
   public static List<ByteString> parts(TableModel table, FieldPath field, Object value) {
     ByteString part = part(table, field, value);
@@ -70,9 +71,10 @@ public final class Operands {
   }
 
   /**
-   * Converts the beginning of a text for the comparison with a field.
+   * Encodes a string prefix for the comparison with a field.
    *
-   * @throws E2dbException BAD_QUERY if the field is stored as something else, or this is no text
+   * @throws E2dbException BAD_QUERY if the field is not stored as a string, or the value is not a
+   *     string
    */
   public static ByteString prefix(TableModel table, FieldPath field, Object value) {
     boolean texts = field.scalar().filter(one -> one.describe().equals("string")).isPresent();
@@ -86,7 +88,10 @@ public final class Operands {
     }
   }
 
-  /** Integers of any width have the same order, so literals need no suffix. */
+  /**
+   * Converts a number to the field's type. Integers of any width have the same order, so literals
+   * need no suffix.
+   */
   private static Object fitted(Scalar scalar, Object value) {
     if (!(value instanceof Number number) || scalar.java().isInstance(value)) {
       return value;

@@ -23,9 +23,9 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.key.Parts;
 
-/** Converts values that another program stored in types of its own to the stored form of ours. */
+/** Converts values that another application stored in its own types to e2db's stored form. */
 public final class PlainValues {
-  /** Where Go's time begins; it stands for none. */
+  /** The year of Go's zero time, which means that no time is set. */
   private static final int NO_YEAR = 1;
 
   private static final Set<String> TIMES =
@@ -36,12 +36,16 @@ public final class PlainValues {
 
   private PlainValues() {}
 
-  /** A struct that has the name of its field, as those have that Go embeds in another. */
+  /**
+   * A struct whose type has the same name as its field, which is how Go represents an embedded
+   * struct.
+   */
   public record Embedded(Map<?, ?> values) {}
 
   /**
-   * Returns the values with those of embedded structs among them, unless the type has a field for
-   * such a struct. One that an outer value hides gets the name of its struct in front.
+   * Returns the values with the fields of embedded structs moved to the top level, unless the type
+   * has a field for that struct. A field that is hidden by an outer one is prefixed with the name
+   * of its struct.
    */
   public static Map<String, Object> promoted(Struct type, Map<?, ?> values) {
     Map<String, Object> all = new LinkedHashMap<>();
@@ -71,7 +75,8 @@ public final class PlainValues {
       try {
         Object stored = value == null ? null : stored(field.type(), value);
         if (stored != null) {
-          // Only this shows whether a text is one of the type.
+          // Read the value back, which is the only way to check that a string is valid for the
+          // type.
           field.type().fromDocument(stored);
           document.put(field.name(), stored);
         }
@@ -123,7 +128,7 @@ public final class PlainValues {
         : scalar((Scalar) type, value);
   }
 
-  /** An absent value cannot be told from zero. */
+  /** Whether a value is zero. An absent value cannot be distinguished from zero. */
   private static boolean isZero(Object value) {
     return List.of(false, 0L, 0.0, "", List.of()).contains(value);
   }
@@ -134,7 +139,7 @@ public final class PlainValues {
       return time.getYear() == NO_YEAR ? null : time(wanted, time);
     }
     if (value instanceof byte[] bytes) {
-      // The type of a pointer to a time has no name.
+      // A pointer to a time arrives as bytes, because its type has no name.
       return TIMES.contains(wanted) ? scalar(type, time(bytes)) : bytes(wanted, bytes);
     }
     if (value instanceof List<?> elements) {
@@ -173,7 +178,8 @@ public final class PlainValues {
         yield new UUID(halves.getLong(), halves.getLong()).toString();
       }
       default ->
-          // Two of them must not become the same text, which may be a key.
+          // Reject invalid UTF-8: two byte arrays must not become the same string, which may be a
+          // key.
           Parts.ofUtf8(bytes)
               .orElseThrow(() ->
                   new IllegalArgumentException("they are not UTF-8; make the field a byte[]"));
@@ -203,7 +209,7 @@ public final class PlainValues {
     }
   }
 
-  /** Returns the fields of the values that the type lacks. */
+  /** Returns the names of the values for which the type has no field. */
   public static List<String> unknown(Struct type, Map<?, ?> values) {
     return values.keySet().stream()
         .map(String.class::cast)

@@ -6,7 +6,8 @@ import java.util.function.Function;
 /**
  * A single value that has an order.
  *
- * @param name its name for messages, which tells a program's own type from its stored form
+ * @param name its name for messages, which distinguishes an application's own type from its stored
+ *     form
  * @param java the class of the values
  * @param order converts the stored form to the part of a key
  * @param missing zero for primitive types, else null
@@ -31,7 +32,7 @@ public record Scalar(
     return reader.apply(stored);
   }
 
-  /** A program's own type may be mutable. */
+  /** An application's own type may be mutable. */
   @Override
   public boolean isImmutable(Object value) {
     return java != byte[].class && Scalars.of(java).isPresent();

@@ -46,8 +46,8 @@ final class Scalars {
   }
 
   /**
-   * Returns the scalar with a name from a description, empty if there is none. Descriptions list
-   * enums as texts.
+   * Returns the scalar for a type name in a table's description, or empty if there is none. Enums
+   * are treated as strings.
    */
   static Optional<Scalar> named(String described) {
     String name = described.equals("enum") ? "string" : described;
@@ -126,7 +126,10 @@ final class Scalars {
         null);
   }
 
-  /** The machine that stored an interface may be the only one to know it. */
+  /**
+   * Returns the key part of a stored address. An address with a network interface is not parsed,
+   * because that interface may exist only on the machine that stored it.
+   */
   private static ByteString part(String address) {
     return Parts.text(address.indexOf('%') > 0 ? address : address(address).getHostAddress());
   }
@@ -141,7 +144,7 @@ final class Scalars {
         : type;
   }
 
-  /** Reads a literal address, so no name server is asked. */
+  /** Parses an IP address literal, without a DNS lookup. */
   private static InetAddress address(String text) {
     if (text.indexOf(':') < 0 && !text.matches("[\\d.]+")) {
       throw new IllegalArgumentException("'" + text + "' is not an IP address");
@@ -151,14 +154,17 @@ final class Scalars {
     } catch (UnknownHostException e) {
       String plain = withoutInterface(text);
       if (!plain.equals(text)) {
-        // That of the machine that stored it.
+        // Drop the network interface, which belongs to the machine that stored the address.
         return address(plain);
       }
       throw new IllegalArgumentException("'" + text + "' is not an IP address", e);
     }
   }
 
-  /** Only the machine itself knows the interface of a link-local address. */
+  /**
+   * Removes the network interface from a link-local address, because it has a meaning only on the
+   * local machine.
+   */
   private static String withoutInterface(String address) {
     return address.replaceFirst("%.*", "");
   }
@@ -229,7 +235,8 @@ final class Scalars {
           }
           return constant;
         };
-    // The program that stored a constant may be the only one to know it.
+    // Sort by the stored name without parsing it, because only the application that stored a
+    // constant may know it.
     return new Scalar(
         "enum",
         "enum",
@@ -240,7 +247,10 @@ final class Scalars {
         null);
   }
 
-  /** Refuses values without an order, because every later query that meets them would fail. */
+  /**
+   * Registers a time type. Writing a value that has no sort key fails, because every later query
+   * that came across it would fail.
+   */
   private static <V> void ofTime(
       String name, Class<V> type, Function<String, V> parse, Function<V, ByteString> order) {
     Function<V, Object> writer =

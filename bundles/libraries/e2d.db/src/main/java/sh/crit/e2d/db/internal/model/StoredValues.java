@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Looks up a field in a document, also if the model lacks it or it is inside a collection. */
+/**
+ * Looks up a field in a document, even if the model lacks the field or it is inside a collection.
+ */
 public final class StoredValues {
   private StoredValues() {}
 

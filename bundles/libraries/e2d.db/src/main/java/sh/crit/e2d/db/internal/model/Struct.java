@@ -98,7 +98,7 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
     return of(values);
   }
 
-  /** Makes an object of the values of all its fields. */
+  /** Creates an object from the values of all its fields. */
   Object of(Object[] values) {
     if (java.isRecord()) {
       return make(values);
@@ -150,7 +150,10 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
     }
   }
 
-  /** A record that refuses null, as Kotlin's do, cannot read rows that are older than a field. */
+  /**
+   * Returns a hint for the error message that lists the missing fields. A record that rejects null,
+   * as Kotlin's do, cannot read rows that are older than a field.
+   */
   private String nullHint(Object[] values) {
     List<String> absent =
         IntStream.range(0, values.length)

@@ -18,7 +18,7 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
  * The model of a table.
  *
  * @param key the fields of the primary key
- * @param increment the field that is numbered
+ * @param increment the auto-increment field
  * @param changes the field that counts the changes of a row
  * @param expires the field with the time after which a row is deleted
  * @param encrypted whether whole rows are encrypted
@@ -34,7 +34,10 @@ public record TableModel(
     List<IndexModel> indexes,
     boolean encrypted) {
 
-  /** Returns the simple name of the class, for messages; without a class the name of the table. */
+  /**
+   * Returns the simple name of the class, for messages, or the name of the table if there is no
+   * class.
+   */
   public String typeName() {
     return struct.java() == Map.class ? name : struct.java().getSimpleName();
   }
@@ -73,7 +76,8 @@ public record TableModel(
    * @throws E2dbException BAD_QUERY if their number or types are wrong
    */
   public ByteString keyOf(Object... values) {
-    // Checked first, because the messages take longer than the key.
+    // Check everything at once, because building the error messages costs more than building the
+    // key.
     if (values == null || values.length != key.size() || Arrays.asList(values).contains(null)) {
       throw badKey(values);
     }
@@ -132,10 +136,11 @@ public record TableModel(
   }
 
   /**
-   * Stores the zeros of indexed primitive fields that are newer than a row, so that it gets its
-   * place in these indexes. For a unique constraint only stored values count.
+   * Stores zero in the indexed primitive fields that a row lacks because it is older than they are,
+   * so that the row is sorted correctly in those indexes. Fields of a unique constraint are
+   * skipped, because it only applies to stored values.
    *
-   * @return whether the row lacked any
+   * @return whether the row lacked any such field
    */
   public boolean fill(Map<String, Object> document) {
     Set<FieldPath> fields = new LinkedHashSet<>();

@@ -37,7 +37,10 @@ import sh.crit.e2d.db.Required;
 import sh.crit.e2d.db.Unique;
 import sh.crit.e2d.db.Version;
 
-/** Reads the fields of a class, and of the classes embedded in it. For one use by one thread. */
+/**
+ * Reads the fields of a class, and of the classes embedded in it. Use an instance once, from one
+ * thread.
+ */
 final class TypeReader {
   private static final Logger LOGGER = LoggerFactory.getLogger(TypeReader.class);
   private static final Set<Class<?>> LISTS = Set.of(List.class, Collection.class);
@@ -90,7 +93,10 @@ final class TypeReader {
     }
   }
 
-  /** A field that one of a subclass hides is stored with the name of its class in front. */
+  /**
+   * Returns the stored name of a field. A field that is hidden by a subclass's field is prefixed
+   * with the name of its class.
+   */
   private static String storedName(Class<?> type, Field field, List<Field> outer) {
     if (outer.stream().noneMatch(other -> other.getName().equals(field.getName()))) {
       return field.getName();
@@ -291,7 +297,10 @@ final class TypeReader {
     }
   }
 
-  /** Reports what is useless, but was accepted before, so that existing programs go on. */
+  /**
+   * Warns of a declaration that has no effect. It is not an error, so that existing applications
+   * keep working.
+   */
   static void warn(Class<?> type, String field, String what) {
     LOGGER.warn("{}", bad(type, field, what).getMessage());
   }

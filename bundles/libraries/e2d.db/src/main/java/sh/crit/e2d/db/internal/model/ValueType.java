@@ -8,10 +8,10 @@ import java.util.Set;
  * are omitted.
  */
 public sealed interface ValueType permits Scalar, ContainerType, Struct {
-  /** Returns its name for the table's description. */
+  /** Returns the name of the type in the table's description. */
   String describe();
 
-  /** Returns its name for messages. */
+  /** Returns the name of the type for messages. */
   default String name() {
     return describe();
   }
@@ -35,16 +35,17 @@ public sealed interface ValueType permits Scalar, ContainerType, Struct {
   Object fromDocument(Object stored);
 
   /**
-   * Adds to the stored form of a new value what the former one has in fields that this type lacks.
+   * Copies the fields that this type lacks from the stored form of the old value to that of the new
+   * value.
    *
-   * @param place the path of the value, with a dot behind it
+   * @param place the path of the value, followed by a dot
    * @param others the paths of those fields
    */
   default Object complete(Object before, Object after, String place, Set<String> others) {
     return after;
   }
 
-  /** Whether nobody can change a value that {@link #fromDocument} has returned. */
+  /** Whether a value that {@link #fromDocument} has returned is immutable. */
   boolean isImmutable(Object value);
 
   /**

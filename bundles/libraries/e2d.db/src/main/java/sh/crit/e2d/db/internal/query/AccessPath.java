@@ -11,9 +11,9 @@ import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
- * Where rows are read: ranges of the rows themselves, or of an index.
+ * The key ranges from which rows are read: ranges of the rows themselves, or of an index.
  *
- * @param index empty for the rows
+ * @param index empty if the rows are read directly
  * @param ranges ascending, without overlap
  * @param gaps must have no rows, or the index cannot be used
  */
@@ -42,7 +42,7 @@ record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps g
         .findFirst();
   }
 
-  /** Returns the ranges without everything up to this position, in the order of the scan. */
+  /** Returns the ranges that remain after this position, in the direction of the scan. */
   AccessPath after(ByteString place, boolean reverse) {
     List<KeyRange> left =
         ranges.stream()
@@ -53,7 +53,7 @@ record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps g
                         : new KeyRange(KeyBytes.after(place), range.to())))
             .filter(range -> !range.isEmpty())
             .toList();
-    // The first page has found no gaps at this revision.
+    // No gap check is needed, because the first page found no gaps at this revision.
     return new AccessPath(index, left, IndexGaps.NONE);
   }
 

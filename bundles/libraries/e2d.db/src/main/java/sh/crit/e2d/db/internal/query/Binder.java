@@ -82,7 +82,10 @@ public final class Binder {
     return new BoundFilter.Compare(field, comparison, List.of(part), words);
   }
 
-  /** Hides encrypted values, which must not get into logs through an explanation. */
+  /**
+   * Describes a comparison for a query's explanation. Encrypted values are hidden, so that they do
+   * not end up in logs.
+   */
   private String words(FieldPath field, Filter.Compared<?> compared) {
     List<String> texts = compared.values().stream().map(Binder::text).toList();
     String values = texts.size() == 1 ? texts.get(0) : texts.toString();

@@ -71,7 +71,7 @@ public sealed interface BoundFilter {
     }
   }
 
-  /** All; of none: every row. */
+  /** A conjunction: all filters must match. An empty one matches every row. */
   record And(List<BoundFilter> of) implements BoundFilter {
     @Override
     public boolean matches(Map<String, Object> document) {
@@ -94,7 +94,7 @@ public sealed interface BoundFilter {
     }
   }
 
-  /** One at least. */
+  /** A disjunction: at least one filter must match. */
   record Or(List<BoundFilter> of) implements BoundFilter {
     @Override
     public boolean matches(Map<String, Object> document) {
@@ -117,7 +117,7 @@ public sealed interface BoundFilter {
     }
   }
 
-  /** The others. */
+  /** A negation: matches the rows that the filter does not match. */
   record Not(BoundFilter of) implements BoundFilter {
     @Override
     public boolean matches(Map<String, Object> document) {

@@ -13,7 +13,7 @@ import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
-/** Rates how well the rows or one index can answer a query. For one use. */
+/** Rates how well the primary key or one index can answer a query. Use an instance once. */
 final class Candidate {
   private static final int BEST = 1000;
   private static final int PER_EQUAL = 10;
@@ -32,7 +32,7 @@ final class Candidate {
   /**
    * Rates an index.
    *
-   * @param secret the one whose entries of encrypted indexes are complete
+   * @param secret the secret for which the encrypted indexes are complete
    */
   Candidate(OpenTable table, String secret, Optional<IndexModel> index, List<BoundFilter> terms) {
     this.table = table;
@@ -49,7 +49,7 @@ final class Candidate {
     }
   }
 
-  /** Whether rows may lack the field although it is primitive, because they are older. */
+  /** Whether rows may lack this primitive field because they are older than the field. */
   private boolean mayLack(FieldPath field) {
     return index.isPresent()
         && !field.unset().equals(Parts.NULL)
@@ -57,7 +57,8 @@ final class Candidate {
   }
 
   /**
-   * Notes the entries of rows that lack the field, if the terms treat zero and null differently.
+   * Records the range of index entries of rows that lack the field, if the terms treat zero and
+   * null differently.
    */
   private void noteNulls(FieldPath field, List<BoundFilter.Compare> terms) {
     if (mayLack(field)
@@ -95,7 +96,7 @@ final class Candidate {
         .filter(one -> one.field().name().equals(field.name()));
   }
 
-  /** Returns the prefix of the known parts. */
+  /** Returns the key prefix formed by the fields that are compared for equality. */
   private ByteString prefix() {
     ByteString base = AccessPath.prefix(table, secret, index);
     boolean whole = index.isEmpty() && equal.size() == fields.size();
@@ -196,7 +197,7 @@ final class Candidate {
     return used;
   }
 
-  /** Whether the keys have that order, and rows with equal values the order of their own keys. */
+  /** Whether the keys are sorted in the requested order, with ties broken by the primary key. */
   boolean ordered(List<FieldPath> order) {
     if (order.isEmpty()) {
       return true;

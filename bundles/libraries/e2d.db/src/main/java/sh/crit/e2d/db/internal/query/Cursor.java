@@ -13,10 +13,10 @@ import sh.crit.e2d.db.E2dbException.Reason;
 /**
  * The position where a page ended.
  *
- * @param revision at which all pages are read
- * @param description the revision of the table's description: after a change the same query may use
- *     another index
- * @param query distinguishes the query from others
+ * @param revision the revision at which all pages are read
+ * @param description the revision of the table's description, because after a change the same query
+ *     may use another index
+ * @param query a fingerprint that distinguishes the query from others
  * @param rows the rows up to this position
  * @param connections the IDs of the connections that have read or verified these rows
  * @param place the position of the last row
@@ -28,7 +28,10 @@ record Cursor(
     PagedRows rows,
     List<Integer> connections,
     ByteString place) {
-  /** Earlier forms cannot be verified. e2db 1.0.0 refuses this one. */
+  /**
+   * The version of the token format. Tokens of earlier versions cannot be verified, and e2db 1.0.0
+   * refuses this version.
+   */
   private static final byte FORM = 3;
 
   /** Limits a token's length. A connection that was left out verifies the rows again. */
@@ -87,7 +90,9 @@ record Cursor(
     }
   }
 
-  /** A transaction reads at one revision. */
+  /**
+   * Rejects a token from another revision, because a transaction reads everything at one revision.
+   */
   void mustBeAt(long now) {
     if (revision != now) {
       throw bad("was not made in this transaction", null);

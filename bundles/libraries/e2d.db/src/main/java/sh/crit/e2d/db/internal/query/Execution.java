@@ -22,7 +22,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Row;
 
-/** Executes a query. For one use by one thread. */
+/** Executes a query. Use an instance once, from one thread. */
 public final class Execution {
   private final OpenTable table;
   private final QuerySpec spec;
@@ -93,7 +93,7 @@ public final class Execution {
     return execute(after, wanted);
   }
 
-  /** Returns the rows of earlier pages, in the order that has led to their last position. */
+  /** Returns the rows of the earlier pages, in the same order that led to their last position. */
   Stream<Placed> upTo(ByteString place, long count) {
     resume(place);
     return execute(null, count).limit(count);
@@ -111,17 +111,21 @@ public final class Execution {
 
   private Stream<Placed> withoutIndexes(ByteString after, long wanted) {
     Planner.Plan rows = planner.withoutIndexes(condition);
-    // A later page only looks for gaps if it continues a sort in memory.
+    // A later page only checks for gaps if it continues an in-memory sort, so keep sorting in
+    // memory.
     plan = resumed ? rows.sorted() : rows;
     return execute(after, wanted);
   }
 
-  /** Reads no further than the caller does, so that a transaction depends on nothing else. */
+  /**
+   * Streams the rows in key order. It reads no further than the caller consumes, so that a
+   * transaction depends on no other rows.
+   */
   private Stream<Placed> ordered(
       Map<ByteString, Map<String, Object>> pending, ByteString after, long wanted) {
     AccessPath all = plan.accesses().get(0);
     AccessPath access = after == null ? all : all.after(after, spec.reverse());
-    // Each row that was written may replace one in etcd.
+    // Read one extra row for each pending write, which may replace a row in etcd.
     long most = Math.min(wanted, Long.MAX_VALUE - pending.size()) + pending.size();
     long needed = plan.exact() ? most : Long.MAX_VALUE;
     Scan scan = new Scan(table, reader, access, spec.reverse(), needed);
@@ -159,7 +163,7 @@ public final class Execution {
       comparator = comparator.reversed();
     }
     Placed begin = after == null ? null : new Placed(after, null);
-    // Keeps only as many rows as are needed, with the last of them on top.
+    // Keep only as many rows as are needed. The head of the queue is the row that sorts last.
     PriorityQueue<Placed> first = new PriorityQueue<>(comparator.reversed());
     Iterator<Placed> all = unsorted(scans, pending).iterator();
     while (all.hasNext()) {

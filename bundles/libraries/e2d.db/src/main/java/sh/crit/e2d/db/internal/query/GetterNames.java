@@ -12,8 +12,8 @@ import sh.crit.e2d.db.Property;
 /** Finds the names of fields that are given as method references. */
 public final class GetterNames {
   /**
-   * Java creates one class for each method reference in the code, and it always refers to the same
-   * method.
+   * Caches the field name by class. Java creates one class for each method reference in the code,
+   * and that class always refers to the same method.
    */
   private static final ClassValue<String[]> KNOWN =
       new ClassValue<>() {
@@ -81,11 +81,11 @@ public final class GetterNames {
   }
 
   /**
-   * Returns the name of a property of Kotlin, which converts the reference by a lambda that holds
-   * it; the same lambda may hold others.
+   * Returns the name of a Kotlin property. Kotlin wraps a property reference in a lambda that
+   * captures it, and the same lambda class may capture other references.
    */
   private static String ofKotlin(Object reference) throws ReflectiveOperationException {
-    // References have one, and other objects with a name do not.
+    // A property reference has this method, unlike other objects that have a name.
     reference.getClass().getMethod("getSignature");
     return (String) reference.getClass().getMethod("getName").invoke(reference);
   }

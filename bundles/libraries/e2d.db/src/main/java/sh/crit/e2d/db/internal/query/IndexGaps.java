@@ -9,11 +9,11 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Where an index may have rows at a wrong place, or lack them: those without a value in a primitive
- * field, which is zero when it is read. Their entry is that of null, and a unique constraint has
- * none. Programs with an older model write such rows.
+ * Detects rows that an index has at the wrong position, or omits. These rows have no value in a
+ * primitive field, which reads as zero. An index sorts them as null, and a unique constraint has no
+ * entry for them. Applications with an older model write such rows.
  *
- * @param nulls the entries of such rows
+ * @param nulls the ranges with the entries of such rows
  * @param equal ranges that have the same number of keys if there are no such rows
  */
 record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
@@ -35,9 +35,10 @@ record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
   }
 
   /**
-   * Whether there are such rows. If there are none, a commit depends on that.
+   * Whether there are such rows. If there are none, a transaction's commit depends on their
+   * absence.
    *
-   * @param requests end with the questions, and the answers accordingly
+   * @param requests must end with the requests for the gaps, in the same order as the answers
    */
   boolean found(
       OpenTable table,

@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import sh.crit.e2d.db.internal.txn.Row;
 
-/** The rows of two sorted sources in their common order, read only when they are needed. */
+/** Merges the rows of two sorted sources, reading each row only when it is needed. */
 final class Merge implements Iterator<Row> {
   private final Iterator<Row> one;
   private final Iterator<Row> other;

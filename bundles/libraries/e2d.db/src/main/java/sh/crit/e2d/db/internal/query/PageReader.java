@@ -14,10 +14,11 @@ import sh.crit.e2d.db.internal.txn.Row;
 import sh.crit.e2d.db.internal.txn.Scope;
 
 /**
- * Reads the pages of a query, all at the revision of the first one.
+ * Reads the pages of a query, all at the revision of the first page.
  *
- * <p>A restored cluster can reuse that revision for other data. A restore ends all connections, so
- * each connection that joins a query reads the earlier pages once and compares them with the token.
+ * <p>A restored cluster can reuse that revision for other data. A restore closes all connections,
+ * so each new connection that continues a query reads the earlier pages once and compares them with
+ * the token.
  */
 record PageReader<T>(
     OpenTable table, Scope scope, QuerySpec spec, int size, Function<Row, T> object) {
@@ -36,7 +37,8 @@ record PageReader<T>(
           });
     }
     if (last.description() > table.state().revision()) {
-      // The token may come from a program that has seen a newer description. This reads it again.
+      // The token may come from an application that has seen a newer description. Any read
+      // refreshes the description.
       scope.read(table, reader -> reader.keys(table, List.of(table.removals())));
     }
     return scope.readAt(table, last.revision(), reader -> readAndVerify(reader, last));
@@ -45,7 +47,7 @@ record PageReader<T>(
   private Page<T> readAndVerify(Reader reader, Cursor last) {
     ByteString place = placeOf(last, reader);
     Page<T> page = read(reader, place, last.rows(), last.connectionsWith(connection()));
-    // Only a read reveals that the connection has changed.
+    // Check after reading the page, because only a read reveals that the connection has changed.
     if (!last.connections().contains(connection())) {
       Iterator<Execution.Placed> earlier =
           new Execution(table, spec, reader).upTo(place, last.rows().count()).iterator();

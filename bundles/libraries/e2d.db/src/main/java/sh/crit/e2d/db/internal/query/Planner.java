@@ -17,9 +17,9 @@ final class Planner {
   private final List<FieldPath> order;
 
   /**
-   * Creates it.
+   * Creates a planner.
    *
-   * @param state of the table for this read
+   * @param state the state of the table for this read
    * @param order empty for any order
    */
   Planner(OpenTable table, TableState state, List<FieldPath> order) {
@@ -102,7 +102,7 @@ final class Planner {
     return best;
   }
 
-  /** Each side of an alternative may use an index of its own. */
+  /** Plans an OR as a union of scans, in which each operand may use its own index. */
   private Optional<Plan> union(List<BoundFilter> terms) {
     for (BoundFilter term : terms) {
       if (term instanceof BoundFilter.Or or && !or.of().isEmpty()) {

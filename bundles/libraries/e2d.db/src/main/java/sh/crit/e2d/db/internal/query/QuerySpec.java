@@ -42,7 +42,8 @@ public record QuerySpec(
   }
 
   /**
-   * Returns how many rows must be found, including the skipped ones; the largest number for all.
+   * Returns how many rows must be found, including the skipped ones, or the maximum long value if
+   * there is no limit.
    */
   long wanted() {
     return limit < 0 ? Long.MAX_VALUE : Math.min(Long.MAX_VALUE - skip, limit) + skip;

@@ -36,7 +36,10 @@ public final class QueryWatch<T> implements Watch<T> {
   private final LastChange lastChange;
   private boolean lost;
 
-  /** The sum over the rows that the caller has; meaningless until all rows were read once. */
+  /**
+   * The sum of the checksums of the rows that the caller has received; meaningless until all rows
+   * have been read once.
+   */
   private long checksum;
 
   private boolean loaded;
@@ -78,7 +81,7 @@ public final class QueryWatch<T> implements Watch<T> {
   }
 
   private Optional<Changes<T>> reset() {
-    // Without etcd, to read the rows would take longer than the caller waits.
+    // If etcd is unreachable, reading the rows would block for longer than the caller's timeout.
     if (!etcd.answers(table.rows())) {
       return Optional.empty();
     }
@@ -123,7 +126,8 @@ public final class QueryWatch<T> implements Watch<T> {
       if (next.isEmpty()) {
         return Optional.empty();
       }
-      // Only after all changes are decoded, so that an unreadable row is not skipped.
+      // The flag is cleared only after all changes are decoded, so that an unreadable row is not
+      // skipped.
       lost = true;
       List<Change<T>> changes = new ArrayList<>();
       for (Event event : next.get().events()) {

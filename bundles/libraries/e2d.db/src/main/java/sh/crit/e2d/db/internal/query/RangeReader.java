@@ -19,8 +19,8 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Reads ranges of keys in pieces, in their order. It reads several ranges at once, up to about a
- * page of rows.
+ * Reads key ranges in order, piece by piece. Several ranges are read at once, up to about a page of
+ * rows.
  */
 final class RangeReader implements Iterator<List<KeyValue>> {
   /** The approximate size of a page. */
@@ -31,7 +31,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private static final int MAX_RANGES = 128;
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** How many rows more than wanted may be in the end of a range before it is taken shorter. */
+  /** How many surplus rows the tail of a range may have before a shorter tail is remembered. */
   private static final int MAX_UNWANTED = 32;
 
   private final OpenTable table;
@@ -40,10 +40,10 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private final Deque<SubRange> ahead = new ArrayDeque<>();
   private final IndexGaps gaps;
 
-  /** The range of which only the end is wanted; null for others. */
+  /** The range of which only the last rows are wanted; null for other queries. */
   private final KeyRange ending;
 
-  /** What is before that end, until it is needed; else null. */
+  /** The part of that range before its tail, kept until it is needed; otherwise null. */
   private KeyRange rest;
 
   private boolean hasGaps;
@@ -67,7 +67,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   }
 
   /**
-   * Creates it.
+   * Creates a reader.
    *
    * @param wanted how many rows will be read, as far as known
    */
@@ -105,7 +105,10 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     takeRestFrom(begin);
   }
 
-  /** Finds out, in the first request, whether the index cannot be used. To be called once. */
+  /**
+   * Whether the index has gaps and so cannot be used. The check is part of the first request. Call
+   * this only once.
+   */
   boolean hasGaps() {
     if (!gaps.equals(IndexGaps.NONE)) {
       if (ahead.isEmpty() && rest != null) {
@@ -173,7 +176,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     }
   }
 
-  /** Reads the first pieces, as many as make a page. */
+  /** Reads the first pieces, as many as fill a page. */
   private List<SubRange> read(List<SubRange> unread, IndexGaps also) {
     long room = Math.max(MIN_ROWS, Math.min(MAX_ROWS, PAGE_BYTES / table.rowBytes()));
     long share = Math.max(1, room / Math.max(1, unread.size()));

@@ -13,12 +13,12 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Finds where the last keys of a range begin. To return them, etcd would load and sort all its
- * rows; to count them it only needs its index in memory. So the range is cut into pieces, these are
- * counted, and the one in which the last keys begin is cut again.
+ * Finds where the last keys of a range begin. To return them, etcd would load and sort all rows of
+ * the range, whereas to count keys it only needs its in-memory index. So the range is split into
+ * pieces, their keys are counted, and the piece in which the last keys begin is split again.
  */
 final class RangeTail {
-  /** So many rows etcd sorts in the time of a few requests. */
+  /** The number of rows that etcd can sort in the time that a few requests take. */
   private static final int FEW = 500;
 
   private static final int MAX_ROUNDS = 16;
@@ -38,7 +38,10 @@ final class RangeTail {
     this.lacking = wanted;
   }
 
-  /** Returns a key of the range from which on there are the wanted ones, and mostly few others. */
+  /**
+   * Returns the start of a tail of the range that contains the wanted number of keys, and usually
+   * few others.
+   */
   static ByteString begin(OpenTable table, Reader reader, KeyRange range, long wanted) {
     RangeTail tail = new RangeTail(table, reader, range, wanted);
     tail.narrow(Stream.empty());
@@ -52,14 +55,17 @@ final class RangeTail {
     return counted.getCount() - lacking > FEW;
   }
 
-  /** Parts keys by how long they agree with the first one. */
+  /**
+   * Returns cut points that group the keys by the length of the prefix that they share with the
+   * first key.
+   */
   private Stream<ByteString> cutsAlongFirstKey() {
     ByteString first = counted.getKvs(0).getKey();
     return IntStream.rangeClosed(1, first.size())
         .mapToObj(length -> KeyBytes.endOf(first.substring(0, length)));
   }
 
-  /** Parts the keys of such a piece by the byte in which they began to differ. */
+  /** Returns cut points that split such a group by the first byte in which its keys differ. */
   private Stream<ByteString> cutsByLastByte() {
     ByteString same = piece.from().substring(0, piece.from().size() - 1);
     return IntStream.rangeClosed(KeyBytes.SEPARATOR, LAST_ASCII)

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Row;
 
-/** The rows of an access in the order of its keys, read page by page. */
+/** The rows of an access path in the order of its keys, read page by page. */
 final class Scan implements Iterator<Row> {
   private final OpenTable table;
   private final Reader reader;
@@ -26,7 +26,7 @@ final class Scan implements Iterator<Row> {
   private final Deque<Row> page = new ArrayDeque<>();
 
   /**
-   * Creates it.
+   * Creates a scan.
    *
    * @param wanted how many rows will be read, as far as known
    */

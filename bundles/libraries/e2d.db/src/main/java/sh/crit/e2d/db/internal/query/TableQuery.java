@@ -205,7 +205,7 @@ public final class TableQuery<T> implements Query<T> {
           rows.add(object(row));
         });
     if (reader.revision() == 0) {
-      // A query that no row can match needs no read.
+      // A query that no row can match has read nothing, so read a key to get a revision.
       reader.keys(table, List.of(table.removals()));
     }
     return new QueryWatch.Snapshot<>(reader.revision(), reader.cluster(), rows, checksum.sum());

@@ -18,8 +18,8 @@ import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
- * Completes migrations in its own threads, while the tables are in use. The threads end with the
- * connection. Safe for use by several threads.
+ * Completes migrations in background threads, while the tables are in use. The threads stop when
+ * the connection is closed. Safe for use by several threads.
  */
 public final class BackgroundMaintenance {
   private static final Logger LOGGER = LoggerFactory.getLogger(BackgroundMaintenance.class);
@@ -31,13 +31,13 @@ public final class BackgroundMaintenance {
   private final Etcd etcd;
   private final TableMaintenance maintenance;
 
-  /** The last work on each table, by the key of its description. */
+  /** The latest maintenance task of each table, by the key of its description. */
   private final Map<ByteString, Work> works = new ConcurrentHashMap<>();
 
   /**
-   * Work on a table.
+   * A maintenance task for a table.
    *
-   * @param row the class of its rows; another class may need further work
+   * @param row the class of its rows; another class may need further maintenance
    */
   private record Work(Class<?> row, CompletableFuture<Void> end) {}
 
@@ -46,7 +46,7 @@ public final class BackgroundMaintenance {
     this.maintenance = maintenance;
   }
 
-  /** Starts work on a table, unless that is already running. */
+  /** Starts the maintenance of a table, unless it is already running. */
   public void begin(OpenTable table) {
     Class<?> row = table.model().struct().java();
     works.compute(
@@ -79,13 +79,14 @@ public final class BackgroundMaintenance {
           e + (e.getSuppressed().length == 0 ? "" : " " + e.getSuppressed()[0].getMessage()));
       end.completeExceptionally(e);
     } finally {
-      // Only has an effect if an error ended the thread, so that nobody waits forever.
+      // Only has an effect if an Error terminated the thread. It keeps callers from waiting
+      // forever.
       end.completeExceptionally(
           new IllegalStateException("the maintenance ended early; see the log"));
     }
   }
 
-  /** Whether the same work may succeed later. */
+  /** Whether a failure is temporary, so that a retry may succeed. */
   public static boolean isPassing(E2dbException failure) {
     return PASSING.contains(failure.reason());
   }
@@ -105,10 +106,11 @@ public final class BackgroundMaintenance {
   }
 
   /**
-   * Waits until etcd confirms that a table needs no work. A restore can take finished work back.
+   * Waits until etcd confirms that a table needs no maintenance. A restore can undo finished
+   * maintenance.
    *
-   * @return false if it does not end in time
-   * @throws RuntimeException the failure of the work
+   * @return false if the maintenance does not finish in time
+   * @throws RuntimeException the failure of the maintenance
    */
   public boolean await(OpenTable table, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.awaitMigration");
@@ -144,7 +146,8 @@ public final class BackgroundMaintenance {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      // Another process may have completed it meanwhile.
+      // Ignore the failure here, because another process may have completed the maintenance
+      // meanwhile.
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

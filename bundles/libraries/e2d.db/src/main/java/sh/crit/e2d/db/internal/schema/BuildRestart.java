@@ -12,16 +12,16 @@ import sh.crit.e2d.db.internal.txn.Attempt;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
- * Restarts the build of a unique constraint when a program that does not declare it adds a
- * duplicate, which a running build may already have passed.
+ * Restarts the build of a unique constraint when an application that does not declare the
+ * constraint adds a duplicate, because a running build may already be past that row.
  *
- * <p>The writer adds a marker with a revision to the description's incomplete indexes. No version
- * of e2db completes a build if that list has changed, and every version removes the marker with the
- * index.
+ * <p>The writer adds a marker with a revision to the description's list of incomplete indexes. No
+ * version of e2db completes a build if that list has changed, and every version removes the marker
+ * together with the index.
  *
- * <p>A changed description makes all concurrent calls retry, so further duplicates leave it alone
- * until a build begins. A build announces itself by replacing the marker. Builds of 1.0.0 only
- * record their progress after their first page of rows.
+ * <p>Changing the description makes all concurrent calls retry, so further duplicates do not change
+ * it again until a build begins. A build announces itself by replacing the marker. Builds of 1.0.0
+ * only record their progress after their first page of rows.
  */
 public final class BuildRestart {
   private static final String DUPLICATE = " has a duplicate after revision ";
@@ -31,9 +31,10 @@ public final class BuildRestart {
   private BuildRestart() {}
 
   /**
-   * Returns the description to write with new duplicates; empty if no build can have passed them.
+   * Returns the description to write along with new duplicates; empty if no build can already be
+   * past them.
    *
-   * @param row the lowest key of these rows
+   * @param row the lowest key of the duplicate rows
    */
   public static Optional<ByteString> forDuplicates(
       Attempt attempt, OpenTable table, List<String> indexes, ByteString row) {
@@ -47,7 +48,7 @@ public final class BuildRestart {
         : Optional.of(marked(now, indexes, DUPLICATE + stored.getModRevision()).encode());
   }
 
-  /** Whether a full page of rows has preceded a row ever since a revision. */
+  /** Whether a full page of rows has sorted before this row ever since the given revision. */
   private static boolean isAfterFirstPage(
       Attempt attempt, OpenTable table, ByteString row, long since) {
     RangeRequest.Builder before =
@@ -62,7 +63,10 @@ public final class BuildRestart {
         == FIRST_PAGE_OF_100;
   }
 
-  /** Returns the description to write before a model's indexes are built, if one is needed. */
+  /**
+   * Returns the description that announces a build of the model's indexes; empty if no announcement
+   * is needed.
+   */
   static Optional<Description> announcement(Schemas.Stored at, TableModel model) {
     List<String> indexes =
         model.indexes().stream()
@@ -85,7 +89,7 @@ public final class BuildRestart {
     return now.with(building, now.dropping(), Optional.of(""));
   }
 
-  /** The name of an index has no space. */
+  /** Whether a name is a marker. A marker contains a space, and an index name never does. */
   static boolean isMarker(String name) {
     return name.contains(" ");
   }

@@ -22,9 +22,10 @@ import sh.crit.e2d.db.internal.model.Struct;
 import sh.crit.e2d.db.internal.model.TableModel;
 
 /**
- * A table's description as etcd has it: JSON, whatever the codec of the rows.
+ * A table's description as stored in etcd. It is always JSON, whatever the codec of the rows.
  *
- * @param fields types by name, of embedded objects by path, also of those in collections
+ * @param fields the field types by name; fields of embedded objects, including those in
+ *     collections, are listed by path
  * @param required names of fields that are never null
  * @param encrypted names of encrypted fields; {@code *} for whole rows
  * @param secrets the IDs of the secrets in use: one, followed by the new one during a rotation;
@@ -32,7 +33,7 @@ import sh.crit.e2d.db.internal.model.TableModel;
  * @param indexes the indexed fields by name of the index
  * @param building indexes that are not complete yet, and the markers of {@link BuildRestart}
  * @param dropping the keys of indexes whose entries are being deleted
- * @param migrating the key after which rows may have an older version; empty if none has
+ * @param migrating the key after which rows may have an older version; empty if no row has one
  * @param dropped whether the whole table is being deleted
  */
 record Description(
@@ -132,7 +133,9 @@ record Description(
     return withSecrets(List.of(secrets.get(0), next)).with(building, dropping, Optional.of(""));
   }
 
-  /** Ends the rotation; the entries of the former secret in these indexes are to be deleted. */
+  /**
+   * Completes the rotation, and schedules the old secret's entries in these indexes for deletion.
+   */
   Description rotated(List<IndexModel> hidden) {
     String former = secrets.get(0);
     return withSecrets(secrets.subList(1, secrets.size()))
@@ -140,8 +143,8 @@ record Description(
   }
 
   /**
-   * Returns this description with the progress of a pass over the rows; empty if the pass began
-   * under another description, which requires more work on the remaining rows.
+   * Returns this description with the progress of a pass over the rows. Empty if the description
+   * has changed since the pass began, and so requires more work on the remaining rows.
    */
   Optional<Description> reached(Description begun, String key) {
     return migrating.isPresent() && asksFor(begun)
@@ -159,7 +162,7 @@ record Description(
     return !building.isEmpty() || !dropping.isEmpty() || migrating.isPresent();
   }
 
-  /** Whether work remains for a program with that model. */
+  /** Whether work remains for an application with that model. */
   boolean unfinished(TableModel model) {
     List<String> others = leftToOthers(model);
     boolean ownIndexes = others.size() < building.size();
@@ -173,7 +176,7 @@ record Description(
     return building.stream().filter(name -> !own.contains(BuildRestart.indexOf(name))).toList();
   }
 
-  /** Leaves out the markers that do not concern a program with that model. */
+  /** Omits the markers that do not concern an application with that model. */
   Description concerning(TableModel model) {
     List<String> relevant = new ArrayList<>(building);
     relevant.removeAll(leftToOthers(model).stream().filter(BuildRestart::isMarker).toList());
@@ -184,7 +187,7 @@ record Description(
     return building.stream().filter(name -> !BuildRestart.isMarker(name)).toList();
   }
 
-  /** Returns what every operation of a program with that model needs to know of it. */
+  /** Returns the table state that every operation needs in an application with that model. */
   TableState state(long revision, TableModel model) {
     Description own = of(model, codec);
     Set<String> more = new HashSet<>(fields.keySet());
@@ -201,9 +204,9 @@ record Description(
   }
 
   /**
-   * Returns this description of a program's model with what a table has in addition, if the program
-   * can do without knowing it. So a program with an older model goes on beside one with a newer
-   * one, and can be started again.
+   * Extends this description of an application's model with the stored table's additional fields
+   * and indexes, if the application can work without knowing them. An application with an older
+   * model can thus keep running, and restart, alongside one with a newer model.
    */
   Description with(Description stored) {
     if (version != stored.version) {
@@ -211,7 +214,8 @@ record Description(
     }
     Map<String, String> allFields = new LinkedHashMap<>(fields);
     stored.fields.forEach(allFields::putIfAbsent);
-    // A program that no longer requires a field must not stop those that still do.
+    // Keep the stored required fields: an application that stops requiring a field must not break
+    // those that still require it.
     Set<String> allRequired = new LinkedHashSet<>(required);
     allRequired.addAll(stored.required);
     Map<String, String> allIndexes = new LinkedHashMap<>(indexes);
@@ -234,7 +238,7 @@ record Description(
         dropped);
   }
 
-  /** Returns the model for those who have no class. */
+  /** Returns the model for callers that have no class for the rows. */
   Schemas.Described described(long revision) {
     TableState state =
         new TableState(revision, Set.copyOf(incomplete()), secrets, TableState.Others.NONE);

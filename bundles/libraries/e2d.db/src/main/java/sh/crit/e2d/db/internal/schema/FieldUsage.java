@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Which rows have a value in one field. For one thread. */
+/** Tracks which rows have a value in one field. Not thread-safe. */
 final class FieldUsage {
   /** This many consecutive inserts may omit a field by chance. */
   private static final int CHANCE = 2;
@@ -23,8 +23,9 @@ final class FieldUsage {
   }
 
   /**
-   * Whether programs still seem to write the field. A removed field stays in the description and in
-   * old rows, so the only sign of its removal is that new rows have lacked it for longer than ever.
+   * Whether applications still seem to write the field. A removed field stays in the description
+   * and in old rows, so the only sign of its removal is that more consecutive new rows lack it than
+   * ever before.
    */
   boolean isStillWritten() {
     int longestGap = CHANCE;

@@ -19,8 +19,8 @@ import sh.crit.e2d.db.internal.txn.Pages;
 
 /**
  * Warns of new fields that are empty in existing rows although the developer probably expects a
- * value: fields with an initial value, and renamed fields. Only the program that adds a field to
- * the description warns, so restarts and rollbacks are silent.
+ * value: fields with an initial value, and renamed fields. Only the application that adds a field
+ * to the description warns, so restarts and rollbacks log nothing.
  */
 final class NewFieldWarnings {
   private static final Logger LOGGER = LoggerFactory.getLogger(NewFieldWarnings.class);
@@ -39,12 +39,15 @@ final class NewFieldWarnings {
     this.sameVersion = previous.version() == model.version();
   }
 
-  /** Logs the warnings. It reads the rows only if the model leaves a doubt, and never fails. */
+  /**
+   * Logs the warnings, and never fails. The rows are read only if the model alone is inconclusive.
+   */
   void log(Etcd etcd, Layout layout) {
     try {
       List<Initialized> initialized = InitialValues.find(model.struct(), this::isAdded);
       if (sameVersion) {
-        // Older programs go on writing rows without the field, even if the table is empty now.
+        // Warn even if the table is empty, because older applications keep writing rows without the
+        // field.
         initialized.forEach(this::warnOfInitialValue);
         List<String> replaced =
             oldFields.keySet().stream().filter(old -> !replacements(old).isEmpty()).toList();

@@ -36,7 +36,8 @@ final class Repair {
   long rows(OpenTable table, List<ByteString> keys) {
     int perRow = 1;
     for (IndexModel index : table.indexes(table.state())) {
-      // During the rotation of a secret there are entries of both.
+      // During the rotation of a secret, an encrypted index has an entry for each of the two
+      // secrets.
       perRow += index.encrypted() ? table.state().secrets().size() : 1;
     }
     int some = Math.max(1, (operationLimit - OVERHEAD) / perRow);
@@ -110,8 +111,8 @@ final class Repair {
   }
 
   /**
-   * Writes the parts of a row that are wrong. Only then the transaction depends on the row, which
-   * others may change all the time; what they write is correct.
+   * Writes the parts of a row that are wrong. The transaction depends on the row only if something
+   * is wrong, because other clients may change the row constantly, and what they write is correct.
    *
    * @param claimed unique entries that this transaction has checked, with their rows; they may not
    *     be in etcd yet
@@ -228,7 +229,10 @@ final class Repair {
     return gone;
   }
 
-  /** An overflow entry is needed until its row has the value's own entry, or another value. */
+  /**
+   * Whether a row still needs an entry. An overflow entry is needed until the row owns the regular
+   * entry for its value, or has another value.
+   */
   private static boolean isNeeded(
       Attempt attempt, OpenTable table, KeyValue row, ByteString entry) {
     if (table.hasEntry(attempt.state(table), row, entry)) {

@@ -20,16 +20,16 @@ final class SchemaDiff {
   private final Description stored;
   private final Description model;
 
-  /** Impossible: this needs another table. */
+  /** Changes that are impossible without another table. */
   private final List<String> impossible = new ArrayList<>();
 
-  /** Possible with a higher version and a migration. */
+  /** Changes that need a higher version and a migration. */
   private final List<String> migration = new ArrayList<>();
 
-  /** Possible with a higher version. */
+  /** Changes that need a higher version. */
   private final List<String> version = new ArrayList<>();
 
-  /** Always possible. */
+  /** Changes that are always possible. */
   private final List<String> additions = new ArrayList<>();
 
   private final Set<String> newIndexes = new LinkedHashSet<>();
@@ -65,7 +65,7 @@ final class SchemaDiff {
         .forEach((name, type) -> {
           String now = model.fields().get(name);
           if (now == null) {
-            // It may have another name now, and its values would be lost.
+            // The field may have been renamed, and its values would be lost without a migration.
             migration.add("field " + name + " (" + type + ") is in etcd only");
           } else if (!now.equals(type)) {
             boolean wider = wider(type, now);
@@ -91,8 +91,8 @@ final class SchemaDiff {
   }
 
   /**
-   * Whether rows may already have the object that contains a field; a new object brings its fields
-   * along.
+   * Whether existing rows may already contain the object that has this field. A new object is
+   * always written with its fields.
    */
   private boolean isOfOldObjects(String field) {
     int dot = field.lastIndexOf('.');

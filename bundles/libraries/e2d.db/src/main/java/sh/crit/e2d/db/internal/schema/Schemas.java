@@ -45,7 +45,7 @@ public final class Schemas {
   /** A description, if there is one, and the header of etcd's response. */
   record Lookup(Optional<Stored> stored, ResponseHeader header) {}
 
-  /** Reads it at a revision, 0 for the newest. */
+  /** Reads a table's description at a revision, or the newest one for 0. */
   Lookup lookUp(String table, long revision) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(layout.table(table)).setRevision(revision).build();
@@ -79,8 +79,8 @@ public final class Schemas {
   }
 
   /**
-   * Deletes a description unless it has changed meanwhile. The key of removals remains as a
-   * tombstone, which tells a dropped table from one that a restore took back.
+   * Deletes a description unless it has changed meanwhile. The removals key remains as a tombstone,
+   * which distinguishes a dropped table from one that was lost in a restore.
    *
    * @throws E2dbException CONFLICT if the same table still exists
    */
@@ -185,7 +185,7 @@ public final class Schemas {
     return codec.seals() ? wanted.withSecrets(List.of(codec.secret())) : wanted;
   }
 
-  /** Creates a table, unless one has its name. */
+  /** Creates a table, unless one with that name exists. */
   public void create(TableModel model, RowCodec codec) {
     write(first(model, codec), 0);
   }
@@ -217,7 +217,8 @@ public final class Schemas {
     building.retainAll(wanted.indexes().keySet());
     Set<String> dropping = new LinkedHashSet<>(stored.dropping());
     dropping.addAll(differences.oldIndexes());
-    // Another process may still be deleting entries there, and must not delete the new ones.
+    // Remove the wanted indexes from that list. Another process may still be deleting their
+    // entries, and must not delete the new ones.
     wanted.indexes().forEach((name, of) -> dropping.remove(Description.place(name, of)));
     return wanted
         .withSecrets(stored.secrets())
@@ -227,7 +228,10 @@ public final class Schemas {
             beginning(stored, migrated || !differences.newIndexes().isEmpty()));
   }
 
-  /** Work in progress starts again if each row needs more. */
+  /**
+   * Returns where the pass over the rows continues. It starts again from the first row if every row
+   * needs more work.
+   */
   private static Optional<String> beginning(Description stored, boolean more) {
     return more ? Optional.of("") : stored.migrating();
   }

@@ -24,8 +24,8 @@ import sh.crit.e2d.db.internal.txn.Transactions;
 import sh.crit.e2d.db.internal.txn.UniqueValues;
 
 /**
- * Works on whole tables, in steps, while they are in use. Each step is a transaction, so that two
- * processes can do the same work, and the next program that opens the table continues interrupted
+ * Maintains whole tables, in steps, while they are in use. Each step is a transaction, so that two
+ * processes can do the same work, and the next application that opens the table resumes interrupted
  * work.
  */
 public final class TableMaintenance {
@@ -64,7 +64,8 @@ public final class TableMaintenance {
     String name = table.model().name();
     refresh(table);
     LastSeen since = table.seen();
-    // With another model, indexes could be missing here and be recorded as complete.
+    // The description must still match this model. Otherwise indexes that are not built here could
+    // be recorded as complete.
     Schemas.Stored at = announce(table);
     Description now = at.description();
     table.state(now.state(at.revision(), table.model()));
@@ -87,7 +88,10 @@ public final class TableMaintenance {
     return false;
   }
 
-  /** Notices a restore, but does not create a dropped table again. */
+  /**
+   * Reads the description again to detect a restore. A dropped table is skipped, so that it is not
+   * recreated.
+   */
   private void refresh(OpenTable table) {
     if (!table.dropped()) {
       transactions.refresh(table);
@@ -117,7 +121,7 @@ public final class TableMaintenance {
     return !schemas.check(table.model(), table.codec()).description().unfinished(table.model());
   }
 
-  /** Records that the work is complete, unless there is more by now. */
+  /** Records that the work is complete, unless more work has been added meanwhile. */
   private void done(OpenTable table, MaintenancePass pass, LastSeen since, Description begun) {
     Description work = begun.concerning(table.model());
     Optional<Schemas.Stored> at;
@@ -135,15 +139,15 @@ public final class TableMaintenance {
     List<String> others = begun.leftToOthers(table.model());
     Description finished =
         begun.with(others, List.of(), others.isEmpty() ? Optional.empty() : begun.migrating());
-    // The last step of a rotation: the new secret's entries are complete, and the former one's are
-    // deleted.
+    // The last step of a rotation: the new secret's entries are complete, and the old secret's
+    // entries are scheduled for deletion.
     return begun.secrets().size() > 1
         ? finished.rotated(
             table.indexes(table.state()).stream().filter(IndexModel::encrypted).toList())
         : finished;
   }
 
-  /** Reads the description; empty if a restore may have taken back a part of the work. */
+  /** Reads the description; empty if a restore may have undone part of the work. */
   private Optional<Schemas.Stored> unlessRestored(OpenTable table, LastSeen since) {
     LastSeen last = table.seen();
     Schemas.Lookup now = schemas.lookUp(table.model().name(), 0);
@@ -152,11 +156,12 @@ public final class TableMaintenance {
     return restored ? Optional.empty() : now.stored();
   }
 
-  /** Records how far a migration has come, so that another process can continue it. */
+  /** Records the progress of a migration, so that another process can resume it. */
   private void note(
       OpenTable table, MaintenancePass pass, LastSeen since, Description begun, ByteString key) {
     if (!begun.leftToOthers(table.model()).isEmpty()) {
-      // The programs that declare those indexes still have to check these rows for duplicates.
+      // Record no progress, because the applications that declare those indexes still have to check
+      // these rows for duplicates.
       return;
     }
     unlessRestored(table, since)
@@ -167,11 +172,12 @@ public final class TableMaintenance {
   }
 
   /**
-   * Replaces the secret in use by the first one with which the table was opened. From the start of
-   * the rotation, rows are written with the new secret and have entries of both. Queries and unique
-   * constraints use the former secret's entries until the new ones are complete.
+   * Replaces the secret in use with the first of the secrets with which the table was opened. From
+   * the start of the rotation, rows are written with the new secret and have index entries for
+   * both. Queries and unique constraints use the old secret's entries until the new entries are
+   * complete.
    *
-   * @return false if it was already in use
+   * @return false if the new secret was already in use
    */
   public boolean rotate(OpenTable table) {
     String wanted = table.codec().secret();
@@ -190,7 +196,7 @@ public final class TableMaintenance {
   }
 
   /**
-   * Migrates all rows without storing them, before the change affects programs with the older
+   * Migrates all rows without storing them, before the change affects applications with the older
    * model.
    *
    * @param next the next state of the table
@@ -203,7 +209,8 @@ public final class TableMaintenance {
   }
 
   /**
-   * Does the same, and checks that the rows satisfy the model's new unique constraints.
+   * Migrates all rows without storing them, and checks that they satisfy the model's new unique
+   * constraints.
    *
    * @throws E2dbException BAD_VALUE, NOT_UNIQUE
    */
@@ -262,10 +269,10 @@ public final class TableMaintenance {
   }
 
   /**
-   * Deletes everything below a prefix in small steps, so that other requests are served in between.
+   * Deletes everything under a prefix in small steps, so that other requests are served in between.
    *
-   * @param still whether the keys must still be deleted: another process may have done so, and they
-   *     may be in use again
+   * @param still whether the keys must still be deleted: another process may have deleted them, and
+   *     they may be in use again
    */
   private void clear(ByteString prefix, String table, Predicate<Description> still) {
     Pages.walk(
@@ -306,7 +313,7 @@ public final class TableMaintenance {
     return drop(table, () -> {});
   }
 
-  /** The same, unless the table has got another model since it was opened. */
+  /** Deletes an open table, unless its model has changed since it was opened. */
   public boolean drop(OpenTable table) {
     return drop(table.model().name(), () -> schemas.check(table.model(), table.codec()));
   }
@@ -315,7 +322,8 @@ public final class TableMaintenance {
     Optional<Schemas.Stored> at = schemas.read(table);
     while (at.isPresent() && !at.get().description().dropped()) {
       check.run();
-      // From now on nobody writes to it, because every write compares the description.
+      // Marking the table as dropped stops all writes to it, because every write compares the
+      // description.
       Optional<Schemas.Stored> marked =
           schemas.write(at.get().description().asDropped(), at.get().revision());
       at = marked.isPresent() ? marked : schemas.read(table);

@@ -55,8 +55,8 @@ public final class TableOpener {
   }
 
   /**
-   * Reads a table's description again. After a restore, it does what a restart of the program would
-   * do, except that a dropped table is not created.
+   * Reads a table's description again. After a restore, it does what a restart of the application
+   * would do, except that a dropped table is not created.
    *
    * @throws E2dbException SCHEMA_DIFFERS, WRONG_SECRET
    */

@@ -7,19 +7,20 @@ import sh.crit.e2d.db.internal.model.IndexModel;
 /**
  * The part of a table's description that every operation needs.
  *
- * @param revision at which the description was last changed; every read and write compares it
+ * @param revision the revision at which the description was last changed; every read and write
+ *     compares it
  * @param building indexes that are not complete yet: they are updated, but not read
  * @param secrets the IDs of the secrets in use, none without encryption. During a rotation there
- *     are two, and indexes have entries of both
- * @param others what programs with a newer model have added
+ *     are two, and indexes have entries for both
+ * @param others the fields and indexes that applications with a newer model have added
  */
 public record TableState(long revision, Set<String> building, List<String> secrets, Others others) {
 
   /**
-   * The part of a table that the model of this program lacks. Writers keep it up to date
-   * nevertheless.
+   * The fields and indexes of a table that this application's model lacks. Writers still keep them
+   * up to date.
    *
-   * @param fields their paths
+   * @param fields the paths of the fields
    */
   public record Others(Set<String> fields, List<IndexModel> indexes) {
     public static final Others NONE = new Others(Set.of(), List.of());
@@ -49,7 +50,10 @@ public record TableState(long revision, Set<String> building, List<String> secre
         building, secrets, others.fields, others.indexes.stream().map(IndexModel::name).toList());
   }
 
-  /** Returns the incomplete indexes that the model lacks. Programs that declare them build them. */
+  /**
+   * Returns the incomplete indexes that the model lacks. They are built by the applications that
+   * declare them.
+   */
   public List<IndexModel> leftToOthers() {
     return others.indexes().stream().filter(index -> building.contains(index.name())).toList();
   }

@@ -25,19 +25,22 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
  * one thread.
  */
 public final class Attempt implements Reader {
-  /** A count also lists this many keys, so that a commit need not ask for the newest one. */
+  /**
+   * A count also lists up to this many keys, so that the commit needs no extra request for the
+   * newest key.
+   */
   private static final int LISTED_BY_COUNT = 100;
 
   private final Etcd etcd;
   private final SnapshotReader snapshot;
   private final ReadSet read;
 
-  /** Single keys at the revision of this attempt, so that none is read twice. */
+  /** Caches single keys at the revision of this attempt, so that none is read twice. */
   private final Map<ByteString, RangeResponse> seen = new HashMap<>();
 
   /**
-   * By the prefix of the table's rows, because a transaction must see what it wrote through another
-   * model of the same table.
+   * The pending writes, keyed by the prefix of the table's rows, because a transaction must see
+   * what it wrote through another model of the same table.
    */
   private final Map<ByteString, WriteSet> written = new LinkedHashMap<>();
 
@@ -61,7 +64,10 @@ public final class Attempt implements Reader {
     return written.values();
   }
 
-  /** Returns the tables that were used so far, and later those that are used from now on. */
+  /**
+   * Returns a live view of the tables that this attempt uses, which will also include tables used
+   * later.
+   */
   public Set<OpenTable> tables() {
     return tables;
   }
@@ -69,8 +75,8 @@ public final class Attempt implements Reader {
   /**
    * A key that must exist when a transaction is committed.
    *
-   * @param born the revision at which it was created
-   * @param broken the exception if it does not exist
+   * @param born the revision at which the key was created
+   * @param broken the exception to throw if the key does not exist
    */
   public record Guard(ByteString key, long born, E2dbException broken) {}
 
@@ -201,7 +207,7 @@ public final class Attempt implements Reader {
   /**
    * Adds a row.
    *
-   * @return the row, with its number if it was given one
+   * @return the row, with its auto-increment number if one was assigned
    */
   public Object insert(OpenTable table, Object given) {
     WriteSet writes = writes(table);
@@ -227,7 +233,7 @@ public final class Attempt implements Reader {
     return row;
   }
 
-  /** Makes numbering continue after a number, if the table has numbers. */
+  /** Makes the sequence continue after a number, if the table has an auto-increment field. */
   public void numberAfter(OpenTable table, long number) {
     numbers.reserve(table, writes(table), number);
   }
@@ -266,7 +272,7 @@ public final class Attempt implements Reader {
     return Optional.of(next);
   }
 
-  /** Keeps the values that only programs with a newer model know. */
+  /** Preserves the fields that only applications with a newer model know. */
   private Map<String, Object> complete(
       OpenTable table, Map<String, Object> before, Map<String, Object> after) {
     Set<String> others = state(table).others().fields();
@@ -304,8 +310,8 @@ public final class Attempt implements Reader {
   }
 
   /**
-   * Reads any keys of the table, one answer for each. The commit does not depend on them without a
-   * call of {@link #rely}.
+   * Reads arbitrary keys of the table, and returns one result for each. The commit depends on them
+   * only after a call of {@link #rely}.
    */
   public List<Optional<KeyValue>> peek(OpenTable table, List<ByteString> keys) {
     use(table);
@@ -320,8 +326,8 @@ public final class Attempt implements Reader {
   }
 
   /**
-   * Returns the row to which an entry belongs, if it still has that value. The commit then depends
-   * on that row.
+   * Returns the row to which an entry belongs, if that row still has the entry's value. The commit
+   * then depends on that row.
    */
   public Optional<ByteString> holder(OpenTable table, KeyValue entry) {
     ByteString owner = table.owner(entry.getValue());
@@ -331,12 +337,12 @@ public final class Attempt implements Reader {
     return row.filter(one -> table.hasEntry(state(table), one, entry.getKey())).map(one -> owner);
   }
 
-  /** Returns the values that conflict with new unique constraints. */
+  /** Returns the values that existing rows have for new unique constraints. */
   UniqueValues uniqueValues(OpenTable table) {
     return table.uniqueValues(etcd, state(table));
   }
 
-  /** Returns the greatest number of a row. */
+  /** Returns the greatest auto-increment number of any row. */
   long greatestNumber(OpenTable table) {
     return RowNumbers.greatest(etcd, table);
   }

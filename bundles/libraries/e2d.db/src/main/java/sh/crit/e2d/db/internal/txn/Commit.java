@@ -91,15 +91,17 @@ final class Commit {
     if (found.revision() != used.revision()) {
       return found;
     }
-    // The cached number may be higher than the one in etcd, so that nobody searches for it twice.
+    // The cached number may be higher than the sequence in etcd, so that the rows need not be
+    // searched for it twice.
     return numberTaken
         ? new Sequence(Math.max(used.last(), attempt.greatestNumber(table)), used.revision())
         : used;
   }
 
   /**
-   * An existing key is reported to the caller only if everything else that the work has read is
-   * current. Otherwise the work might not have written the row, and is repeated.
+   * Handles a key that the commit required to be absent. An existing key is reported to the caller
+   * only if everything else that the transaction has read is current. Otherwise the transaction
+   * might not have written the row, so it is retried.
    */
   private void requireAbsent(
       OpenTable table, WriteSet writes, ByteString key, RangeResponse found) {

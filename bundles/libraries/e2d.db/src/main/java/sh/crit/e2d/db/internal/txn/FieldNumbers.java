@@ -24,7 +24,7 @@ final class FieldNumbers {
     this.etcd = etcd;
   }
 
-  /** Gives the callers' own objects back their former numbers, as nothing was committed. */
+  /** Restores the previous numbers in the caller's own objects, because nothing was committed. */
   void undo() {
     undo.forEach(Runnable::run);
   }
@@ -44,7 +44,7 @@ final class FieldNumbers {
     FieldModel field = table.model().increment().orElseThrow();
     long next = writes.next(sequence(writes));
     boolean narrow = isInt(field);
-    // After the greatest long the sequence overflows.
+    // A negative number means that the sequence has overflowed.
     if (next < 0 || (narrow && next > Integer.MAX_VALUE)) {
       throw new E2dbException(
           Reason.BAD_VALUE,
@@ -61,7 +61,7 @@ final class FieldNumbers {
     return type == int.class || type == Integer.class;
   }
 
-  @SuppressWarnings("ReferenceEquality") // An unchanged row is returned as it is.
+  @SuppressWarnings("ReferenceEquality") // Detects that the row was modified in place.
   private Object numbered(OpenTable table, Object row, FieldModel field, long number) {
     Object before = field.get(row);
     Object value = isInt(field) ? (Object) (int) number : (Object) number;
@@ -113,7 +113,7 @@ final class FieldNumbers {
             response.getKvs(0).getModRevision());
   }
 
-  /** Returns how often a stored row was changed; null stands for none. */
+  /** Returns the version of a stored row, which counts its changes; 0 if the row is null. */
   static long changes(OpenTable table, Map<String, Object> stored) {
     return table
         .model()
@@ -126,7 +126,7 @@ final class FieldNumbers {
   /**
    * Refuses a row that was changed since it was read.
    *
-   * @param written the row as the same transaction has changed it before; otherwise as it is stored
+   * @param written the row as this transaction last wrote it, or the stored row if it has not
    */
   static void requireCurrent(
       OpenTable table, Object row, Map<String, Object> stored, Map<String, Object> written) {
@@ -143,7 +143,7 @@ final class FieldNumbers {
     }
   }
 
-  /** Returns the row with the number of its next change, if it counts them. */
+  /** Returns the row with its version incremented, if it has a version field. */
   Object counted(OpenTable table, Object row, long changes) {
     Optional<FieldModel> field = table.model().changes();
     return field.isEmpty() ? row : numbered(table, row, field.get(), changes + 1);

@@ -23,13 +23,13 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.key.Layout;
 
 /**
- * Finds out whether a transaction was applied when its answer is lost.
+ * Finds out whether a transaction was applied when its response is lost.
  *
- * <p>Each running transaction has a token, a key that no other one uses at that time. The
+ * <p>Each running transaction has a token, a key that no other transaction uses at that time. The
  * transaction compares the token's revision and writes its own ID there. If the ID is found later,
  * the transaction was applied. If not, the token is overwritten, and the transaction can never be
- * applied, because its compare fails. Tokens are reused, and are bound to a lease, so that those of
- * a dead process are deleted. Safe for use by several threads.
+ * applied, because its compare fails. Tokens are reused, and are bound to a lease, so that the
+ * tokens of a dead process are deleted. Safe for use by several threads.
  */
 final class IdempotencyTokens implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(IdempotencyTokens.class);
@@ -42,13 +42,18 @@ final class IdempotencyTokens implements AutoCloseable {
   private final Etcd etcd;
   private final ByteString prefix;
 
-  /** Where tokens lay before they were part of a namespace; some roles only allow this place. */
+  /**
+   * The legacy prefix of tokens, outside the namespace. Some etcd roles only permit this prefix.
+   */
   private final ByteString formerPrefix;
 
   private final AtomicLong transactions = new AtomicLong();
   private final Deque<Mark> idle = new ArrayDeque<>();
 
-  /** The last one is for new tokens; there are several if several threads began at once. */
+  /**
+   * The leases of the tokens. New tokens use the last one; there are several if several threads
+   * started at once.
+   */
   private final Deque<Lease> leases = new ArrayDeque<>();
 
   private long made;
@@ -99,7 +104,7 @@ final class IdempotencyTokens implements AutoCloseable {
       return lease.id();
     }
 
-    /** Returns the revision at which it was last written, which a transaction compares. */
+    /** Returns the revision at which the token was last written, which a transaction compares. */
     long revision() {
       return revision;
     }
@@ -159,7 +164,8 @@ final class IdempotencyTokens implements AutoCloseable {
         return last;
       }
     }
-    // Outside of the monitor: if no member answers, threads must not also wait for each other.
+    // Grant the lease outside the monitor, so that threads do not also wait for each other if no
+    // member answers.
     long id = etcd.grant(LEASE.toSeconds()).getID();
     Lease granted = new Lease(id, System.nanoTime() + LEASE.toNanos() / 2);
     synchronized (this) {
@@ -209,7 +215,8 @@ final class IdempotencyTokens implements AutoCloseable {
    */
   long resolve(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
     try {
-      // A transaction with an answer has ended, and there may be no space to write a fence.
+      // A transaction that got a response has finished, so a read is enough. etcd may also have no
+      // space left to write a fence.
       return doubt.refusal().isPresent()
           ? readOutcome(mark, transaction, doubt)
           : fence(mark, transaction, doubt);
@@ -233,8 +240,8 @@ final class IdempotencyTokens implements AutoCloseable {
   }
 
   /**
-   * Overwrites the token unless it has the transaction's ID. It is not used again, because the
-   * fence may have been sent several times, and a delayed one would overwrite a later ID.
+   * Overwrites the token unless it contains the transaction's ID. The token is not reused, because
+   * the fence may have been sent several times, and a delayed copy would overwrite a later ID.
    */
   private long fence(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
     TxnRequest.Builder fence =

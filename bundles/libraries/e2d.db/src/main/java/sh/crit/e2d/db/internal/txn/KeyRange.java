@@ -47,8 +47,8 @@ public record KeyRange(ByteString from, ByteString to) {
   }
 
   /**
-   * Returns fewer ranges that cover these and some keys between them. It joins the neighbours whose
-   * keys have the longest common prefix.
+   * Returns fewer ranges that cover the given ranges and some keys between them. It merges the
+   * neighbours whose keys have the longest common prefix.
    */
   static List<KeyRange> joined(List<KeyRange> ranges, int most) {
     List<KeyRange> apart = new ArrayList<>();

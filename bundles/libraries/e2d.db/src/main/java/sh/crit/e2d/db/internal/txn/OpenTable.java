@@ -27,7 +27,7 @@ import sh.crit.e2d.db.internal.model.TableModel;
 import sh.crit.e2d.db.internal.schema.TableState;
 
 /**
- * An open table: its model, its place in etcd, and its last known state. Safe for use by several
+ * An open table: its model, its keys in etcd, and its last known state. Safe for use by several
  * threads.
  */
 public final class OpenTable {
@@ -55,9 +55,9 @@ public final class OpenTable {
   private volatile int rowBytes = UNKNOWN_ROW_BYTES;
 
   /**
-   * The last number given to a row.
+   * The last sequence number that was assigned to a row.
    *
-   * @param revision at which it was written; 0 if it was never written
+   * @param revision the revision at which it was written; 0 if it was never written
    */
   public record Sequence(long last, long revision) {}
 
@@ -91,7 +91,9 @@ public final class OpenTable {
     return seen.get();
   }
 
-  /** Stores where it was seen, unless another thread has noticed a restore meanwhile. */
+  /**
+   * Records where the table was last seen, unless another thread has detected a restore meanwhile.
+   */
   public void seen(LastSeen now) {
     seen.updateAndGet(last -> last.restores() == now.restores() ? now : last);
   }
@@ -102,8 +104,9 @@ public final class OpenTable {
   }
 
   /**
-   * Stores where it was seen after a restore, and forgets the cached values that the restore may
-   * have taken back. If several threads notice a restore, only the first one counts it.
+   * Records where the table was seen after a restore, and discards the cached values that the
+   * restore may have invalidated. If several threads detect a restore, only the first one counts
+   * it.
    */
   public void restored(LastSeen now) {
     sequence = null;
@@ -116,7 +119,10 @@ public final class OpenTable {
     return connection;
   }
 
-  /** Stores it, and after a reconnect forgets the values that a restore may have changed. */
+  /**
+   * Records the connection. After a reconnect, discards the cached unique values, which a restore
+   * may have changed.
+   */
   public void connection(int current) {
     if (current != connection) {
       uniqueValues.set(null);
@@ -141,12 +147,12 @@ public final class OpenTable {
     state = newer;
   }
 
-  /** Whether it was dropped through this object, so that its next use is to create it. */
+  /** Whether the table was dropped through this object, so that its next use creates it again. */
   public boolean dropped() {
     return dropped;
   }
 
-  /** Notes that it was dropped through this object, or created again. */
+  /** Records that the table was dropped through this object, or created again. */
   public void dropped(boolean now) {
     sequence = null;
     dropped = now;
@@ -211,7 +217,7 @@ public final class OpenTable {
     return model.expires().map(field -> (String) document.get(field.name())).map(Instant::parse);
   }
 
-  /** Sets the listener that is told of an expiry time before a transaction commits it. */
+  /** Sets the listener that is notified of an expiry time before a transaction commits it. */
   public void beforeExpiryWrite(Consumer<Instant> listener) {
     expiryListener = listener;
   }
@@ -221,8 +227,8 @@ public final class OpenTable {
   }
 
   /**
-   * Returns the last known sequence, null if it was never read. It may be outdated, because commits
-   * compare it.
+   * Returns the last known sequence, or null if it was never read. An outdated value is harmless,
+   * because commits compare it.
    */
   Sequence sequence() {
     return sequence;
@@ -237,7 +243,7 @@ public final class OpenTable {
     return rowBytes;
   }
 
-  /** Updates the size of rows. */
+  /** Updates the estimated size of a row. */
   public void sawRows(long bytes, int count) {
     if (count > 0) {
       rowBytes =
@@ -245,7 +251,7 @@ public final class OpenTable {
     }
   }
 
-  /** Returns all indexes, also those that only programs with a newer model use. */
+  /** Returns all indexes, including those that only applications with a newer model use. */
   public List<IndexModel> indexes(TableState at) {
     List<IndexModel> others = at.others().indexes();
     return others.isEmpty()
@@ -296,11 +302,14 @@ public final class OpenTable {
     return places;
   }
 
-  /** Returns the values of rows for those constraints, which are read at the first call. */
+  /**
+   * Returns the rows' values for the incomplete unique constraints. The rows are read at the first
+   * call.
+   */
   UniqueValues uniqueValues(Etcd etcd, TableState at) {
     var own = new FutureTask<>(() -> new UniqueValues(etcd, this, at));
     FutureTask<UniqueValues> first = uniqueValues.updateAndGet(one -> one == null ? own : one);
-    // One thread reads for all, and all get its failure.
+    // One thread reads the rows, and all threads share its result or its failure.
     first.run();
     try {
       return first.get();
@@ -317,8 +326,8 @@ public final class OpenTable {
   /**
    * Returns the key of the row to which an entry belongs.
    *
-   * @param value the entry's content: a copy of the row or its key. After a change between the two,
-   *     both kinds exist until all entries are rewritten
+   * @param value the entry's content: a copy of the row, or its key. After an index has switched
+   *     from one kind to the other, both exist until all entries are rewritten
    */
   public ByteString owner(ByteString value) {
     try {

@@ -13,14 +13,14 @@ public final class Pages {
   private static final int KEYS = 500;
 
   /**
-   * How many keys are read at once. For each request etcd counts all keys up to the end of the
-   * range, so small ones take long.
+   * The maximum number of keys per request. For each request etcd counts all keys up to the end of
+   * the range, so many small requests are slow.
    */
   private static final int MAX_READ = 5000;
 
   private static final int FIRST_READ = 16;
 
-  /** About how much is read at once, as far as the keys before tell. */
+  /** The approximate number of bytes per request, estimated from the previous response. */
   private static final long READ_BYTES = 4 << 20;
 
   private Pages() {}
@@ -34,7 +34,7 @@ public final class Pages {
     return walk(etcd, range, 0, keysOnly, work);
   }
 
-  /** Does the same at one revision, unless that is 0. */
+  /** Visits all pages of a range at one revision, or each at the newest revision if that is 0. */
   public static long walk(
       Etcd etcd,
       KeyRange range,

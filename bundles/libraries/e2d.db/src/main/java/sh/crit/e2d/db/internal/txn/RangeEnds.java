@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remembers where the last rows of ranges began when they were read. etcd visits all keys of a
- * range to return its last ones, so whoever asks for the newest rows again begins there.
- * Thread-safe.
+ * Remembers where the last rows of each range began when they were last read. etcd visits all keys
+ * of a range to return its last ones, so the next query for the newest rows starts from the
+ * remembered key. Thread-safe.
  */
 public final class RangeEnds {
   private static final int MAX = 256;

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 
 /**
  * The reads of one snapshot. After a reconnect they are repeated, because a restored cluster can
- * have other data at the same revision. For one thread.
+ * have other data at the same revision. Not thread-safe.
  */
 final class ReadLog {
   private final Etcd etcd;
@@ -28,7 +28,10 @@ final class ReadLog {
   /** The latest read is logged on demand, because most operations read only once. May be null. */
   private Supplier<Logged> latest;
 
-  /** The request is serialized, because a stream can read millions of single keys. */
+  /**
+   * A logged read. The request is kept in serialized form, because a stream can read millions of
+   * single keys.
+   */
   private record Logged(ByteString request, long checksum) {}
 
   ReadLog(Etcd etcd, BooleanSupplier sameDescriptions) {

@@ -25,7 +25,10 @@ final class ReadSet {
   /** Up to this many keys of a range are compared individually, which causes fewer conflicts. */
   private static final int SINGLY = 8;
 
-  /** For the comparison of a range etcd reads all its keys, and serves nothing else meanwhile. */
+  /**
+   * Limits the number of keys in widened range compares. etcd reads all keys of a compared range,
+   * and serves nothing else meanwhile.
+   */
   private static final long MAX_COMPARED = 10_000;
 
   private final SnapshotReader snapshot;
@@ -131,7 +134,7 @@ final class ReadSet {
   }
 
   /**
-   * Returns fewer compares, of wider ranges, which cause more conflicts.
+   * Returns fewer compares that cover wider ranges, and so cause more conflicts.
    *
    * @param most maximum number of compares
    * @param others the commit's other compares
@@ -142,7 +145,8 @@ final class ReadSet {
     all.addAll(largeRanges);
     long reads = all.size() + keyCompares().stream().filter(one -> !others.contains(one)).count();
     keys.keySet().forEach(key -> all.add(KeyRange.of(key)));
-    // A transaction is never refused only for the compares of gaps and of the newest key.
+    // The cost is checked only if the reads alone exceed the limit, so that the extra compares for
+    // gaps and for the newest key never cause a transaction to be refused.
     if (most < 2 || (reads > most && !isCheapToJoin(all, most))) {
       return Optional.empty();
     }
@@ -162,11 +166,11 @@ final class ReadSet {
   }
 
   /**
-   * Requires that the newest key of some ranges is unchanged, and that no key is newer. The former
-   * proves that etcd's history contains that revision, and the latter that the ranges have not
-   * changed since, because they include the removals keys.
+   * Requires that the newest key of some ranges is unchanged, and that no key is newer. The first
+   * condition proves that etcd's history contains that revision. The second proves that the ranges
+   * have not changed since, because they include the removals keys.
    *
-   * @param newest has the revision 0 if the ranges are empty
+   * @param newest has revision 0 if the ranges are empty
    */
   private static List<Compare> bounded(Collection<KeyRange> ranges, KeyValue newest) {
     long revision = newest.getModRevision();

@@ -24,9 +24,9 @@ public interface Reader {
   List<RangeResponse> keys(OpenTable table, List<ByteString> keys);
 
   /**
-   * Returns the table's state, which stays the same for all work of this reader. Another thread may
-   * learn of a newer one at any time, and a plan for one state must not be used with reads that
-   * compare the other.
+   * Returns the table's state, which is fixed for the lifetime of this reader. Another thread may
+   * see a newer state at any time, and a plan made for one state must not be used with reads that
+   * compare another.
    */
   TableState state(OpenTable table);
 

@@ -15,8 +15,8 @@ public final class RowChecksum {
   }
 
   /**
-   * Returns what an event adds. If its previous value was compacted, the next comparison fails and
-   * the rows are loaded again.
+   * Returns the amount by which an event changes the checksum. If the event's previous value was
+   * compacted, the next comparison fails and the rows are loaded again.
    */
   public static long difference(Event event) {
     return (event.getType() == EventType.PUT ? hash(event.getKv()) : 0)

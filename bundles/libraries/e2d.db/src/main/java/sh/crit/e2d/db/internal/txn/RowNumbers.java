@@ -7,18 +7,18 @@ import java.util.List;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.model.FieldPath;
 
-/** The numbers of rows, whether e2db or the caller assigned them. */
+/** The auto-increment numbers of rows, whether e2db or the caller assigned them. */
 final class RowNumbers {
   private RowNumbers() {}
 
-  /** Returns the greatest number of a row; 0 if none is greater. */
+  /** Returns the greatest number of any row, or 0 if no row has a positive number. */
   static long greatest(Etcd etcd, OpenTable table) {
     String name = table.model().increment().orElseThrow().name();
     List<FieldPath> key = table.model().key();
     FieldPath field = key.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
     KeyRange rows = OpenTable.below(table.rows());
     if (key.get(0).equals(field)) {
-      // Rows lie in the order of their numbers.
+      // The rows are sorted by their numbers, so the last row has the greatest.
       return greatest(
           table,
           field,

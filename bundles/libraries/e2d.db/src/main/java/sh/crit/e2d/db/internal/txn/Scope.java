@@ -25,6 +25,9 @@ public interface Scope {
   /** Whether the operations of this thread are part of a transaction now. */
   boolean transactional();
 
-  /** Returns the client for what cannot be part of a transaction; not available inside of one. */
+  /**
+   * Returns the etcd client for operations that cannot be part of a transaction; not available
+   * inside a transaction.
+   */
   Etcd etcd();
 }

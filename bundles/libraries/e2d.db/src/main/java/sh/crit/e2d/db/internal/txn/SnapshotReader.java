@@ -22,7 +22,7 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.schema.TableState;
 
 /**
- * Reads without a later write. The first read uses the newest revision, and checks in the same
+ * A reader for read-only work. The first read uses the newest revision, and checks in the same
  * request whether the table's description has changed, so that no outdated index is read.
  */
 public final class SnapshotReader implements Reader {
@@ -43,10 +43,11 @@ public final class SnapshotReader implements Reader {
   private long cluster;
 
   /**
-   * Creates it.
+   * Creates a reader.
    *
    * @param revision 0 for the newest
-   * @param known returns the state that a table has at this revision; for the newest it is checked
+   * @param known returns the state that a table has at this revision; for the newest revision, that
+   *     state is verified
    */
   public SnapshotReader(
       Etcd etcd, int operationLimit, long revision, Function<OpenTable, TableState> known) {
@@ -86,7 +87,8 @@ public final class SnapshotReader implements Reader {
     requests.forEach(request -> txn.addSuccess(Requests.range(request)));
     LastSeen seen = table.seen();
     TxnResponse response = etcd.repeatable(txn.build());
-    // An index may have been completed only after this revision.
+    // The known state must not be newer than this revision, at which an index may still have been
+    // incomplete.
     boolean later = revision != 0 && state(table).revision() > revision;
     boolean outdated = later || seen.showsRestore(response.getHeader());
     if (!response.getSucceeded() || (check && outdated)) {
@@ -109,7 +111,7 @@ public final class SnapshotReader implements Reader {
             .anyMatch(found -> found.getModRevision() == state(table).revision());
   }
 
-  /** Reads ranges, and with the first ones of a table also its {@link #removals} key. */
+  /** Reads ranges. The first read of a table also fetches its {@link #removals} key. */
   List<RangeResponse> rangesWithRemovals(OpenTable table, List<RangeRequest.Builder> requests) {
     if (requests.isEmpty() || removals.containsKey(table)) {
       return ranges(table, requests);

@@ -32,7 +32,7 @@ public final class Transactions implements AutoCloseable {
   private final Semaphore turn = new Semaphore(1, true);
 
   /**
-   * Creates it.
+   * Creates the transaction runner.
    *
    * @param refresh reads a table's description again, and throws if the table no longer matches
    */
@@ -168,7 +168,10 @@ public final class Transactions implements AutoCloseable {
     return false;
   }
 
-  /** Requests only compare the revision of a description, which a restored cluster can reuse. */
+  /**
+   * Checks the content of the descriptions after a reconnect. Requests only compare a description's
+   * revision, which a restored cluster can reuse.
+   */
   private void verifyDescriptions(Attempt attempt) {
     for (OpenTable table : attempt.tables()) {
       boolean reconnected = table.connection() != etcd.connection();
@@ -176,7 +179,8 @@ public final class Transactions implements AutoCloseable {
         refresh.accept(table);
       }
       TableState used = attempt.state(table);
-      // An incomplete constraint was checked against cached values.
+      // A reconnect also forces a retry if an incomplete constraint was checked against cached
+      // values.
       if (used.contradicts(table.state()) || (reconnected && table.hasNewUnique(used))) {
         throw new Conflict("the description of " + table.model().name());
       }
@@ -188,7 +192,10 @@ public final class Transactions implements AutoCloseable {
     return true;
   }
 
-  /** A token that has changed was deleted with its lease, or cleared after a restore. */
+  /**
+   * Releases the token if it is unchanged. A token that has changed was deleted with its lease, or
+   * cleared after a restore.
+   */
   private void release(IdempotencyTokens.Mark mark, TxnResponse response) {
     var found = response.getResponses(0).getResponseRange().getKvsList();
     if (!found.isEmpty() && found.get(0).getModRevision() == mark.revision()) {

@@ -22,13 +22,13 @@ import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.WriteSet.Change;
 
 /**
- * Finds the rows that have the unique values which a transaction takes or gives up, while a new
+ * Finds the rows that hold the unique values which a transaction sets or removes, while a new
  * constraint does not have an entry for every row yet. In a complete constraint each row has its
- * own entry. Here the entry may be missing, may belong to another row with the same value, or may
- * be left over from a row that has changed.
+ * own entry. In an incomplete one the entry may be missing, may belong to another row with the same
+ * value, or may be left over from a row that has changed.
  *
- * <p>A program that does not declare the constraint may add duplicates. Each gets an overflow
- * entry, whose key is that of the value's entry followed by the row's key.
+ * <p>An application that does not declare the constraint may add duplicates. Each duplicate gets an
+ * overflow entry, whose key is the key of the value's entry followed by the row's key.
  */
 final class UniqueClaims {
   private final Attempt attempt;
@@ -83,12 +83,13 @@ final class UniqueClaims {
       found.get(i).ifPresent(entry -> holders.put(place, holder(entry)));
       if (state.leftToOthers().stream().map(table::index).anyMatch(place::startsWith)) {
         tolerated.add(place);
-        // The entry must not pass to a row whose write leaves it out.
+        // Depend on the entry, so that it cannot be assigned meanwhile to a row that this
+        // transaction writes without it.
         attempt.rely(table, place, found.get(i));
       }
     }
-    // Whatever the entry says, a row without an entry may have the value. The commit finds
-    // conflicts with rows that this transaction does not change.
+    // Regardless of who owns the entry, a row without an entry may have the value. If the owner is
+    // a row that this transaction does not change, the commit detects the conflict.
     requireFree(
         all.stream()
             .filter(place -> places.get(place) && !tolerated.contains(place))
@@ -106,7 +107,8 @@ final class UniqueClaims {
                 .filter(
                     row -> table.newUnique(state, row, change.before()).contains(entry.getKey()));
     if (holder.isEmpty()) {
-      // It may be overwritten, unless another process has done so before.
+      // The entry belongs to no row and may be overwritten, unless another process overwrites it
+      // first.
       attempt.rely(table, entry.getKey(), Optional.of(entry));
     }
     return holder;

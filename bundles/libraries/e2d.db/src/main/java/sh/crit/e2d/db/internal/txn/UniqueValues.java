@@ -16,12 +16,15 @@ import sh.crit.e2d.db.internal.schema.TableState;
 
 /**
  * The values that rows have for unique constraints whose entries are not complete yet, identified
- * by the keys of these entries. Once all writers know a constraint, nobody takes such a value
- * without creating its entry or an overflow entry. So the rows are read once, and only rows that
- * had a value then are checked again. Safe for use by several threads.
+ * by the keys of these entries. Once all writers know a constraint, no writer sets such a value
+ * without creating its entry or an overflow entry. So the rows are read once, and only the rows
+ * that had a value at that time are checked again. Safe for use by several threads.
  */
 public final class UniqueValues {
-  /** The lower bits of each value contain the page; etcd has no room for more pages. */
+  /**
+   * The number of low bits of each stored hash that hold the page number. etcd cannot store more
+   * pages than that.
+   */
   private static final int PAGE_BITS = 24;
 
   private static final long HASH = -1L << PAGE_BITS;
@@ -34,15 +37,15 @@ public final class UniqueValues {
   private final List<ByteString> pages = new ArrayList<>();
 
   /**
-   * Sorted hashes of all values with the pages of their rows. It stores no more, because there may
-   * be many rows.
+   * Sorted hashes of all values, each with the page of its row. Nothing more is kept, because there
+   * may be many rows.
    */
   private final long[] known;
 
   /**
    * Reads all rows.
    *
-   * @param state has the new constraints
+   * @param state the table state that has the new constraints
    */
   public UniqueValues(Etcd etcd, OpenTable table, TableState state) {
     this.etcd = etcd;

@@ -56,9 +56,9 @@ final class WriteSet {
       UniqueClaims claims) {}
 
   /**
-   * Creates it.
+   * Creates an empty write set.
    *
-   * @param state with which the transaction compares the table's description
+   * @param state the state with which the transaction compares the table's description
    */
   WriteSet(OpenTable table, TableState state) {
     this.table = table;
@@ -122,7 +122,7 @@ final class WriteSet {
     return change != null && change.numbered();
   }
 
-  /** Tells the table of the latest expiry time that the transaction sets, if there is one. */
+  /** Notifies the table of the latest expiry time that the transaction sets, if there is one. */
   void announceExpiry() {
     if (table.model().expires().isPresent()) {
       changes.values().stream()
@@ -219,7 +219,7 @@ final class WriteSet {
             table.subject(entry),
             "two rows of one transaction have the same unique value; change one of them");
       }
-      // An entry that only has the key is unchanged.
+      // An existing entry that only contains the row's key need not be rewritten.
       if (!(ours && value.equals(key))) {
         sum.puts().put(entry, value);
       }

@@ -30,7 +30,7 @@ public final class Feed implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Feed.class);
   private static final long PAUSE_MILLIS = 100;
 
-  /** How long a member may be silent. */
+  /** How long a member may take to respond. */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long MAX_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -48,12 +48,15 @@ public final class Feed implements AutoCloseable {
   private long cluster;
 
   /**
-   * Doubled after each silent member. Otherwise a busy member that must read many old revisions
-   * would be abandoned again and again before it can answer.
+   * The current timeout, doubled whenever a member does not respond. Otherwise a busy member that
+   * must read many old revisions would be abandoned again and again before it can answer.
    */
   private long timeout = TIMEOUT_NANOS;
 
-  /** Whether the current stream was opened after a gap, in which it may have missed a restore. */
+  /**
+   * Whether the current stream was opened after an interruption, during which a restore may have
+   * gone unnoticed.
+   */
   private boolean resumed;
 
   private volatile long heard = System.nanoTime();
@@ -61,7 +64,7 @@ public final class Feed implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Sends nothing before the first read.
+   * Creates a feed, which sends nothing before the first read.
    *
    * @param after the revision after which it begins
    */
@@ -70,10 +73,11 @@ public final class Feed implements AutoCloseable {
   }
 
   /**
-   * Also notices a restore that keeps the cluster ID, after the revision has caught up.
+   * Creates a feed that also detects a restore which keeps the cluster ID, even after the revision
+   * has caught up.
    *
-   * @param intact whether the caller's state equals etcd's at a revision. It is asked after every
-   *     reconnect, because nothing in etcd's answers distinguishes such a restore from a restart
+   * @param intact whether the caller's state equals etcd's at a revision. It is called after every
+   *     reconnect, because nothing in etcd's responses distinguishes such a restore from a restart
    */
   Feed(Etcd etcd, KeyRange range, long after, LongPredicate intact) {
     this.intact = intact;
@@ -105,7 +109,8 @@ public final class Feed implements AutoCloseable {
   }
 
   /**
-   * When a member has answered last, which it does every few seconds; by {@link System#nanoTime}.
+   * Returns the {@link System#nanoTime} of the last response from a member. A member responds every
+   * few seconds.
    */
   long heard() {
     return heard;
@@ -116,13 +121,16 @@ public final class Feed implements AutoCloseable {
     return known;
   }
 
-  /** Returns the ID of the cluster of that revision; 0 while unknown, as after a restore. */
+  /**
+   * Returns the ID of the cluster of the last known revision; 0 while unknown, as after a restore.
+   */
   long cluster() {
     return cluster;
   }
 
   /**
-   * Returns the next revision with changes, or one up to which there are none.
+   * Returns the next revision with changes, or a revision without events that only reports
+   * progress.
    *
    * @return empty if there was none in time, whether or not a member could be reached
    * @throws E2dbException COMPACTED if etcd no longer has the following changes: read the range,
@@ -153,7 +161,8 @@ public final class Feed implements AutoCloseable {
   private void receive(long nanos) throws StreamBrokenException, InterruptedException {
     if (stream == null) {
       resumed = true;
-      // To open a stream may take longer than the caller waits.
+      // Check first that a member answers, because opening a stream may take longer than the caller
+      // waits.
       if (!etcd.answers(range.from())) {
         throwIfClosed();
         return;
@@ -211,13 +220,13 @@ public final class Feed implements AutoCloseable {
       ready.add(new Revision(known, List.of()));
     }
     cluster = known > before ? from : cluster;
-    // It has caught up.
+    // Reset the timeout once the watch has caught up.
     timeout = known >= answer.getHeader().getRevision() ? TIMEOUT_NANOS : timeout;
   }
 
   /**
    * Whether the cluster has not reached the known revision, or has reached it with other changes. A
-   * single member may only lag behind.
+   * low revision from one member is not enough, because that member may just be lagging.
    */
   private boolean showsRestore(ResponseHeader header) throws StreamBrokenException {
     try {
@@ -267,7 +276,7 @@ public final class Feed implements AutoCloseable {
     }
   }
 
-  /** Closes it; a waiting caller gets CLOSED. */
+  /** Closes the feed; a waiting caller gets CLOSED. */
   @Override
   public void close() {
     closed = true;

@@ -11,8 +11,8 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 
 /**
- * The last change of a table that a watch has seen. It reveals a restore to a watch that never read
- * all rows: if a restore takes back any change, it takes back the last one.
+ * The last change of a table that a watch has seen. It lets a watch that never read all rows detect
+ * a restore: a restore that undoes any change also undoes the last one.
  */
 public final class LastChange {
   private final Etcd etcd;

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The changes of one etcd transaction in a range.
  *
- * @param number of the revision
+ * @param number the revision number
  * @param events empty if nothing in the range has changed up to this revision
  */
 public record Revision(long number, List<Event> events) {

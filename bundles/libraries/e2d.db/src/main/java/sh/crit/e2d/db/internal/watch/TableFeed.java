@@ -31,7 +31,7 @@ public final class TableFeed implements AutoCloseable {
   /**
    * See {@link Feed}.
    *
-   * @param rows all of the table's, or some
+   * @param rows the range of all or some of the table's rows
    * @param intact whether the caller's rows equal etcd's at a revision, 0 for the current one
    */
   public TableFeed(Etcd etcd, OpenTable table, KeyRange rows, long after, LongPredicate intact) {
@@ -100,11 +100,11 @@ public final class TableFeed implements AutoCloseable {
   /**
    * Checks whether no row has changed since a revision.
    *
-   * <p>The watch's progress could tell that too, but before 3.4.25 and 3.5.8 etcd reports it too
-   * early, ahead of pending changes.
+   * <p>The watch's progress notifications could show that too, but before 3.4.25 and 3.5.8 etcd
+   * sends them too early, ahead of pending changes.
    *
    * @return the revision up to which nothing has changed; empty if a row has changed, or if the
-   *     revision may belong to another cluster: after a restore all rows are old
+   *     revision may belong to another cluster, because after a restore all rows look old
    */
   public Optional<Long> unchanged(long since) {
     long of = cluster;

@@ -30,8 +30,8 @@ import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Tokens of Microsoft Entra ID: for the application that the environment names, with its secret,
- * certificate or federated token, or else for the managed identity.
+ * Gets tokens from Microsoft Entra ID: for the application that the environment specifies, with its
+ * secret, certificate or federated token, or else for the managed identity.
  *
  * <p>While Azure updates its metadata service, a request for the token of a managed identity waits
  * for up to two minutes.
@@ -47,7 +47,10 @@ final class AzureIdentity {
 
   private final Map<String, String> environment;
 
-  /** Managed identities send the numbers as texts, and some leave expires_in out or empty. */
+  /**
+   * A token response. Managed identities send the numbers as strings, and some omit expires_in or
+   * leave it empty.
+   */
   private record Issued(String access_token, String expires_in, Long expires_on) {}
 
   private record Signer(Certificate certificate, PrivateKey key) {}
@@ -68,7 +71,7 @@ final class AzureIdentity {
     return new Tokens.Token(issued.access_token(), Duration.ofSeconds(seconds));
   }
 
-  /** The CA of the cloud that a host belongs to. */
+  /** Returns the Entra ID authority (the login endpoint) of the cloud that a host belongs to. */
   static String authorityOf(String host) {
     if (host.endsWith(".chinacloudapi.cn")) {
       return "https://login.chinacloudapi.cn";
@@ -81,8 +84,8 @@ final class AzureIdentity {
   /**
    * Gets a token.
    *
-   * @param resource what it is for, without a slash at its end
-   * @param authority that issues it, unless the environment names another
+   * @param resource the resource that the token is for, without a trailing slash
+   * @param authority the authority that issues the token, unless the environment specifies another
    */
   Tokens.Token issue(TokenRequests requests, String resource, String authority)
       throws E2dException {
@@ -125,7 +128,10 @@ final class AzureIdentity {
         "cannot get an Azure token for " + proof.get(), url, form, AzureIdentity::token);
   }
 
-  /** That of a virtual machine; Container Apps and App Service have an endpoint of their own. */
+  /**
+   * Builds the token request for a managed identity. A virtual machine uses the metadata service;
+   * Container Apps and App Service have their own endpoint.
+   */
   private HttpRequest.Builder managed(TokenRequests requests, String resource) throws E2dException {
     String query =
         "&resource="
@@ -141,7 +147,10 @@ final class AzureIdentity {
             endpoint + "?api-version=2019-08-01" + query, Map.of("X-IDENTITY-HEADER", header));
   }
 
-  /** The metadata service answers 404 or 410 while it is updated, for up to 70 seconds. */
+  /**
+   * Treats 404 and 410 as temporary, because the metadata service returns them for up to 70 seconds
+   * while it is updated.
+   */
   static TokenRequests ofMetadata(TokenRequests requests) {
     return requests.withTemporary(404).withTemporary(410);
   }

@@ -20,7 +20,7 @@ final class AzureMachines {
   static final String MACHINES = "/providers/Microsoft.Compute/virtualMachines";
   private static final String NETWORK = "?api-version=2024-05-01";
 
-  /** The interfaces of a uniform set exist in no later version of the Network API. */
+  /** The last version of the Network API that has the interfaces of a uniform set. */
   static final String UNIFORM_NETWORK = "?api-version=2018-10-01";
 
   private final ResourceManager api;
@@ -41,10 +41,11 @@ final class AzureMachines {
   }
 
   /**
-   * The machines of a flexible set are ordinary ones; a uniform set has its own kind.
+   * Adds the machines of a scale set. Those of a flexible set are ordinary machines; a uniform set
+   * has its own resource type for them.
    *
-   * @param asPeers whether a cluster may be bootstrapped on them, which has to wait for extra ones
-   *     to go
+   * @param asPeers whether a cluster may be bootstrapped on them, which must wait until
+   *     overprovisioned machines are deleted
    */
   void addSet(AzureResource set, boolean asPeers) throws E2dException {
     api.events().consider(set);
@@ -62,7 +63,10 @@ final class AzureMachines {
     }
   }
 
-  /** Azure may filter a list by the caller's permissions instead of refusing it. */
+  /**
+   * Adds the machines of a flexible set. An unexpectedly empty list is reported, because Azure may
+   * filter a list by the caller's permissions instead of refusing it.
+   */
   private void addFlexible(AzureResource set) throws E2dException {
     String filter = HttpApi.encoded("'virtualMachineScaleSet/id' eq '" + set.id() + "'");
     List<AzureResource> machines =
@@ -85,9 +89,10 @@ final class AzureMachines {
   }
 
   /**
-   * Azure deletes extra machines once enough have started, and does not tell which. As initial
-   * members they would take the quorum with them. While there are certainly some, nobody is found,
-   * so that they do not join either.
+   * Holds discovery back while a set may have overprovisioned machines. Azure deletes these once
+   * enough machines have started, and does not say which they are. If they were initial members,
+   * their deletion would break the quorum. While some certainly exist, no peers are returned, so
+   * that they do not join either.
    */
   private void awaitExtras(AzureResource set, List<AzureResource> machines) throws E2dException {
     boolean changing = set.is("Creating", "Updating");

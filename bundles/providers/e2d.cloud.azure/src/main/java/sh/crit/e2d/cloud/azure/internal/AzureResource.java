@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 
-/** A machine, scale set or network interface. What its kind does not have is null. */
+/** A machine, scale set or network interface. Fields that do not apply to its type are null. */
 record AzureResource(
     String id,
     String name,
@@ -23,7 +23,7 @@ record AzureResource(
   /** In all other states a machine runs, or soon will, and may have the data. */
   private static final Pattern OFF = Pattern.compile("PowerState/(stopp|deallocat)(ing|ed)");
 
-  /** What stands between the resource group and the rest in the ID of a machine. */
+  /** The part of a machine's ID that follows the resource group. */
   static final String PROVIDER = "/providers/microsoft.compute/";
 
   record EventsProfile(Notification terminateNotificationProfile) {}
@@ -76,7 +76,7 @@ record AzureResource(
     return !Boolean.FALSE.equals(properties.overprovision());
   }
 
-  /** Whether a set has more machines than it shall have. */
+  /** Whether a set has more machines than its capacity. */
   boolean isExceededBy(int machines) {
     return sku != null && sku.capacity() != null && machines > sku.capacity();
   }
@@ -96,13 +96,16 @@ record AzureResource(
     return is("Failed", "Deleting") && power().isEmpty();
   }
 
-  /** Whether Azure is at one of these operations. */
+  /** Whether the resource is in one of these provisioning states. */
   boolean is(String... provisioningStates) {
     return Stream.of(provisioningStates)
         .anyMatch(state -> state.equalsIgnoreCase(properties.provisioningState()));
   }
 
-  /** A path can be used again, and Azure varies its case. Empty if a part is missing. */
+  /**
+   * Returns an ID made of the lowercase path and the VM ID, because a path can be reused and Azure
+   * varies its case. Empty if a part is missing.
+   */
   String machineId() {
     String[] parts = (id + "/" + properties.vmId()).toLowerCase(Locale.ROOT).split(PROVIDER, 2);
     return properties.vmId() == null || parts.length < 2
@@ -110,12 +113,15 @@ record AzureResource(
         : MachineCensus.id(parts[0], parts[1]);
   }
 
-  /** As Kubernetes names it, such as {@code westeurope-2}. */
+  /** The zone in the format that Kubernetes uses, such as {@code westeurope-2}. */
   String zone() {
     return zones == null || zones.isEmpty() ? "" : location + "-" + zones.get(0);
   }
 
-  /** A machine whose power state is not reported counts as running, as it counts as a peer. */
+  /**
+   * The machine's state. A machine whose power state is not reported counts as running, just as it
+   * counts as a peer.
+   */
   State state() {
     if (is("Deleting")) {
       return State.TERMINATING;
@@ -176,7 +182,10 @@ record AzureResource(
         .map(PartDetails::privateIPAddress);
   }
 
-  /** An only one need not be marked. */
+  /**
+   * Returns the primary part, or else the first, because a single part need not be flagged as
+   * primary.
+   */
   private static Optional<Part> primary(List<Part> parts) {
     List<Part> all = parts == null ? List.of() : parts;
     return all.stream()

@@ -79,8 +79,9 @@ public final class AzureScaleSet implements DiscoveryProvider {
   }
 
   /**
-   * Azure allows 12 reads of one set a minute, to all callers together, and 360 lists. A set that
-   * is not listed is read, which also tells why it is missing.
+   * Finds a set in the list of sets, because Azure allows 360 lists a minute, but only 12 reads of
+   * one set, shared by all callers. A set that is not listed is read directly, which also reveals
+   * why it is missing.
    */
   private AzureResource set(PeerSearch search, String sets, String name) throws E2dException {
     for (AzureResource set : listed(search, sets)) {
@@ -91,7 +92,10 @@ public final class AzureScaleSet implements DiscoveryProvider {
     return api.get(search, sets + "/" + name, AzureMachines.COMPUTE);
   }
 
-  /** An identity whose role is for the set alone may not list. */
+  /**
+   * Lists the sets, or returns none if that is denied, as it is for an identity whose role only
+   * covers one set.
+   */
   private List<AzureResource> listed(PeerSearch search, String sets) throws E2dException {
     try {
       return api.list(search, sets, AzureMachines.COMPUTE);

@@ -21,7 +21,8 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
 /**
- * The machines of a resource group that have all the tags, and those of scale sets that have.
+ * The machines of a resource group that have all the tags, and the machines of scale sets that have
+ * all the tags.
  *
  * <p>A machine whose state Azure does not report counts as a peer.
  */
@@ -39,7 +40,10 @@ public final class AzureTags implements DiscoveryProvider {
   private final Map<String, KnownState> states = new HashMap<>();
 
   private record KnownState(AzureResource listed, AzureResource machine, long endNanos) {
-    /** Starting or stopping a machine changes its provisioning state, which the list includes. */
+    /**
+     * Whether the cached state still applies. Starting or stopping a machine changes its
+     * provisioning state, which the list includes.
+     */
     boolean describes(AzureResource now) {
       return listed.machineId().equals(now.machineId())
           && Objects.equals(
@@ -111,7 +115,10 @@ public final class AzureTags implements DiscoveryProvider {
     }
   }
 
-  /** A list has no states. A machine without one counts as running: a peer too many is safe. */
+  /**
+   * Fetches a machine's power state, which lists do not include. A machine without one counts as
+   * running, because one peer too many is safe.
+   */
   private AzureResource withState(PeerSearch search, AzureResource machine) throws E2dException {
     KnownState known = states.get(machine.id());
     if (known != null && known.describes(machine)) {

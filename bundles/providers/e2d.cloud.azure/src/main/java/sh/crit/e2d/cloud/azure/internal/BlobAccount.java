@@ -40,7 +40,10 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
       DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
 
-  /** Settings that name another account are ignored: a copy of a backup may go to any. */
+  /**
+   * Reads an account's settings from the environment. Settings for another account are ignored,
+   * because a copy of a backup may go to any account.
+   */
   static BlobAccount of(String host, Map<String, String> environment) throws E2dException {
     String name = host.substring(0, host.indexOf('.'));
     Map<String, String> connection = connection(environment.getOrDefault(CONNECTION, ""));
@@ -116,7 +119,7 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
     return key.isEmpty() && signature.isEmpty();
   }
 
-  /** What gives access with this kind of credentials, for messages. */
+  /** Describes the permissions that this kind of credentials needs, for messages. */
   String needs() {
     if (needsToken()) {
       return "the role Storage Blob Data Contributor";
@@ -137,7 +140,10 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
     return endpoint + path + (all.isEmpty() ? "" : "?" + all);
   }
 
-  /** Completes a request, whose query is given once more. It must have no Content-Type. */
+  /**
+   * Adds the version, the date and any shared key signature to a request. The caller passes the
+   * request's query again, and must not set a Content-Type.
+   */
   HttpRequest.Builder signed(HttpRequest.Builder builder, Map<String, String> query) {
     builder.header("x-ms-version", VERSION).header("x-ms-date", DATE.format(Instant.now()));
     HttpRequest request = builder.build();
@@ -145,7 +151,7 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
       return builder;
     }
     long length = request.bodyPublisher().map(HttpRequest.BodyPublisher::contentLength).orElse(0L);
-    // Of the standard headers, those that are never sent are empty lines.
+    // Standard headers that are never sent are signed as empty lines.
     StringBuilder text =
         new StringBuilder(request.method() + "\n\n\n" + (length == 0 ? "" : length) + "\n\n\n\n\n");
     for (String header : List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Range")) {
@@ -170,7 +176,7 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
     }
   }
 
-  /** Without the secrets. */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return "BlobAccount[" + name + "]";

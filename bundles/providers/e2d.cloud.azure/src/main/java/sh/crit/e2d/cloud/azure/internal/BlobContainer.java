@@ -58,9 +58,9 @@ final class BlobContainer extends HttpStore {
   }
 
   /**
-   * Makes a request.
+   * Builds a request.
    *
-   * @param key of a blob; empty for the container
+   * @param key the key of a blob; empty for the container
    * @param rest adds method, body and headers
    */
   private HttpRequest.Builder to(
@@ -94,7 +94,7 @@ final class BlobContainer extends HttpStore {
               : "e2d needs " + account.needs() + ", and a network that the account allows";
       return failure(ErrorCode.STORAGE_UNUSABLE, key, "access is denied" + said + "; " + remedy);
     }
-    // Leased and immutable blobs have the statuses of conditions too.
+    // Leased and immutable blobs cause the same statuses as failed preconditions.
     boolean other = List.of(400, 409, 412).contains(reply.status()) && !CONDITIONS.contains(code);
     return other
         ? failure(ErrorCode.STORAGE_UNUSABLE, key, "request rejected" + said)
@@ -150,7 +150,8 @@ final class BlobContainer extends HttpStore {
   /**
    * Reads only the first page of the names that begin with {@link #newest} and the suffix.
    *
-   * @param include what else to list, if anything; nothing is returned if the account rejects it
+   * @param include additional kinds of blobs to list, if any; nothing is returned if the account
+   *     rejects this option
    */
   List<BlobListing.Sample> sample(String suffix, String include) throws E2dException {
     String prefix = at().key(newest()) + suffix;
@@ -182,7 +183,10 @@ final class BlobContainer extends HttpStore {
     return condition.absent() ? request.header("If-None-Match", "*") : request;
   }
 
-  /** Azure's Copy Blob may go on in the background, while its target is an empty blob. */
+  /**
+   * Copies the data through this process, because Azure's Copy Blob may continue in the background
+   * while its target is an empty blob.
+   */
   @Override
   protected StoredObject copy(StoredObject from, String to, Condition condition)
       throws E2dException {
@@ -199,7 +203,10 @@ final class BlobContainer extends HttpStore {
     return new Blocks(key);
   }
 
-  /** Blocks are invisible until their list is committed, under the condition. */
+  /**
+   * An upload in blocks. The blocks are invisible until their list is committed, and the condition
+   * is checked at that commit.
+   */
   private final class Blocks implements ChunkedUpload.Chunks {
     private final String key;
     private final UUID upload = UUID.randomUUID();
@@ -210,7 +217,10 @@ final class BlobContainer extends HttpStore {
       this.key = key;
     }
 
-    /** All IDs of a blob must have one length, and differ from those of other writers. */
+    /**
+     * Uploads a block. All block IDs of a blob must have the same length, and differ from those of
+     * other writers.
+     */
     @Override
     public void send(byte[] chunk) throws E2dException {
       String name = String.format(Locale.ROOT, "%s-%05d", upload, ids.size());
@@ -260,7 +270,7 @@ final class BlobContainer extends HttpStore {
 
     @Override
     public void clear() {
-      // Azure has no request for it, and discards uncommitted blocks after a week.
+      // Azure has no request to delete uncommitted blocks, and discards them after a week.
     }
   }
 }

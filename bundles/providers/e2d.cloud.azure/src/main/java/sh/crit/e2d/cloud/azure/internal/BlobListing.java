@@ -20,7 +20,7 @@ import sh.crit.e2d.common.files.SavedText;
 import sh.crit.e2d.spi.storage.HttpStore;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Parses what Azure says about blobs. What is invalid ends with a runtime exception. */
+/** Parses Azure's descriptions of blobs. Invalid input causes a runtime exception. */
 final class BlobListing {
   static final int PAGE_SIZE = 1000;
 
@@ -104,7 +104,7 @@ final class BlobListing {
       DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
       factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
       DocumentBuilder parser = factory.newDocumentBuilder();
-      // Without one the parser prints its errors.
+      // Without an error handler, the parser prints its errors.
       parser.setErrorHandler(new DefaultHandler());
       return parser
           .parse(new InputSource(new StringReader(SavedText.withoutMark(xml))))

@@ -39,7 +39,7 @@ final class ResourceManager implements AutoCloseable {
           "((?:virtualmachinescalesets/\\w[\\w.-]*/)?virtualmachines/\\w[\\w.-]*)/[\\w-]+"
               + "@(/subscriptions/[\\w-]+/resourcegroups/[^/]*[^/.])");
 
-  /** A subscription has 300 lists of machines a minute, and one resource 12 reads. */
+  /** Azure allows 300 lists of machines a minute per subscription, and 12 reads per resource. */
   static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
   private final Map<String, String> environment;
@@ -51,7 +51,7 @@ final class ResourceManager implements AutoCloseable {
   /** The regions, each with its subscription, in which matching machines were listed. */
   private final Set<String> regions = new HashSet<>();
 
-  /** This machine, by the metadata service. */
+  /** This machine, as the metadata service describes it. */
   record Own(String subscriptionId, String resourceGroupName, String vmScaleSetName) {
     Own {
       Objects.requireNonNull(subscriptionId, "subscriptionId");
@@ -90,7 +90,10 @@ final class ResourceManager implements AutoCloseable {
         body -> GSON.fromJson(body, Own.class));
   }
 
-  /** The path of the resource group that the matches name, or else of this machine's. */
+  /**
+   * Returns the path of the resource group that the matches specify, or else of this machine's
+   * group.
+   */
   String group(PeerSearch search) throws E2dException {
     String subscription =
         search.match("subscription").orElse(environment.get("AZURE_SUBSCRIPTION_ID"));
@@ -118,8 +121,9 @@ final class ResourceManager implements AutoCloseable {
   }
 
   /**
-   * Whether the path of a uniform set's machine leads to none, or to another one. Any other machine
-   * that is missing may have been moved to another resource group, and so may a whole set.
+   * Whether Azure confirms that a uniform set's machine is gone: its path refers to no machine, or
+   * to a different one. Any other missing machine may have been moved to another resource group,
+   * and so may a whole set.
    */
   boolean denies(PeerSearch search, String group, String key) throws E2dException {
     Matcher machine = MACHINE.matcher(key);
@@ -147,7 +151,10 @@ final class ResourceManager implements AutoCloseable {
     regions.add(machine.region());
   }
 
-  /** The state of any machine in the noted regions; empty if another one has taken its path. */
+  /**
+   * Returns the state of any machine in the recorded regions; empty if another machine has taken
+   * over its path.
+   */
   Optional<State> state(PeerSearch search, String id) throws E2dException {
     Matcher parts = ID.matcher(id);
     if (!parts.matches()) {
@@ -185,7 +192,8 @@ final class ResourceManager implements AutoCloseable {
     Resources page = read(search, first, Resources.class);
     List<AzureResource> all = new ArrayList<>(page.value());
     while (page.nextLink() != null && !page.nextLink().isEmpty()) {
-      // The token goes to no other host, and Azure leaves spaces of filters in its links.
+      // Drop the link's host, so that the token is sent to no other host. Also encode spaces, which
+      // Azure leaves in the filters of its links.
       String next = page.nextLink().replaceFirst("^https?://[^/]*", "").replace(" ", "%20");
       page = read(search, send(search, next), Resources.class);
       all.addAll(page.value());

@@ -13,10 +13,10 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.TokenRequests;
 
 /**
- * This machine's notice: a scheduled event, or its membership in a standby pool.
+ * Reads this machine's notice: a scheduled event, or its membership in a standby pool.
  *
- * <p>The first request switches these events on, and from then on a restart that a user orders
- * waits 15 minutes. So they are asked for only where they can bring a notice.
+ * <p>The first request enables scheduled events, and from then on a user-initiated restart waits 15
+ * minutes. So they are only requested on machines that can get a notice.
  */
 final class ScheduledEvents {
   private static final Gson GSON = new Gson();
@@ -57,7 +57,9 @@ final class ScheduledEvents {
     this.http = http;
   }
 
-  /** Takes note of a machine or a set that matches. */
+  /**
+   * Records whether a matching machine or set can get notices, and whether it is in a standby pool.
+   */
   void consider(AzureResource resource) {
     if (resource.getsNotices()) {
       expected = true;
@@ -69,7 +71,10 @@ final class ScheduledEvents {
     }
   }
 
-  /** Each machine is also told the events of the others in its set. */
+  /**
+   * Returns this machine's notice. The events are filtered by name, because each machine also
+   * receives those of the others in its set.
+   */
   MachineNotice notice(PeerSearch search) throws E2dException {
     List<Entry> events =
         expected

@@ -106,9 +106,9 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Asks for a partial list, because one zone that fails anywhere could otherwise fail all of it.
-   * Google's newest description of the API lacks that parameter, so a refused request is repeated
-   * without it.
+   * Requests a page and allows partial results, because one failing zone anywhere could otherwise
+   * fail the whole list. Google's newest description of the API lacks that parameter, so a refused
+   * request is retried without it.
    */
   private Reply page(PeerSearch search, String method, String path) throws E2dException {
     Reply reply = send(search, method, path + "&returnPartialSuccess=true", search.left());
@@ -123,7 +123,10 @@ final class ComputeApi implements AutoCloseable {
             "cannot list the instances of all zones (" + Reply.line(which) + ")"));
   }
 
-  /** Empty if it does not exist. A zone that hangs leaves half of the time to the others. */
+  /**
+   * Reads an instance; empty if it does not exist. The request gets only half of the remaining
+   * time, so that a hung zone leaves time for the others.
+   */
   Optional<GoogleInstance> instance(PeerSearch search, String path) throws E2dException {
     Reply reply = send(search, "GET", path, search.left().dividedBy(2));
     return isNotFound(reply)
@@ -131,13 +134,19 @@ final class ComputeApi implements AutoCloseable {
         : Optional.of(read(search, reply, GoogleInstance.class));
   }
 
-  /** A proxy may answer 404 too, but not in Google's words. */
+  /**
+   * Whether Google itself reports "not found". A proxy may also return 404, but not with Google's
+   * error body.
+   */
   private static boolean isNotFound(Reply reply) {
     return reply.status() == 404
         && GoogleError.of(reply).filter(GoogleError::isNotFound).isPresent();
   }
 
-  /** Asks by number, because an instance can be renamed, and its name be used again. */
+  /**
+   * Whether Google confirms that an instance does not exist. The lookup is by number, because an
+   * instance can be renamed and its name reused.
+   */
   boolean denies(PeerSearch search, String project, String key) throws E2dException {
     String path = "projects/" + project + "/zones/" + key.replace("/", "/instances/");
     return key.matches("[\\w-]+/[0-9]+") && instance(search, path).isEmpty();
@@ -158,7 +167,10 @@ final class ComputeApi implements AutoCloseable {
     return id.replaceFirst("\\w+/[0-9]+", "");
   }
 
-  /** The state of any instance in the noted regions. REPAIRING, as in an outage, is no answer. */
+  /**
+   * Returns the state of any instance in the recorded regions. REPAIRING, as during an outage, is
+   * inconclusive and causes a failure.
+   */
   Optional<State> state(PeerSearch search, String id) throws E2dException {
     Matcher parts = ID.matcher(id);
     boolean elsewhere = !regions.isEmpty() && !regions.contains(region(id));
@@ -174,13 +186,13 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * The numbers of the instances that a group deletes, among its first 500. RECREATING does not
-   * count, because it is also said of the new instance.
+   * Returns the numbers of the instances that a group is deleting, among its first 500. RECREATING
+   * does not count, because it is also reported for the new instance.
    */
   Set<String> deleting(PeerSearch search, String group) throws E2dException {
     String manager = group.replace("/instanceGroups/", "/instanceGroupManagers/");
     Reply reply = send(search, "POST", manager + "/listManagedInstances", search.left());
-    // The group is unmanaged, or a custom role allows only what finding peers takes.
+    // The group is unmanaged, or a custom role only grants the permissions for peer discovery.
     if (reply.status() == 404
         || (reply.status() == 403
             && GoogleError.of(reply).filter(GoogleError::isRateLimit).isEmpty())) {
@@ -192,7 +204,10 @@ final class ComputeApi implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** The metadata server announces a preemption, and no other deletion. */
+  /**
+   * Returns this machine's notice. The metadata server only announces preemptions, not other
+   * deletions.
+   */
   MachineNotice notice(PeerSearch search) throws E2dException {
     return switch (ofMachine(search, "instance/preempted", "a preemption would go unnoticed")) {
       case "TRUE" -> MachineNotice.INTERRUPTION;

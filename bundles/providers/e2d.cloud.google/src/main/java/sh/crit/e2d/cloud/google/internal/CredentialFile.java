@@ -19,7 +19,9 @@ import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 
-/** A file of credentials, with the names of its JSON. What its type does not use is null. */
+/**
+ * A credentials file, with the field names of its JSON. Fields that its type does not use are null.
+ */
 record CredentialFile(
     String type,
     String project_id,
@@ -43,7 +45,7 @@ record CredentialFile(
   private static final String OAUTH = "urn:ietf:params:oauth:";
   private static final Duration LIFE = Duration.ofHours(1);
 
-  /** Where the token of another identity provider is. */
+  /** Where to get the token of another identity provider. */
   record Source(
       String file, String url, Map<String, String> headers, Format format, String environment_id) {}
 
@@ -195,7 +197,7 @@ record CredentialFile(
         });
   }
 
-  /** Without the secrets. */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return "CredentialFile[" + type + "]";

@@ -23,11 +23,14 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** A folder of a bucket, by Google's JSON API. The version of an object is its generation. */
+/**
+ * A folder of a bucket, accessed through Google's JSON API. The version of an object is its
+ * generation.
+ */
 final class GoogleBucket extends HttpStore {
   static final String OPERATION = "storage.google";
   private static final Gson GSON = new Gson();
-  private static final int CHUNK = 8 << 20; // Google wants a multiple of 256 KiB.
+  private static final int CHUNK = 8 << 20; // Google requires a multiple of 256 KiB.
   private static final int INCOMPLETE = 308;
   private static final int PAGE_SIZE = 1000;
 
@@ -164,7 +167,10 @@ final class GoogleBucket extends HttpStore {
               .orElse(GoogleBucketSettings.DEFAULT_BILLING));
     }
 
-    /** Empty if access is denied, as it is with only roles/storage.objectUser. */
+    /**
+     * Reads the bucket's settings; empty if access is denied, as it is with only
+     * roles/storage.objectUser.
+     */
     private Optional<GoogleBucketSettings> settings() throws E2dException {
       Reply reply = http().call(to("/b/" + at().bucket()).build());
       return reply.status() == 403
@@ -175,9 +181,9 @@ final class GoogleBucket extends HttpStore {
   }
 
   /**
-   * Google checks a condition at the end of a resumable upload, but wants it at the beginning. So
-   * the upload requires what was there at its beginning, and ends only if that fulfils the
-   * condition.
+   * A resumable upload. Google checks a precondition at the end of the upload, but needs it at the
+   * start. So the upload requires that the object is unchanged since the start, and is completed
+   * only if that initial state satisfies the caller's condition.
    */
   private final class Resumable implements ChunkedUpload.Chunks {
     private final String key;
@@ -217,7 +223,9 @@ final class GoogleBucket extends HttpStore {
       return HttpRequest.newBuilder(URI.create(url)).build().uri();
     }
 
-    /** Google may keep only a part of the bytes, and then says where to go on. */
+    /**
+     * Uploads the bytes. Google may store only a part of them, and then reports where to continue.
+     */
     private Reply put(byte[] bytes, String total) throws E2dException {
       for (int from = 0; ; ) {
         String range = "bytes " + (sent + from) + "-" + (sent + bytes.length - 1) + "/" + total;

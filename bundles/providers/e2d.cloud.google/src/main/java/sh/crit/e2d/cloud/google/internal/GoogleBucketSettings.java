@@ -63,7 +63,8 @@ record GoogleBucketSettings(
               "a rule deletes backups by age, even the newest one",
               "exclude the backups from that rule"));
     }
-    // A deleted backup never gets a newer version.
+    // Rules that count newer versions do not help, because a deleted backup never gets a newer
+    // version.
     if (isVersioned() && deletions(newest).allMatch(rule -> rule.numNewerVersions() > 0)) {
       return List.of(
           new Warning(

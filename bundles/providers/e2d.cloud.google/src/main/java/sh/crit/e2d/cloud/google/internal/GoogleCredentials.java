@@ -44,9 +44,9 @@ final class GoogleCredentials {
   }
 
   /**
-   * A value of the metadata server.
+   * Reads a value from the metadata server.
    *
-   * @param remedy what helps without it
+   * @param remedy the advice for the error message if the value is unavailable
    */
   String ofMachine(TokenRequests requests, String path, String remedy) throws E2dException {
     return requests.send(

@@ -21,7 +21,7 @@ record GoogleError(String message, List<Detail> errors) {
     return Reply.line(message);
   }
 
-  /** Compute Engine reports that with status 403. */
+  /** Whether the error is a rate limit, which Compute Engine reports with status 403. */
   boolean isRateLimit() {
     return Stream.ofNullable(errors)
         .flatMap(List::stream)

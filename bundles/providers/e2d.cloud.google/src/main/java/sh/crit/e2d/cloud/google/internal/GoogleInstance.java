@@ -35,7 +35,10 @@ record GoogleInstance(
 
   record Nic(String networkIP, String ipv6Address) {}
 
-  /** Adds the internal address of its first interface, or leaves it out. */
+  /**
+   * Adds the internal address of the instance's first interface to the search, or records why the
+   * instance is left out.
+   */
   void addTo(PeerSearch search) throws E2dException {
     Optional<String> address =
         Stream.ofNullable(networkInterfaces)
@@ -62,7 +65,10 @@ record GoogleInstance(
     return OFF.matcher(status).matches();
   }
 
-  /** TERMINATED means stopped, and STOPPING does not tell a deletion from a stop. */
+  /**
+   * The instance's state. TERMINATED means stopped, and STOPPING does not distinguish a deletion
+   * from a stop.
+   */
   State state() {
     return switch (status) {
       case "PENDING", "PROVISIONING", "STAGING" -> State.STARTING;

@@ -31,7 +31,10 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
   private static final Pattern INSTANCE =
       Pattern.compile("projects/[\\w.:-]+/zones/([\\w-]+)/instances/([\\w-]+)$");
 
-  /** A list takes one request for each instance, and a project has 1,500 of those a minute. */
+  /**
+   * A list takes one request for each instance, and a project is allowed 1,500 such requests a
+   * minute.
+   */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration LIST_LIFE = Duration.ofSeconds(4);
@@ -136,7 +139,7 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     }
   }
 
-  /** Its path, beginning with the project. */
+  /** Returns the path of the group, beginning with the project. */
   private String group(PeerSearch search) throws E2dException {
     Optional<String> project = search.match("project");
     Optional<String> name = search.match("name").map(HttpApi::encoded);
@@ -157,7 +160,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     if (!own.matches()) {
       throw search.wrong("name", "is needed, because this instance is not in a managed group");
     }
-    // Not the project of the credentials, which may be that of the backups.
+    // Default to the instance's project. The credentials' project may be the one that holds the
+    // backups.
     String owner = HttpApi.encoded(project.orElse(own.group(1)));
     return owner + "/" + own.group(2) + "/instanceGroups/" + own.group(3);
   }

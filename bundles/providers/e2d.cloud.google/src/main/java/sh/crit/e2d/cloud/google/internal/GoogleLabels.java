@@ -46,7 +46,10 @@ public final class GoogleLabels implements DiscoveryProvider {
       instances = instances == null ? List.of() : List.copyOf(instances);
     }
 
-    /** A zone has all its instances, or none and a code; only one code means that it is empty. */
+    /**
+     * Whether listing this zone failed. A zone returns either all its instances, or none and a
+     * warning code. Only one code means that the zone is empty.
+     */
     boolean hasFailed() {
       return instances.isEmpty() && warning != null && !"NO_RESULTS_ON_PAGE".equals(warning.code());
     }
@@ -114,7 +117,10 @@ public final class GoogleLabels implements DiscoveryProvider {
     }
   }
 
-  /** A label that cannot exist would find nobody, which looks like a new cluster. */
+  /**
+   * Builds the filter. Invalid labels are rejected, because they would match no instance, which
+   * looks like a new cluster.
+   */
   private static String filter(PeerSearch search, Map<String, String> labels) throws E2dException {
     StringJoiner filter = new StringJoiner(" ");
     for (Map.Entry<String, String> label : new TreeMap<>(labels).entrySet()) {

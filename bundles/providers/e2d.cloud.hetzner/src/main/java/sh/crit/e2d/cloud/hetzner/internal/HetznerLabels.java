@@ -25,15 +25,15 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The servers of a Hetzner Cloud project that a label selector finds, by their private addresses.
- * Matches: {@code selector}, as the API takes it; {@code network}, the number of one where servers
- * are in several; {@code address: public} for those without a private network.
+ * The servers of a Hetzner Cloud project that match a label selector, by their private addresses.
+ * Matches: {@code selector}, in the API's syntax; {@code network}, the ID of the network to use if
+ * servers are in several; {@code address: public} for servers without a private network.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=hetzner/labels")
 public final class HetznerLabels implements DiscoveryProvider {
   static final String TOKEN = "HCLOUD_TOKEN";
 
-  /** Another API server than Hetzner's, as its own tools take it. */
+  /** The variable that overrides the API endpoint, as in Hetzner's own tools. */
   static final String ENDPOINT = "HCLOUD_ENDPOINT";
 
   private static final String USUAL = "https://api.hetzner.cloud/v1";
@@ -44,10 +44,15 @@ public final class HetznerLabels implements DiscoveryProvider {
   /** In any other status, such as migrating or unknown, a server may run with its data. */
   private static final Set<String> OFF = Set.of("off", "deleting");
 
-  /** A project gets one more request each second, which it shares with its other programs. */
+  /**
+   * The backoff after a rate limit. A project's allowance refills by one request each second, and
+   * is shared with its other applications.
+   */
   private static final Duration REST = Duration.ofSeconds(30);
 
-  /** Of those 3,600 requests an hour, a waiting node then takes 150 for lists. */
+  /**
+   * At this interval, a waiting node uses 150 of the project's 3,600 requests an hour for lists.
+   */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(24);
 
   private static final Duration LOOKUP_INTERVAL = Duration.ofMinutes(3);
@@ -69,7 +74,10 @@ public final class HetznerLabels implements DiscoveryProvider {
       Objects.requireNonNull(meta.pagination());
     }
 
-    /** The total is optional. Without it, a full page may have lost its link to the next one. */
+    /**
+     * Returns the number of the next page, or null. The total is optional, and without it a full
+     * page may not be the last, even if it has no link to the next.
+     */
     Integer next(int number) {
       Pagination at = meta.pagination();
       if (at.next() == null && at.total() == null && servers.size() >= PER_PAGE) {
@@ -94,7 +102,7 @@ public final class HetznerLabels implements DiscoveryProvider {
 
   record Reason(String code, String message) {}
 
-  /** In the environment of the process. */
+  /** Uses the environment of this process. */
   @Activate
   public HetznerLabels() {
     this(System.getenv(), System::nanoTime);
@@ -175,7 +183,10 @@ public final class HetznerLabels implements DiscoveryProvider {
     }
   }
 
-  /** All pages; a list that changed between two of them may lack somebody, and is no answer. */
+  /**
+   * Reads all pages. Fails if the list changed between two pages, because it may then lack a
+   * server.
+   */
   private List<HetznerServer> servers(String selector, PeerSearch search) throws E2dException {
     List<HetznerServer> all = new ArrayList<>();
     Set<Integer> totals = new HashSet<>();

@@ -31,7 +31,10 @@ record HetznerServer(
    */
   record Net(String network, String ip) {}
 
-  /** The API does not name the project, but a private network belongs to only one. */
+  /**
+   * Returns an ID that includes a private network. The API does not report the project, but a
+   * private network belongs to only one project.
+   */
   String machineId() {
     String network =
         privateNet.stream()

@@ -79,7 +79,7 @@ final class KubernetesApi implements AutoCloseable {
   }
 
   record PodVolume(String name, Map<String, String> persistentVolumeClaim) {
-    /** Empty for a volume of another kind. */
+    /** The name of the PVC; empty for a volume of another kind. */
     String claimName() {
       return persistentVolumeClaim == null
           ? ""
@@ -118,7 +118,10 @@ final class KubernetesApi implements AutoCloseable {
 
   record PodCondition(String type, String status, String message, String lastTransitionTime) {}
 
-  /** The rights are those that the caller needs, for the message of a denial. */
+  /**
+   * The rights are the permissions that the caller needs, which are quoted in the message if access
+   * is denied.
+   */
   KubernetesApi(Map<String, String> environment, Path account, String rights) {
     this.environment = Map.copyOf(environment);
     this.account = account;
@@ -129,7 +132,7 @@ final class KubernetesApi implements AutoCloseable {
     return new PeerSearch(query, OPERATION, "Kubernetes");
   }
 
-  /** A match that names an object. */
+  /** Returns a match whose value must be the name of an object. */
   static Optional<String> name(PeerSearch search, String key) throws E2dException {
     Optional<String> name = search.match(key);
     if (name.isPresent() && !NAME.matcher(name.get()).matches()) {
@@ -153,7 +156,7 @@ final class KubernetesApi implements AutoCloseable {
   List<Pod> pods(String selector, PeerSearch search) throws E2dException {
     String first = "/pods?limit=100&labelSelector=" + HttpApi.encoded(selector);
     List<Pod> pods = new ArrayList<>();
-    // All pages are of one moment; the server answers 410 if it no longer has that.
+    // All pages come from one snapshot; the server returns 410 if that snapshot has expired.
     String next = "";
     do {
       String path = first + (next.isEmpty() ? "" : "&continue=" + HttpApi.encoded(next));
@@ -164,7 +167,7 @@ final class KubernetesApi implements AutoCloseable {
     return pods;
   }
 
-  /** Reads something of the namespace; {@code group} and {@code path} begin with a slash. */
+  /** Reads a resource in the namespace; {@code group} and {@code path} begin with a slash. */
   <T> T get(String group, String path, Class<T> type, PeerSearch search) throws E2dException {
     Reply reply = http.ask(request(group, path, search).build(), search.left());
     return search.read(reply, body -> GSON.fromJson(body, type), KubernetesApi::reason, remedy);
@@ -179,7 +182,7 @@ final class KubernetesApi implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(object)))
             .build();
     Reply reply = http.ask(request, search.left());
-    // A pod with two disruption budgets gets a 500, which is as certain as any other refusal.
+    // A pod with two disruption budgets causes a 500, which is as definite as any other refusal.
     if (!reply.ok()) {
       String why = reply.read(KubernetesApi::reason).map(Reply::line).orElse("no reason");
       String said = "refuses " + purpose + " (" + reply.status() + ", " + why + ")";

@@ -29,7 +29,7 @@ public final class KubernetesPods implements DiscoveryProvider {
 
   record ServiceSpec(Map<String, String> selector) {}
 
-  /** With the service account of the pod. */
+  /** Uses the service account of the pod. */
   @Activate
   public KubernetesPods() {
     this(System.getenv(), KubernetesApi.ACCOUNT);
@@ -58,8 +58,9 @@ public final class KubernetesPods implements DiscoveryProvider {
   }
 
   /**
-   * A terminating pod counts until it has ended: its etcd still runs, for long if its machine is
-   * cut off. One of a StatefulSet counts before it has an address: its volume may have the data.
+   * Adds a pod to the search. A terminating pod counts until it has stopped, because its etcd still
+   * runs, for a long time if its machine is cut off. A StatefulSet's pod counts even before it has
+   * an address, because its volume may have the data.
    */
   private static void take(Pod pod, String namespace, PeerSearch search) throws E2dException {
     String phase = pod.status().phase();

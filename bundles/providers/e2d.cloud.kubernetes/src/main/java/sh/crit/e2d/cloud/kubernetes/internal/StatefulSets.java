@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
-/** The StatefulSet that the match {@code statefulSet} names, and the eviction of its pods. */
+/** Reads the StatefulSet that the match {@code statefulSet} specifies, and evicts its pods. */
 @Component
 public final class StatefulSets implements Orchestrator, WarningSource {
   private static final String MATCH = "statefulSet";
@@ -57,7 +57,7 @@ public final class StatefulSets implements Orchestrator, WarningSource {
 
   record SetStatus(long observedGeneration, String updateRevision) {}
 
-  /** With the service account of the pod. */
+  /** Uses the service account of the pod. */
   @Activate
   public StatefulSets() {
     this(System.getenv(), KubernetesApi.ACCOUNT);
@@ -95,7 +95,7 @@ public final class StatefulSets implements Orchestrator, WarningSource {
       pods = podsOf(set.get(), search);
       return Optional.of(describe(set.get(), pods));
     } finally {
-      // A failed read also ends the warnings, because advice to delete a PVC must not be stale.
+      // A failed read also clears the warnings, because advice to delete a PVC must not be stale.
       warnings = StuckPods.warnings(pods, Instant.now());
     }
   }
@@ -138,8 +138,9 @@ public final class StatefulSets implements Orchestrator, WarningSource {
   }
 
   /**
-   * With another strategy, the controller replaces the pods. Until it has seen the latest change,
-   * the revision in the status may be one that was just taken back.
+   * Whether a pod is outdated under the OnDelete strategy; with other strategies, the controller
+   * replaces the pods. Until the controller has observed the latest change, the revision in the
+   * status may be one that was just rolled back.
    */
   private static boolean isOutdated(Metadata pod, StatefulSet set) {
     String wanted = set.status().updateRevision();

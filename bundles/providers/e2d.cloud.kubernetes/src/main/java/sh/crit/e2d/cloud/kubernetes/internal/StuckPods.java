@@ -50,7 +50,10 @@ final class StuckPods {
         + pod.spec().nodeName();
   }
 
-  /** The scheduler's words for an unreachable volume differ by version, so they are only quoted. */
+  /**
+   * Describes a pod that cannot be scheduled. The scheduler's message for an unreachable volume
+   * differs by version, so it is only quoted.
+   */
   private static String pending(Pod pod, PodCondition condition) {
     String name = pod.metadata().name();
     String firstSentence = Reply.line(condition.message()).replaceFirst("\\.( .*)?$", "");

@@ -23,9 +23,9 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Logs in by Keystone v3, and keeps token and catalog until shortly before the token expires. The
- * settings are read at each login. Safe for several threads, which wait a short time for the login
- * of another.
+ * Logs in through Keystone v3, and caches the token and the catalog until shortly before the token
+ * expires. The settings are read at each login. Thread-safe: a thread waits briefly for another
+ * thread's login.
  */
 final class Keystone {
   private static final Gson GSON = new Gson();
@@ -41,7 +41,7 @@ final class Keystone {
     Reply send(HttpRequest request) throws E2dException;
   }
 
-  /** A class, because the text of a record would show the token. */
+  /** A class rather than a record, because a record's toString would show the token. */
   private static final class Session {
     final OpenStackSettings settings;
     final String token;
@@ -53,7 +53,7 @@ final class Keystone {
       this.settings = settings;
       this.token = reply.header("X-Subject-Token").filter(t -> t.matches("[!-~]+")).orElseThrow();
       this.catalog = body.catalog() == null ? List.of() : List.copyOf(body.catalog());
-      // By the server's clock alone.
+      // Compute the token's lifetime from the server's timestamps only.
       Duration valid = Duration.between(Instant.parse(body.begin()), Instant.parse(body.end()));
       this.endNanos = System.nanoTime() + valid.minus(MARGIN).toNanos();
     }
@@ -79,10 +79,10 @@ final class Keystone {
   }
 
   /**
-   * Sends a request to a service; once more with a new token if the token is rejected.
+   * Sends a request to a service, and retries once with a new token if the token is rejected.
    *
    * @param request adds method and headers
-   * @throws E2dException BAD_CONFIGURATION for settings that somebody must correct
+   * @throws E2dException BAD_CONFIGURATION for settings that the operator must correct
    */
   Reply send(
       HttpApi http,
@@ -117,7 +117,10 @@ final class Keystone {
     }
   }
 
-  /** Returns false if the login of another thread hangs, or if this one is interrupted. */
+  /**
+   * Acquires the login lock. Returns false if another thread's login hangs, or if this thread is
+   * interrupted.
+   */
   private boolean awaitTurn() {
     try {
       return loggingIn.tryLock(LOGIN_WAIT_SECONDS, TimeUnit.SECONDS);
@@ -141,12 +144,13 @@ final class Keystone {
     }
     now = valid ? now : login(settings, sender);
     String url = endpoint(now, service);
-    // Not before the catalog was of use, so that corrected settings count at once.
+    // Cache the session only after the endpoint was found, so that corrected settings take effect
+    // at once.
     session = now;
     return HttpRequest.newBuilder(URI.create(url + path)).header("X-Auth-Token", now.token);
   }
 
-  /** Keystone's own words are left out, because they may quote the request. */
+  /** Logs in. Errors omit Keystone's own message, because it may quote the request. */
   private static Session login(OpenStackSettings settings, Sender sender) throws E2dException {
     String base = HttpApi.endpoint(Map.of(), "OS_AUTH_URL", settings.need("auth_url"));
     String url = base + (base.endsWith("/v3") ? "" : "/v3") + "/auth/tokens";
@@ -175,7 +179,9 @@ final class Keystone {
         .orElseThrow(() -> new E2dException(ErrorCode.UNREACHABLE, "openstack.login", url, none));
   }
 
-  /** An application credential has its own scope. */
+  /**
+   * Builds the body of a login. No scope is sent with an application credential, which has its own.
+   */
   private static Map<String, Object> auth(OpenStackSettings from) throws E2dException {
     Optional<String> secret = from.get("application_credential_secret");
     if (secret.isPresent()) {
@@ -225,7 +231,10 @@ final class Keystone {
         .orElse(Map.of("id", from.get("default_domain").orElse("default")));
   }
 
-  /** Of several regions none is guessed: the wrong one would have no peers and no backups. */
+  /**
+   * Returns the endpoint of a service. If there are several regions, none is guessed, because the
+   * wrong one would have no peers and no backups.
+   */
   private static String endpoint(Session of, String type) throws E2dException {
     String own = type.replace('-', '_');
     Optional<String> given = of.settings.get(own + "_endpoint_override");

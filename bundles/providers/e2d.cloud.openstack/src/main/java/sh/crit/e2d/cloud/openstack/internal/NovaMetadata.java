@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.http.Reply;
 
 /**
  * The servers of a project that have all of the matches as metadata, by their fixed addresses. The
- * match {@code network} is no metadata: it names the network where servers are in several.
+ * match {@code network} is not metadata: it specifies the network to use if servers are in several.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=openstack/metadata")
 public final class NovaMetadata implements DiscoveryProvider {
@@ -46,7 +46,7 @@ public final class NovaMetadata implements DiscoveryProvider {
   private final HttpApi http = new HttpApi(OPERATION);
   private final Keystone keystone;
 
-  /** No server is ever gone, because a deleted one may still run, or be restored. */
+  /** Never reports a server as gone, because a deleted server may still run, or be restored. */
   private final MachineCensus census =
       new MachineCensus(LIST_LIFE, System::nanoTime, this::list, (search, scope, key) -> false);
 
@@ -89,7 +89,7 @@ public final class NovaMetadata implements DiscoveryProvider {
 
   record Address(String addr, int version, @SerializedName("OS-EXT-IPS:type") String type) {}
 
-  /** In the environment of the process. */
+  /** Uses the environment of this process. */
   @Activate
   public NovaMetadata() {
     this(System.getenv());
@@ -171,8 +171,9 @@ public final class NovaMetadata implements DiscoveryProvider {
   }
 
   /**
-   * Nova silently skips the servers of a cell that is down, unless it is asked in version 2.69
-   * without any parameter. It cannot filter by metadata for ordinary users anyway.
+   * Reads a page of all servers. Nova silently skips the servers of a cell that is down, unless the
+   * request uses version 2.69 and has no parameters. It cannot filter by metadata for ordinary
+   * users anyway.
    */
   private Page page(String marker, PeerSearch search) throws E2dException {
     String path =
@@ -200,7 +201,10 @@ public final class NovaMetadata implements DiscoveryProvider {
                 .header("OpenStack-API-Version", "compute " + version));
   }
 
-  /** The only key of a fault is its kind, such as {@code forbidden}. */
+  /**
+   * Extracts the message of a fault. The only key of a fault is its kind, such as {@code
+   * forbidden}.
+   */
   private static String reason(String body) {
     JsonElement fault = GSON.fromJson(body, JsonObject.class).asMap().values().iterator().next();
     return fault.getAsJsonObject().get("message").getAsString();

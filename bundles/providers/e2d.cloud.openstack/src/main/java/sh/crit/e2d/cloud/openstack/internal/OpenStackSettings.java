@@ -25,8 +25,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The settings of OpenStack's own clients: the cloud of {@code OS_CLOUD} in {@code clouds.yaml} and
- * {@code secure.yaml}, and for all that is not there the variables {@code OS_…}.
+ * The settings that OpenStack's own clients use: the cloud {@code OS_CLOUD} in {@code clouds.yaml}
+ * and {@code secure.yaml}, and the variables {@code OS_…} for any setting that is not there.
  */
 final class OpenStackSettings {
   private final Map<String, String> values = new HashMap<>();
@@ -34,7 +34,8 @@ final class OpenStackSettings {
   OpenStackSettings(Map<String, String> environment) throws E2dException {
     environment.forEach((name, value) -> {
       if (name.startsWith("OS_")) {
-        // Secrets made from files end in a line break. Spaces may belong to a password.
+        // Strip only trailing line breaks from secrets: secrets made from files end in one, but
+        // spaces may belong to a password.
         boolean secret = name.endsWith("_PASSWORD") || name.endsWith("_SECRET");
         put(name.substring(3), secret ? value.replaceFirst("[\r\n]+\\z", "") : value.strip());
       }
@@ -55,12 +56,14 @@ final class OpenStackSettings {
     }
   }
 
-  /** The first of these that is set, by its name in {@code clouds.yaml}. */
+  /**
+   * Returns the first of these settings that is set. The names are those in {@code clouds.yaml}.
+   */
   Optional<String> get(String... names) {
     return Stream.of(names).map(values::get).filter(Objects::nonNull).findFirst();
   }
 
-  /** The first of these, one of which must be set. */
+  /** Returns the first of these settings that is set, and fails if none is. */
   String need(String... names) throws E2dException {
     String variable = "OS_" + names[0].toUpperCase(Locale.ROOT);
     return get(names).orElseThrow(() -> wrong(variable + " is not set, nor is it in clouds.yaml"));
@@ -90,7 +93,10 @@ final class OpenStackSettings {
                 .findFirst());
   }
 
-  /** Returns whether the file has the cloud. The parser's messages would quote passwords. */
+  /**
+   * Reads a cloud's settings, and returns whether the file has that cloud. Errors omit the parser's
+   * messages, which would quote passwords.
+   */
   private boolean read(Path file, String name) throws E2dException {
     try (InputStream in = new FileInputStream(file.toFile())) {
       Map<?, ?> cloud = child(child(parser().load(in), "clouds"), name);
@@ -114,7 +120,10 @@ final class OpenStackSettings {
         : Map.of();
   }
 
-  /** All values are texts: an ID or a password may look like a number. */
+  /**
+   * Returns a parser that reads all values as strings, because an ID or a password may look like a
+   * number.
+   */
   private static Yaml parser() {
     Resolver texts =
         new Resolver() {

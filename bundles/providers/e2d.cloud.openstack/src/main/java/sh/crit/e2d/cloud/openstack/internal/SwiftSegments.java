@@ -18,10 +18,11 @@ import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The segments of one upload of a static large object. They lie in the same container, as {@code
- * .segments/KEY/UPLOAD/NUMBER}, and belong to that object alone. Its metadata names them.
+ * The segments of one upload of a static large object. They are stored in the same container, as
+ * {@code .segments/KEY/UPLOAD/NUMBER}, and belong to that object alone. The object's metadata
+ * identifies them.
  *
- * @param count of the segments with data
+ * @param count the number of segments with data
  * @param groups the number of inner manifests, which follow them
  */
 record SwiftSegments(String key, String upload, int count, int groups) {
@@ -33,7 +34,10 @@ record SwiftSegments(String key, String upload, int count, int groups) {
   private static final Pattern NAME = Pattern.compile("\\.segments/(.+)/([0-9a-f-]{36})/[0-9]+");
   private static final Duration ABANDONED = Duration.ofDays(1);
 
-  /** Empty for ordinary objects and those of other programs, whose segments are never deleted. */
+  /**
+   * Returns an object's segments. Empty for ordinary objects, and for objects of other
+   * applications, whose segments are never deleted.
+   */
   static Optional<SwiftSegments> of(String key, Reply head) {
     Matcher value = VALUE.matcher(head.header(HEADER).orElse(""));
     if (!isLarge(head) || !value.matches()) {
@@ -60,7 +64,9 @@ record SwiftSegments(String key, String upload, int count, int groups) {
     return IntStream.range(0, count + groups).mapToObj(this::name).toList();
   }
 
-  /** Deletes them after their object is gone; what stays is found by {@link #sweep}. */
+  /**
+   * Deletes the segments after their object is gone. Any that remain are found by {@link #sweep}.
+   */
   void discard(SwiftStore store) {
     try {
       for (String name : names()) {
@@ -97,8 +103,9 @@ record SwiftSegments(String key, String upload, int count, int groups) {
   }
 
   /**
-   * An object may seem to be missing while its servers are down, so the list must agree. A large
-   * object without the metadata, which a POST removes, may still use these segments.
+   * Whether no object uses these segments. An object may seem to be missing while its servers are
+   * down, so the listing must confirm its absence. A large object without the metadata, which a
+   * POST removes, may still use these segments.
    */
   private boolean isUnused(SwiftStore store) throws E2dException {
     Optional<SwiftStore.Head> head = store.head(key);

@@ -31,11 +31,13 @@ public final class SwiftStorage implements StorageProvider {
    * @param timeout how long a request may make no progress
    */
   record Limits(int segment, int manifest, Duration timeout) {
-    /** Ceph takes one manifest of 1,000 segments, which must hold a database of over 8 GiB. */
+    /**
+     * Ceph accepts only one manifest of 1,000 segments, which must hold a database of over 8 GiB.
+     */
     static final Limits USUAL = new Limits(12 << 20, 1000, Duration.ofSeconds(45));
   }
 
-  /** In the environment of the process. */
+  /** Uses the environment of this process. */
   @Activate
   public SwiftStorage() {
     this(System.getenv(), Limits.USUAL);

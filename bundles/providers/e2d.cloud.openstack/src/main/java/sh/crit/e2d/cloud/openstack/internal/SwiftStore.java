@@ -38,12 +38,13 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A folder in a container of Swift. The version of an object is its ETag. Replicas may lag, so each
- * request asks for the newest one; lists may lag all the same, so no condition depends on them.
+ * A folder in a Swift container. The version of an object is its ETag. Replicas may lag, so each
+ * request asks for the newest replica. Listings may still lag, so no condition depends on them.
  *
  * <p>Swift ignores the condition of a write for an existing object, and Ceph's Swift API ignores
- * all. Ceph also denies that a large object exists if its first segment is lost. A restore then
- * takes the published copy, which has segments of its own, or says that the newest backup is gone.
+ * all conditions. Ceph also reports a large object as missing if its first segment is lost. A
+ * restore then uses the published copy, which has its own segments, or reports that the newest
+ * backup is gone.
  */
 final class SwiftStore extends HttpStore {
   static final String OPERATION = "storage.swift";
@@ -51,7 +52,7 @@ final class SwiftStore extends HttpStore {
   private static final String SERVICE = "object-store";
   private static final String PLAIN = "application/octet-stream";
 
-  /** The type of large objects, which tells them from others in a list. */
+  /** The content type of large objects, which distinguishes them from others in a listing. */
   private static final String LARGE = "application/x-e2d-large-object";
 
   private static final Gson GSON = new Gson();
@@ -72,7 +73,10 @@ final class SwiftStore extends HttpStore {
       @SerializedName("content_type") String type,
       @SerializedName("slo_etag") String ofSegments,
       @SerializedName("last_modified") String modified) {
-    /** Headers have the time in seconds: Swift rounds it up, and Ceph down. */
+    /**
+     * Rounds the time to match the headers, which have whole seconds: Swift rounds up, and Ceph
+     * rounds down.
+     */
     StoredObject object(boolean ceph) {
       Instant exact = LocalDateTime.parse(modified.replace("Z", "")).toInstant(ZoneOffset.UTC);
       Instant time = exact.plusNanos(ceph ? 0 : 999_999_999).truncatedTo(ChronoUnit.SECONDS);
@@ -150,7 +154,9 @@ final class SwiftStore extends HttpStore {
     return search(prefix, PAGE_SIZE);
   }
 
-  /** Only an empty page is the last one: a server may send fewer than it is asked for. */
+  /**
+   * Lists objects until a page is empty, because a server may send fewer objects than requested.
+   */
   List<StoredObject> search(String prefix, int pageSize) throws E2dException {
     List<StoredObject> all = new ArrayList<>();
     Set<String> markers = new HashSet<>();
@@ -179,7 +185,10 @@ final class SwiftStore extends HttpStore {
     }
   }
 
-  /** The newest backup may be another program's large object, of any type. */
+  /**
+   * Parses a page of a listing. The newest backup may be another application's large object, of any
+   * content type.
+   */
   private List<ListEntry> page(Reply reply) {
     boolean ceph = reply.header("X-Container-Bytes-Used-Actual").isPresent();
     List<ListEntry> page = new ArrayList<>();
@@ -241,8 +250,9 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * Swift's own copy takes no condition for its target, and ends at 5 GiB. So segments are copied
-   * one by one within the server, and other objects pass through this process.
+   * Copies an object. Swift's own copy takes no condition for its target, and is limited to 5 GiB.
+   * So segments are copied one by one within the server, and other objects pass through this
+   * process.
    */
   @Override
   protected StoredObject copy(StoredObject from, String to, Condition condition)
@@ -269,7 +279,7 @@ final class SwiftStore extends HttpStore {
     }
   }
 
-  /** The manifest goes first, so that no object is ever without its segments. */
+  /** Deletes the manifest first, so that no object is ever without its segments. */
   @Override
   protected void remove(String key) throws E2dException {
     Optional<SwiftSegments> segments = head(key).flatMap(Head::segments);
@@ -332,7 +342,7 @@ final class SwiftStore extends HttpStore {
   @Override
   protected E2dException refusal(String key, Reply reply) {
     return switch (reply.status()) {
-      // Ceph answers so to a user without one of the roles that it accepts.
+      // Ceph returns this to a user who has none of the roles that it accepts.
       case 401 ->
           error(
               ErrorCode.STORAGE_UNUSABLE,
@@ -345,7 +355,10 @@ final class SwiftStore extends HttpStore {
     };
   }
 
-  /** Old backups are deleted after the words "quota exceeded", so only a quota may cause them. */
+  /**
+   * Explains a 413. The words "quota exceeded" trigger the deletion of old backups, so they may
+   * only be used for a real quota error.
+   */
   private String tooLarge(Reply reply) {
     if (reply.body().toLowerCase(Locale.ROOT).contains("quota")) {
       return "the store is full: quota exceeded (413)";
@@ -370,7 +383,10 @@ final class SwiftStore extends HttpStore {
     return "/" + at().bucket() + "/" + HttpApi.encoded(key).replace("%2F", "/");
   }
 
-  /** Java's publisher of an array would first copy all of it, which the heap has no space for. */
+  /**
+   * Streams the body, because Java's byte array publisher would first copy all of it, and the heap
+   * has no space for that.
+   */
   private static HttpRequest.BodyPublisher inPieces(byte[] body) {
     return body.length == 0
         ? none()

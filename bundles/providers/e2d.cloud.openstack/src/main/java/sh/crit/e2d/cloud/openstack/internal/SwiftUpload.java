@@ -44,7 +44,9 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
   private final List<Part> parts = new ArrayList<>();
   private final AtomicInteger begun = new AtomicInteger();
 
-  /** Set by the first of two: the manifest, which may then exist, or the clean-up. */
+  /**
+   * Set by whichever comes first: the write of the manifest, which may then exist, or the clean-up.
+   */
   private final AtomicBoolean claimed = new AtomicBoolean();
 
   private long size;
@@ -52,8 +54,8 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
   /**
    * An entry of a manifest; Swift checks the ETag when the manifest is written and read.
    *
-   * @param size null if it is not known. With it, Ceph refuses an inner manifest, which it would
-   *     otherwise serve as if it were the data
+   * @param size null if it is not known. Given a size, Ceph refuses an inner manifest, which it
+   *     would otherwise serve as if it were the data
    */
   private record Part(String path, String etag, @SerializedName("size_bytes") Long size) {}
 
@@ -120,7 +122,10 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
         MANIFEST, json(top), Map.of(SwiftSegments.HEADER, segments().header()), condition);
   }
 
-  /** Swift checks only that an object is absent, and Ceph nothing, so this looks just before. */
+  /**
+   * Writes the object or its manifest. The condition is checked just before, because Swift only
+   * checks that an object is absent, and Ceph checks nothing.
+   */
   private StoredObject commit(
       String query, byte[] body, Map<String, String> given, Condition condition)
       throws E2dException {

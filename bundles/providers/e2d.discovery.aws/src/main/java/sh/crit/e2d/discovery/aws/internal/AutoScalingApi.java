@@ -23,7 +23,7 @@ record AutoScalingApi(AwsCalls calls) {
   /**
    * A lifecycle hook.
    *
-   * @param launch whether it holds launches; otherwise it holds terminations
+   * @param launch whether it pauses launches; otherwise it pauses terminations
    * @param abandons whether the instance is terminated when the hook times out
    */
   record Hook(String name, boolean launch, boolean abandons, int timeoutSeconds) {}
@@ -65,7 +65,7 @@ record AutoScalingApi(AwsCalls calls) {
     return Optional.of(new Group(instances, item.text("HealthCheckType")));
   }
 
-  /** Returns the hooks that are meant for e2d. All others belong to somebody else. */
+  /** Returns the hooks that are meant for e2d. All other hooks belong to other tools. */
   List<Hook> hooks(String group) throws E2dException {
     return list(
         HOOKS, Map.of("AutoScalingGroupName", group), "LifecycleHooks", AutoScalingApi::readHook);

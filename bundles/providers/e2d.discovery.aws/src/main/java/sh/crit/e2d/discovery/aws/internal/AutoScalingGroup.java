@@ -17,13 +17,12 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * The running instances of an autoscaling group: the configured one, or that of this instance.
+ * The running instances of an autoscaling group: the configured group, or that of this instance.
  *
- * <p>An instance that the group holds back, replaces or calls unhealthy may be the one that has the
- * data. If it were left out, its replacements could bootstrap a second cluster beside it.
+ * <p>An instance that the group holds back, replaces or considers unhealthy may be the one that has
+ * the data. If it were left out, its replacements could bootstrap a second cluster alongside it.
  *
- * <p>Instances in standby, behind a lifecycle hook or unhealthy count as peers, because they may
- * hold data.
+ * <p>Instances in standby, behind a lifecycle hook or unhealthy therefore count as peers.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/autoscaling-group")
 public final class AutoScalingGroup implements DiscoveryProvider {
@@ -117,8 +116,8 @@ public final class AutoScalingGroup implements DiscoveryProvider {
   }
 
   /**
-   * The answer would be incomplete without an instance that EC2 does not list yet, which may be an
-   * important peer.
+   * Fails unless EC2 lists exactly the group's instances. An instance that EC2 does not list yet
+   * may be an important peer.
    */
   private static void requireAll(String name, List<String> ids, Set<String> listed, Answer found)
       throws E2dException {

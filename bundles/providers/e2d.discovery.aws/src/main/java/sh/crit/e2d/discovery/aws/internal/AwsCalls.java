@@ -33,8 +33,8 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.SignedRequest;
 
 /**
- * Signed requests to Amazon's query APIs, for one call of discovery. Credentials and signatures
- * come from the SDK; its client for EC2 is not used, because it has 26 MB.
+ * Signed requests to Amazon's query APIs, for one discovery call. Credentials and signatures come
+ * from the SDK; its EC2 client is not used, because it is 26 MB in size.
  */
 final class AwsCalls implements AutoCloseable {
   private static final int AT_ONCE = 50;
@@ -75,7 +75,10 @@ final class AwsCalls implements AutoCloseable {
     T run() throws E2dException;
   }
 
-  /** The SDK finds its own parts by the thread's class loader, which is a different one in OSGi. */
+  /**
+   * Runs an action with this bundle's class loader. The SDK finds its own classes through the
+   * thread's context class loader, which is a different one in OSGi.
+   */
   private static <T> T withSdkLoader(Action<T> action) throws E2dException {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
@@ -88,8 +91,9 @@ final class AwsCalls implements AutoCloseable {
   }
 
   /**
-   * A blocked connection ignores the deadline and interrupts. It has three timeouts (to connect,
-   * until the answer begins, and for the rest), which must all fit into the remaining time.
+   * Returns an HTTP client whose three timeouts (for the connection, the start of the response, and
+   * the rest) all fit into the remaining time. A blocked connection ignores both the deadline and
+   * interrupts.
    */
   private SdkHttpClient http() {
     Duration left = Duration.ofNanos(endNanos - System.nanoTime());
@@ -106,7 +110,9 @@ final class AwsCalls implements AutoCloseable {
     return region;
   }
 
-  /** Writes a list as numbered parameters, for as many requests as Amazon's limits demand. */
+  /**
+   * Converts a list to numbered parameters, split into as many requests as Amazon's limits require.
+   */
   static List<Map<String, String>> batches(String prefix, Collection<String> values) {
     List<Map<String, String>> batches = new ArrayList<>();
     int count = 0;
@@ -201,7 +207,7 @@ final class AwsCalls implements AutoCloseable {
       String reason = e.getMessage() == null ? kind : kind + ": " + firstLine(e.getMessage());
       return failure(ErrorCode.UNREACHABLE, service, "cannot be queried: " + reason, e);
     }
-    // Without the exception and its message, which contain the secret header.
+    // Omit the exception and its message, which contain the secret header.
     return failure(
         ErrorCode.BAD_CONFIGURATION,
         service,
@@ -249,7 +255,9 @@ final class AwsCalls implements AutoCloseable {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  /** Returns the parsed body; empty if an error has none that can be parsed. */
+  /**
+   * Returns the parsed body; empty if there is none, or if the body of an error cannot be parsed.
+   */
   private Optional<Xml> body(HttpExecuteResponse response) throws IOException, XMLStreamException {
     if (response.responseBody().isEmpty()) {
       return Optional.empty();
@@ -264,7 +272,7 @@ final class AwsCalls implements AutoCloseable {
     }
   }
 
-  /** Limits size and time, whatever the server sends. */
+  /** Reads a body, with limits on size and time, whatever the server sends. */
   private byte[] bytes(InputStream in) throws IOException {
     ByteArrayOutputStream taken = new ByteArrayOutputStream();
     byte[] buffer = new byte[1 << 16];

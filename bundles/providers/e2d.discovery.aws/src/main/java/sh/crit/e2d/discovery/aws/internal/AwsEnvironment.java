@@ -45,7 +45,7 @@ final class AwsEnvironment {
     return credentials.get();
   }
 
-  /** Reads the credentials again the next time, because they were rejected. */
+  /** Discards rejected credentials, so that they are read again the next time. */
   void forgetCredentials() {
     credentials.forget();
   }
@@ -102,7 +102,7 @@ final class AwsEnvironment {
       }
       throw new IllegalArgumentException("it is not the address of a service");
     } catch (IllegalArgumentException e) {
-      // Without the value and the cause, which may contain a password.
+      // Omit the value and the cause, which may contain a password.
       throw failure(
           variable
               + ": must be https://HOST or https://HOST:PORT, without credentials"

@@ -89,12 +89,12 @@ record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
     return new AwsErrors(ErrorCode.UNREACHABLE, "failed" + said, false);
   }
 
-  /** Whether a request has failed for want of a right. */
+  /** Whether a request failed because a permission is missing. */
   static boolean isDenied(E2dException e) {
     return e.getCause() instanceof Code code && FORBIDDEN.contains(code.getMessage());
   }
 
-  /** Whether Auto Scaling does not have what a request names. */
+  /** Whether Auto Scaling does not know the resource that a request refers to. */
   static boolean isInvalid(E2dException e) {
     return e.getCause() instanceof Code code && "ValidationError".equals(code.getMessage());
   }
@@ -118,8 +118,8 @@ record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
   }
 
   /**
-   * Amazon rejects signatures whose time differs by some minutes, and then reports wrong
-   * credentials.
+   * Returns a hint if the clock is off. Amazon rejects signatures whose time differs by some
+   * minutes, and reports that as wrong credentials.
    */
   private static Optional<String> clock(Optional<String> date, Instant now) {
     try {

@@ -25,14 +25,16 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/tags")
 public final class AwsTags implements DiscoveryProvider {
-  /** Some thousands of instances need few requests, and no answer is large. */
+  /** The page size. Even thousands of instances need few requests, and no response is large. */
   private static final String A_PAGE = "250";
 
   private final AwsEnvironment platform;
   private final OwnInstance own;
   private final LifecycleHooks hooks;
 
-  /** Whether instances were last found, and none in a group, so that no hook can hold them. */
+  /**
+   * Whether the last listing found instances, but none in a group, so that no hook can hold them.
+   */
   private boolean ungrouped;
 
   /** Uses the environment of this process. */

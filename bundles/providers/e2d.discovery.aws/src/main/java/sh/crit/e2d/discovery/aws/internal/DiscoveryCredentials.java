@@ -75,8 +75,8 @@ final class DiscoveryCredentials {
   }
 
   /**
-   * The chain skips a failing provider without a message, so the configured provider is called
-   * again to get its error.
+   * Finds out why there are no credentials. The chain silently skips a failing provider, so the
+   * configured provider is called again to get its error.
    */
   private static Optional<String> why() {
     return tried(

@@ -32,17 +32,20 @@ record GroupInstance(String id, String group, String zone, String state) {
     return state.startsWith("Terminating") || state.equals("Terminated");
   }
 
-  /** Whether some hook holds it now. */
+  /** Whether a hook currently holds the instance. */
   boolean waits() {
     return state.endsWith(":Wait");
   }
 
-  /** Whether launch hooks hold it, or are about to. */
+  /** Whether launch hooks hold the instance, or are about to. */
   boolean meetsLaunchHooks() {
     return state.matches("(Warmed:)?Pending(:Wait)?");
   }
 
-  /** The same for termination hooks, which also hold an instance that returns to a warm pool. */
+  /**
+   * Whether termination hooks hold the instance, or are about to. They also hold an instance that
+   * returns to a warm pool.
+   */
   boolean meetsTerminationHooks() {
     return state.matches("(Terminating|Warmed:Terminating|Warmed:Pending)(:Wait)?");
   }

@@ -139,7 +139,7 @@ final class Instances {
   }
 
   /**
-   * Describes the instances that were read, the members of groups, and those of the silent ones
+   * Describes the instances that were read, the members of groups, and any unresponsive instances
    * that are terminated.
    */
   List<CloudMachine> machines(List<GroupInstance> members, Set<String> unresponsive)

@@ -10,10 +10,13 @@ import sh.crit.e2d.discovery.aws.internal.AutoScalingApi.Hook;
  * it.
  */
 final class LaunchDeadline {
-  /** With the boot, this stays below the 15 minutes that Terraform waits for a cancellation. */
+  /**
+   * Together with the boot time, this stays below the 15 minutes that Terraform waits for a
+   * cancellation.
+   */
   private static final Duration TIME_TO_JOIN = Duration.ofMinutes(12);
 
-  /** A learner that takes longer is stalled: this copies 8 GB at about 1 MB/s. */
+  /** A learner that takes longer is stalled: this time is enough to copy 8 GB at about 1 MB/s. */
   static final Duration TIME_TO_COPY = Duration.ofHours(2);
 
   private static final Duration ALWAYS_EXTENDED = Duration.ofMinutes(2);

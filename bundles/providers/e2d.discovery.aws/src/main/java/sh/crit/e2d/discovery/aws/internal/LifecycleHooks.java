@@ -36,7 +36,10 @@ final class LifecycleHooks {
   /** When this node first saw the instance in its current state. */
   private long enteredNanos;
 
-  /** When the time to join began. Progress and a loss of other instances restart it. */
+  /**
+   * When the time to join started counting. It restarts on progress, and when other instances are
+   * lost.
+   */
   private long joiningNanos;
 
   private boolean warned;
@@ -64,7 +67,10 @@ final class LifecycleHooks {
     this.group = new OptionalRequest("autoscaling:" + AutoScalingApi.GROUPS, nanos);
   }
 
-  /** Returns what their groups say of these instances; nothing if they cannot be asked at all. */
+  /**
+   * Returns the state of these instances in their groups; an empty list if Auto Scaling cannot be
+   * queried at all.
+   */
   List<GroupInstance> states(AutoScalingApi api, List<String> ids) throws E2dException {
     return ids.isEmpty()
         ? List.of()
@@ -86,7 +92,7 @@ final class LifecycleHooks {
 
   private boolean answer(AutoScalingApi api, GroupInstance self, Readiness readiness)
       throws E2dException {
-    // The group's API can be behind the metadata, and learns late of a spot interruption.
+    // The group's API can lag behind the instance metadata, and reports a spot interruption late.
     boolean ending =
         (own.hasNotice() || readiness == Readiness.DISPENSABLE)
             && self.state().matches("InService|Pending.*");
@@ -122,7 +128,10 @@ final class LifecycleHooks {
     return List.copyOf(stage.open());
   }
 
-  /** Returns whether it has to be tried again, because the hook may not have begun yet. */
+  /**
+   * Completes a hook. Returns whether that must be retried, because the hook may not have begun
+   * yet.
+   */
   private boolean complete(AutoScalingApi api, Hook hook) throws E2dException {
     Optional<Boolean> done = send(api, completion, new Signal(AutoScalingApi.COMPLETE, hook));
     if (done.orElse(false)) {
@@ -133,7 +142,10 @@ final class LifecycleHooks {
     return !done.orElse(true);
   }
 
-  /** Returns whether the hook still needs an answer that this node may send. */
+  /**
+   * Extends a hook, unless it is overdue. Returns whether the hook still needs a response that this
+   * node may send.
+   */
   private boolean extend(AutoScalingApi api, Hook hook) throws E2dException {
     if (!isOverdue(api, hook)) {
       return send(api, heartbeat, new Signal(AutoScalingApi.HEARTBEAT, hook)).isPresent();
@@ -178,7 +190,10 @@ final class LifecycleHooks {
     }
   }
 
-  /** Returns whether the signal was due and has been accepted; empty if the right is missing. */
+  /**
+   * Sends a signal if it is due. Returns whether it was sent and accepted; empty if the permission
+   * is missing.
+   */
   private Optional<Boolean> send(AutoScalingApi api, OptionalRequest request, Signal signal)
       throws E2dException {
     long now = nanos.getAsLong();

@@ -34,11 +34,14 @@ final class Metadata {
   private final Map<String, String> said = new ConcurrentHashMap<>();
   private final boolean disabled;
 
-  /** Is kept for its session, and holds nothing that has to be closed; null without a session. */
+  /**
+   * The client, which is kept for its session and holds nothing that has to be closed; null without
+   * a session.
+   */
   private volatile Ec2MetadataClient session;
 
   /**
-   * Creates it.
+   * Creates the metadata client.
    *
    * @param endpoint empty for the default, which the environment may change
    */
@@ -57,7 +60,7 @@ final class Metadata {
     return INSTANCE.matcher(text).matches();
   }
 
-  /** Reads an item that announces something; empty while there is none. */
+  /** Reads a metadata item that only exists while an event is announced; empty if there is none. */
   Optional<String> announcement(String item) throws E2dException {
     return read("/latest/meta-data/" + item, "whether it will be terminated");
   }

@@ -9,8 +9,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A request that a node can do without, because it may lack the right to it, or a route to its
- * service. Then it is seldom repeated. Safe for several threads.
+ * A request that a node can do without, because it may lack the permission or a route to the
+ * service. In that case the request is only rarely retried. Safe for several threads.
  */
 final class OptionalRequest {
   private static final Logger LOG = LoggerFactory.getLogger(OptionalRequest.class);
@@ -34,7 +34,7 @@ final class OptionalRequest {
     this.nanos = nanos;
   }
 
-  /** Returns the answer; empty if the right is missing. */
+  /** Returns the response; empty if the permission is missing. */
   synchronized <T> Optional<T> ifAllowed(Sender<T> sender) throws E2dException {
     if (denied && pauses()) {
       return Optional.empty();
@@ -55,7 +55,10 @@ final class OptionalRequest {
     }
   }
 
-  /** Also empty if the service has never answered. Once it has, its silence is a failure. */
+  /**
+   * Returns the response; empty if the permission is missing or the service has never responded.
+   * Once it has responded, an unreachable service is a failure.
+   */
   synchronized <T> Optional<T> ifAvailable(Sender<T> sender) throws E2dException {
     if (pauses()) {
       return Optional.empty();
@@ -71,7 +74,7 @@ final class OptionalRequest {
     }
   }
 
-  /** Whether it has failed only a few times, and will be tried again within seconds. */
+  /** Whether the request has failed only a few times, and will be retried within seconds. */
   synchronized boolean isRetriedSoon() {
     return pauseNanos > 0 && pauseNanos <= 8 * SHORTEST;
   }

@@ -5,7 +5,10 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.MachineNotice;
 
-/** What the metadata service says of this instance, if there is one. Safe for several threads. */
+/**
+ * This instance as the metadata service describes it, if there is such a service. Safe for several
+ * threads.
+ */
 final class OwnInstance {
   private final Metadata metadata;
   private final OptionalRequest identity;
@@ -16,7 +19,10 @@ final class OwnInstance {
     this.identity = new OptionalRequest("the instance metadata service", nanos);
   }
 
-  /** Returns the ID that was found by this node's address, or else that of the metadata. */
+  /**
+   * Returns the instance ID that was found by this node's address, or else the ID from the
+   * metadata.
+   */
   Optional<String> id(String byAddress) throws E2dException {
     return Metadata.isInstanceId(byAddress)
         ? Optional.of(byAddress)
@@ -48,7 +54,10 @@ final class OwnInstance {
     return last != MachineNotice.NONE;
   }
 
-  /** Standby and Detached are no notices: they are how an operator keeps an instance running. */
+  /**
+   * Converts the target lifecycle state to a notice. Standby and Detached are not notices: an
+   * operator uses them to keep an instance running.
+   */
   private static MachineNotice ofTarget(String state) {
     return switch (state) {
       case "Terminated", "Warmed:Terminated" -> MachineNotice.TERMINATION;

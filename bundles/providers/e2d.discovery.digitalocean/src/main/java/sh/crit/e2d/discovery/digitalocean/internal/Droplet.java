@@ -12,9 +12,10 @@ import sh.crit.e2d.api.model.CloudMachine.State;
  * @param id its ID
  * @param name its host name
  * @param status {@code active} if it is running
- * @param tags all its tags, which only a token with the scope {@code tag:read} is told
+ * @param tags all its tags, which are only returned to a token with the scope {@code tag:read}
  * @param networks its addresses
- * @param vpc_uuid its private network, which only a token with the scope {@code vpc:read} is told
+ * @param vpc_uuid its private network, which is only returned to a token with the scope {@code
+ *     vpc:read}
  */
 record Droplet(
     Long id,

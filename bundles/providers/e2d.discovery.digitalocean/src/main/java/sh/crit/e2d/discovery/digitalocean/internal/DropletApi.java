@@ -45,7 +45,7 @@ final class DropletApi implements AutoCloseable {
   private final Gson gson = new Gson();
 
   /**
-   * Creates it.
+   * Creates the client.
    *
    * @param environment variables by name; empty ones count as not set
    */
@@ -110,7 +110,10 @@ final class DropletApi implements AutoCloseable {
     throw failure(ErrorCode.FAILED, "has more than " + MAX_PAGES + " pages of droplets");
   }
 
-  /** Droplets that were found by a tag have one, unless the API hides it from this token. */
+  /**
+   * Fails if the API hides tags from this token. Droplets that were found by a tag must otherwise
+   * have at least one.
+   */
   private static Collection<Droplet> withTags(Collection<Droplet> found) throws E2dException {
     boolean hidden =
         found.stream().anyMatch(droplet -> droplet.tags() == null)
@@ -148,8 +151,8 @@ final class DropletApi implements AutoCloseable {
   }
 
   /**
-   * What stands for the account, which the token may not read: the droplet's VPC, or else a short
-   * hash of the token.
+   * Returns a stand-in for the account, which the token may not read: the droplet's VPC, or else a
+   * short hash of the token.
    */
   String scope(Droplet droplet) throws E2dException {
     if (droplet.hasVpc()) {

@@ -10,8 +10,8 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 /**
  * Translates the machine IDs that were made with another token.
  *
- * <p>An ID is {@code NUMBER@SCOPE}, and the scope may be a hash of the token. A token of another
- * team is also told that a droplet does not exist, so an old scope counts only if it provably
+ * <p>An ID is {@code NUMBER@SCOPE}, and the scope may be a hash of the token. The API also reports
+ * a droplet as missing to a token of another team, so an old scope counts only if it provably
  * belongs to this team. A droplet's number is unique and the droplet never changes its team, so two
  * scopes belong to one team if the same number appears with both.
  */

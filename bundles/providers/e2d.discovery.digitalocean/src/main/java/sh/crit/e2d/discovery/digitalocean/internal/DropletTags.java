@@ -29,7 +29,10 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=digitalocean/tags")
 public final class DropletTags implements DiscoveryProvider {
-  /** A token has 5,000 requests an hour, of which a waiting node then takes 200 for lists. */
+  /**
+   * A token is allowed 5,000 requests an hour. At this interval, a waiting node uses 200 of them
+   * for lists.
+   */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(18);
 
   private static final Duration LOOKUP_INTERVAL = Duration.ofMinutes(3);
@@ -131,7 +134,7 @@ public final class DropletTags implements DiscoveryProvider {
     NavigableSet<String> tags = tags(search.matches());
     Collection<Droplet> droplets = api.tagged(tags.first(), search.left());
     if (droplets.isEmpty() && !search.matches().containsKey(tags.first())) {
-      // The Go program ignores the value of a match.
+      // Give a hint, because the Go version ignores the value of a match.
       search.leaveOut(
           "all droplets",
           "none has the tag " + tags.first() + "; to match a key alone, set its value to ''");

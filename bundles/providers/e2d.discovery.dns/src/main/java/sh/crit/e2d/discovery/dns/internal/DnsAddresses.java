@@ -21,7 +21,10 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
  */
 @Component(service = DiscoveryProvider.class, property = DiscoveryProvider.TYPE_PROPERTY + "=dns/a")
 public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
-  /** Ends the thread, which would otherwise keep an old version of the bundle in memory. */
+  /**
+   * Stops the DNS client's thread, which would otherwise keep an old version of the bundle in
+   * memory.
+   */
   @Deactivate
   @Override
   public void close() {
@@ -40,8 +43,8 @@ public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
   }
 
   /**
-   * Some servers, for example Podman's, report an unknown name if it has no address of the
-   * requested type.
+   * Looks up A and AAAA records. The name only counts as unknown if neither is found, because some
+   * servers, such as Podman's, report an unknown name if it has no address of the requested type.
    */
   private static List<Record> records(DnsQuestion question) throws E2dException {
     List<Record> records = new ArrayList<>();

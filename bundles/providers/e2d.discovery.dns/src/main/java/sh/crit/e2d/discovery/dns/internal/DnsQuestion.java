@@ -53,7 +53,8 @@ final class DnsQuestion {
     Name name = name(matches.getOrDefault("name", "").strip());
     OptionalInt port = port(matches.getOrDefault("port", "").strip());
     ExtendedResolver servers = servers(matches.getOrDefault("server", "").strip());
-    // A silent server or a lost packet must leave time for further attempts.
+    // Use a short timeout per server, so that an unreachable server or a lost packet leaves time
+    // for further attempts.
     for (Resolver server : servers.getResolvers()) {
       server.setTimeout(A_SERVER);
     }
@@ -75,8 +76,8 @@ final class DnsQuestion {
   }
 
   /**
-   * Ends the thread that receives answers; the next query starts a new one. A concurrent query may
-   * keep it running, so this does not wait long.
+   * Stops the thread that receives responses; the next query starts a new one. A concurrent query
+   * may keep it running, so this does not wait long.
    */
   static void end() {
     Thread closing = new Thread(NioClient::close, "dns-closing");
@@ -132,14 +133,14 @@ final class DnsQuestion {
     lookup.setResolver(servers);
     // No cache: the caller decides when to ask again.
     lookup.setCache(new Cache(DClass.IN));
-    // The hosts file has only one address for a name, often that of this machine.
+    // Skip the hosts file: it has only one address for a name, often that of this machine.
     lookup.setHostsFileParser(null);
     return lookup;
   }
 
   /**
-   * Consul sends only a few records by UDP, without marking the answer as truncated. If TCP gives
-   * no answer soon, the records from UDP are used.
+   * Repeats the query over TCP, because Consul sends only a few records over UDP, without marking
+   * the response as truncated. If TCP does not respond soon, the records from UDP are used.
    */
   private List<Record> whole(int type, List<Record> came) {
     Duration third = resolver.getTimeout().dividedBy(3);

@@ -19,7 +19,10 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
     service = DiscoveryProvider.class,
     property = DiscoveryProvider.TYPE_PROPERTY + "=dns/srv")
 public final class DnsServices implements DiscoveryProvider, AutoCloseable {
-  /** Ends the thread, which would otherwise keep an old version of the bundle in memory. */
+  /**
+   * Stops the DNS client's thread, which would otherwise keep an old version of the bundle in
+   * memory.
+   */
   @Deactivate
   @Override
   public void close() {

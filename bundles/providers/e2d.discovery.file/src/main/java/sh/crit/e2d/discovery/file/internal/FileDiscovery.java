@@ -40,11 +40,11 @@ public final class FileDiscovery implements DiscoveryProvider {
   }
 
   /**
-   * Creates it with other times.
+   * Creates the provider with other times.
    *
    * @param rest as in {@link PeerFile}
    * @param longRest as in {@link PeerFile}
-   * @param interval between two checks for changes
+   * @param interval the time between two checks for changes
    */
   FileDiscovery(Duration rest, Duration longRest, Duration interval) {
     this.rest = rest;
@@ -87,7 +87,10 @@ public final class FileDiscovery implements DiscoveryProvider {
     last = List.copyOf(peers);
   }
 
-  /** An invalid line is an error, because it may be an important peer. */
+  /**
+   * Parses a line. An invalid line is an error rather than skipped, because it may stand for an
+   * important peer.
+   */
   private static HostPort address(Path file, int line, String text, int port) throws E2dException {
     try {
       HostPort address = HostPort.parse(text, port);

@@ -99,8 +99,8 @@ record PeerFile(Path path, Duration rest, Duration longRest) {
   }
 
   /**
-   * Whether the file has been unchanged for long enough, by its own time or, because that may be
-   * wrong, by how long it was observed.
+   * Whether the file has been unchanged for long enough, judged by its modification time or,
+   * because that may be wrong, by how long it has been observed.
    */
   private boolean isRested(Stamp stamp, long watchedNanos, String text) {
     Duration wanted = text.endsWith("\n") || text.isBlank() ? rest : longRest;

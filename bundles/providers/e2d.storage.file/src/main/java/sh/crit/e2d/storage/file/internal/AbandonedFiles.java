@@ -20,14 +20,17 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Removes incomplete files of killed processes. A writer holds a lock on its file until it ends, so
- * a file that can be locked has no writer.
+ * Removes incomplete files of killed processes. A writer holds a lock on its file until it
+ * finishes, so a file that can be locked has no writer.
  */
 final class AbandonedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedFiles.class);
   private static final String END = ".part";
 
-  /** The directory may contain files of other programs. */
+  /**
+   * Matches only the incomplete files of e2d, because the directory may contain files of other
+   * applications.
+   */
   private static final Pattern PART =
       Pattern.compile("\\..+\\.[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\\" + END);
 
@@ -91,7 +94,7 @@ final class AbandonedFiles {
         FileLock lock = channel.tryLock()) {
       return lock != null;
     } catch (OverlappingFileLockException | NoSuchFileException | AccessDeniedException e) {
-      // One that cannot be opened belongs to a command of another user, such as root.
+      // A file that cannot be opened belongs to a command run by another user, such as root.
       return false;
     }
   }

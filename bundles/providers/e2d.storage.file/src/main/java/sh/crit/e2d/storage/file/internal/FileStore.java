@@ -69,7 +69,7 @@ final class FileStore implements Store {
 
   /**
    * Checks the directory. Before the first write it does not exist, and the store is empty. If its
-   * disk is not mounted, the store is unavailable, whatever lies under the mount point.
+   * disk is not mounted, the store is unavailable, whatever is stored under the mount point.
    */
   private void requireRoot() throws E2dException {
     Optional<Object> there = identity();
@@ -92,7 +92,7 @@ final class FileStore implements Store {
         || !Files.isWritable(above)
         || disk.mounts().looksUnmounted(above)) {
       if (Files.isDirectory(root)) {
-        // The first writer has made it meanwhile.
+        // The first writer has created the directory meanwhile.
         requireRoot();
         return;
       }
@@ -118,7 +118,10 @@ final class FileStore implements Store {
         ErrorCode.STORAGE_UNUSABLE, "storage.file", root.toString(), url(newest) + ": " + why);
   }
 
-  /** A directory that e2d may not enter would look like a missing disk. */
+  /**
+   * Reports a parent directory that e2d may not enter, which would otherwise look like a missing
+   * disk.
+   */
   private void requireSearchable() throws E2dException {
     for (Path above = root.getParent(); above != null; above = above.getParent()) {
       if (Files.isDirectory(above) && !Files.isExecutable(above)) {
@@ -132,8 +135,8 @@ final class FileStore implements Store {
   }
 
   /**
-   * Returns a file beside the directory, which remains if the directory is lost. Its name contains
-   * that of the newest object, because several stores can share a directory.
+   * Returns the marker file next to the directory, which remains if the directory is lost. Its name
+   * contains that of the newest object, because several stores can share a directory.
    */
   private Path marker() {
     return root.resolveSibling("." + root.getFileName() + "." + newest + ".e2d");
@@ -187,8 +190,9 @@ final class FileStore implements Store {
   }
 
   /**
-   * The version changes with each replacement, even if the clock is stalled. It does not include
-   * the device number, because nodes that share a network file system have different ones.
+   * Describes a file as an object. The version changes with each replacement, even if the clock is
+   * stalled. It does not include the device number, which differs between nodes that share a
+   * network file system.
    */
   private StoredObject object(Path file, BasicFileAttributes found) {
     return new StoredObject(
@@ -303,7 +307,8 @@ final class FileStore implements Store {
     }
     try {
       Files.deleteIfExists(file);
-      // If nothing more is written here, no other call would do it.
+      // Also remove abandoned files, because no other call would do so if nothing more is written
+      // here.
       StoreLock.holding(
           root,
           () -> {

@@ -31,7 +31,7 @@ final class FileStoreErrors {
         ErrorCode.STORAGE_UNUSABLE, "storage.file", file.toString(), file.toUri() + ": " + why, e);
   }
 
-  /** Describes who may use the file or directory that is in the way, and the remedy. */
+  /** Describes the owner and mode of the file or directory that denies access, and the remedy. */
   static String denial(Path path) {
     return "permission denied%s; the user that runs e2d must be able to read here, and to write unless the store is only restored from. If the nodes' user IDs differ, put their users into one group, run chgrp -R GROUP, chmod -R g+rwX and chmod g+s on the store's directory, and run e2d detach"
         .formatted(ownership(obstacle(path)));

@@ -52,7 +52,8 @@ final class FileUpload implements Upload {
     Path part = AbandonedFiles.name(target, UUID.randomUUID());
     try {
       makeDirectories(root, target.getParent());
-      // Under the lock, because an unlocked part looks like that of an ended writer.
+      // Create the part under the store's lock, because a part that is not locked yet looks
+      // abandoned.
       FileChannel channel =
           StoreLock.holding(
               root,

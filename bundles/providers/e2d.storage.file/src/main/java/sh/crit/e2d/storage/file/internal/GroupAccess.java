@@ -53,7 +53,10 @@ final class GroupAccess {
     }
   }
 
-  /** A directory of the store may have lost the setgid bit, and then follows its parent. */
+  /**
+   * Whether a directory is shared with its group. A directory of the store may have lost the setgid
+   * bit, in which case its parent decides.
+   */
   private static boolean isShared(Path root, Path directory) throws IOException {
     if ((number(directory, MODE) & SETGID) != 0) {
       return true;

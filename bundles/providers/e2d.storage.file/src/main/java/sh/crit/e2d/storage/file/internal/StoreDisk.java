@@ -12,8 +12,8 @@ import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
- * The disk of a store. It is expected if the machine's tables list it, or if the node has used the
- * store on it. Any thread.
+ * The disk of a store. A disk is expected to be mounted if the machine's mount tables list it, or
+ * if the node has used the store on it. Thread-safe.
  *
  * @param memory empty for a command that runs without a node
  */
@@ -36,7 +36,10 @@ record StoreDisk(Mounts mounts, Optional<NodeMemory> memory) {
                     .formatted(disk.place(), disk.listedIn()));
   }
 
-  /** Records the disk that the store is on now. A table that lists the disk is record enough. */
+  /**
+   * Records the disk that the store is currently on. No record is needed if a mount table lists the
+   * disk.
+   */
   void remember(Path root) {
     if (memory.isEmpty()) {
       return;

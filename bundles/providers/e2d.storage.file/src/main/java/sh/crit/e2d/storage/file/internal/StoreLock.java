@@ -20,7 +20,10 @@ final class StoreLock {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLock.class);
   private static final String FILE = ".e2d-store.lock";
 
-  /** A file lock only works between processes, and ends when any handle of the file is closed. */
+  /**
+   * Excludes other threads, because a file lock only works between processes, and is released when
+   * any handle of the file is closed.
+   */
   private static final Object WITHIN_PROCESS = new Object();
 
   private StoreLock() {}
@@ -46,7 +49,10 @@ final class StoreLock {
     }
   }
 
-  /** A command of root must not leave a file that the node cannot lock. */
+  /**
+   * Creates the lock file for the directory's owner, so that a command run as root does not leave a
+   * file that the node cannot lock.
+   */
   private static void createForOwner(Path root) {
     try {
       Path file = Files.createFile(root.resolve(FILE));

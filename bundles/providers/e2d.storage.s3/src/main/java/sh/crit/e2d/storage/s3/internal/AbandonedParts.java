@@ -16,9 +16,9 @@ import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
- * Removes parts of uploads that were never completed; nobody sees them, but they cost money. Only
- * old ones are removed, because a running upload looks the same. They belong to the newest object
- * or to folders named after it.
+ * Removes the parts of uploads that were never completed, which are invisible but cost money. Only
+ * old uploads are removed, because a running upload looks the same, and only those of the newest
+ * object or of folders named after it.
  */
 final class AbandonedParts {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedParts.class);
@@ -32,7 +32,10 @@ final class AbandonedParts {
     this.clock = clock;
   }
 
-  /** Removes them once an hour. If that is not permitted or not supported, writing continues. */
+  /**
+   * Removes abandoned parts, at most once an hour. If that is not permitted or not supported, the
+   * write continues.
+   */
   void sweep(String key) throws E2dException {
     String newest = bucket.location().url(newest());
     if (!bucket.shared().isSweepDue(newest, clock.instant())) {

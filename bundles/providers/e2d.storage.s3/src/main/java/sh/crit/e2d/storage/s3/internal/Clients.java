@@ -92,8 +92,8 @@ final class Clients {
             .retryStrategy(
                 AwsRetryStrategy.standardRetryStrategy().toBuilder()
                     .maxAttempts(ATTEMPTS)
-                    // After a long outage, the breaker of a shared client would allow no
-                    // repetition.
+                    // After a long outage, the circuit breaker of a shared client would allow no
+                    // retries.
                     .circuitBreakerEnabled(false)
                     .build())
             .addExecutionInterceptor(new PresignedUrls())
@@ -116,8 +116,8 @@ final class Clients {
   }
 
   /**
-   * Returns the region for servers other than Amazon's: the one that the server has named, else the
-   * configured one, but never that of this machine.
+   * Returns the region for servers other than Amazon's: the one that the server has reported, else
+   * the configured one, but never that of this machine.
    */
   private static Region elsewhere(S3Connection shared) {
     return shared

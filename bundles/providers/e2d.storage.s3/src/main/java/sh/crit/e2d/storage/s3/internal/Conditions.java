@@ -11,11 +11,11 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
- * Makes an object visible under a condition. The store is asked to check it. It is also checked
- * right before and after, because some servers ignore conditions. With those, another writer can be
- * missed between two requests.
+ * Makes an object visible under a condition. The store is asked to check the condition. This class
+ * also checks it right before and after the write, because some servers ignore conditions. On those
+ * servers, another write between two requests can go unnoticed.
  *
- * <p>Ceph 16 ignores them for copies and for uploads in parts.
+ * <p>Ceph 16 ignores conditions for copies and for multipart uploads.
  */
 final class Conditions {
   private static final Logger LOG = LoggerFactory.getLogger(Conditions.class);
@@ -38,11 +38,11 @@ final class Conditions {
   }
 
   /**
-   * Creates it.
+   * Finishes a write under the condition, and returns the new object.
    *
    * @param writer identifies this write in the object's metadata
-   * @param operation S3's name of the last request, because a store may only support conditions for
-   *     some
+   * @param operation S3's name of the last request, because a store may support conditions only for
+   *     some requests
    */
   static StoredObject apply(
       S3Bucket bucket,
@@ -58,7 +58,8 @@ final class Conditions {
     try {
       send(bucket, condition, operation, withEitherTag(bucket, key, condition, finish));
     } catch (E2dException e) {
-      // A request whose answer was lost is repeated, and then finds its own object.
+      // A request whose response was lost is retried, and may then fail because it finds its own
+      // object.
       Optional<StoredObject> own = own(bucket, key, writer, e);
       if (own.isEmpty()) {
         throw versionWasDeleted(condition, e) ? S3Errors.changed(bucket.location(), key, e) : e;
@@ -69,9 +70,10 @@ final class Conditions {
   }
 
   /**
-   * Ceph and Spaces compare If-Match of a write with the bare entity tag, and so refuse the right
-   * one in the quotation marks that HTTP demands. If the refused condition holds, it is sent again
-   * without them, and from then on at once.
+   * Works around Ceph and Spaces, which compare a write's If-Match with the bare entity tag, and so
+   * refuse the correct tag in the quotation marks that HTTP requires. If a refused condition does
+   * hold, the request is sent again without the quotation marks, and later requests omit them from
+   * the start.
    */
   private static Finish withEitherTag(
       S3Bucket bucket, String key, Condition condition, Finish finish) {
@@ -109,8 +111,8 @@ final class Conditions {
                     key,
                     "was deleted right after it was written",
                     null));
-    // A store without conditions let another writer in between, whose object is the current one.
-    // For a copy this is not checked, because some stores keep the metadata of its source.
+    // Detect another writer that a store without conditions has let in between, and whose object is
+    // the current one. Copies are not checked, because some stores keep the metadata of the source.
     if (!condition.equals(Condition.NONE)
         && !operation.equals(COPY)
         && !writer.equals(there.metadata().getOrDefault(S3Bucket.WRITER, writer))) {
@@ -134,7 +136,8 @@ final class Conditions {
       if (!isUnknown(e)) {
         throw e;
       }
-      // The server may also lack something else that the request asks for, such as encryption.
+      // Warn only after the retry succeeds, because the server may instead lack another feature
+      // that the request uses, such as encryption.
       finish.send(null, null);
       if (bucket.shared().first(none)) {
         LOG.warn(

@@ -20,14 +20,15 @@ final class LazyClient {
   /**
    * A client.
    *
-   * @param provisional whether its region could not be found, and is sought again after a failure
+   * @param provisional whether its region could not be determined, and is looked up again after a
+   *     failure
    */
   record Made(S3Client s3, boolean provisional) {}
 
   /**
-   * Creates it.
+   * Creates the holder without building a client.
    *
-   * @param outdated whether an answer shows that a new client would work better
+   * @param outdated whether a response shows that a new client would work better
    */
   LazyClient(Supplier<Made> maker, BiPredicate<S3Client, AwsServiceException> outdated) {
     this.maker = maker;

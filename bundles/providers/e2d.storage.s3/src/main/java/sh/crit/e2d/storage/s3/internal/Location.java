@@ -121,7 +121,7 @@ record Location(
     return new ObjectUrl(base, bucket, "", newest).url(key) + (query.isEmpty() ? "" : "?" + query);
   }
 
-  /** Names a setting in a message, as the user has to write it for this store. */
+  /** Returns the name of a setting for a message, as the user has to write it for this store. */
   String setting(String name) {
     return query.isEmpty() ? "snapshot.s3." + name : name + " in the URL";
   }

@@ -102,8 +102,9 @@ final class Multipart {
   }
 
   /**
-   * MinIO holds each request against a policy that demands encryption, whereas Amazon holds only
-   * the first, and refuses those headers in the others.
+   * Sends a request, and retries it with the encryption headers if it is denied. MinIO checks every
+   * request against a policy that requires encryption, whereas Amazon checks only the first, and
+   * refuses those headers in the others.
    */
   private <T> T send(BiFunction<S3Client, AwsRequestOverrideConfiguration, T> request)
       throws E2dException {
@@ -147,7 +148,7 @@ final class Multipart {
     if (!over.compareAndSet(false, true)) {
       return;
     }
-    // An interrupt that ended the upload must not prevent the deletion.
+    // An interrupt that stopped the upload must not prevent the deletion.
     boolean interrupted = Thread.interrupted();
     try {
       bucket.call(

@@ -1,11 +1,12 @@
 package sh.crit.e2d.storage.s3.internal;
 
 /**
- * The sizes of an upload's parts. Some stores, such as Cloudflare's R2, require that all but the
- * last have the same size, and none accepts more than 10,000. So nine tenths have the same size.
- * The others grow, for an object that is far larger than announced.
+ * The sizes of an upload's parts. Some stores, such as Cloudflare's R2, require that all parts but
+ * the last have the same size, and no store accepts more than 10,000 parts. So the first nine
+ * tenths have the same size. The remaining parts grow, in case an object is far larger than
+ * announced.
  *
- * @param size of the equal parts in bytes, which are held in memory
+ * @param size the size in bytes of the equal parts, which are held in memory
  */
 record PartSizes(int size) {
   static final int MAX_PARTS = 10_000;
@@ -16,8 +17,8 @@ record PartSizes(int size) {
   /**
    * Calculates the sizes.
    *
-   * @param least in bytes; 8 MiB are enough for 70 GiB
-   * @param expectedBytes of the object, 0 if unknown
+   * @param least the minimum part size in bytes; 8 MiB are enough for 70 GiB
+   * @param expectedBytes the size of the object, 0 if unknown
    */
   static PartSizes of(int least, long expectedBytes) {
     long mebibyteOfEach = (long) ALIKE << 20;

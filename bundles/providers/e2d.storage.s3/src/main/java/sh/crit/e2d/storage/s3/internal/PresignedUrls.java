@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /**
  * Pre-signs a URL with the address and region of a request that has just succeeded. The SDK's
- * presigner knows neither a bucket's redirection to its region nor a region that a server has
- * named.
+ * presigner knows neither a bucket's redirect to its region nor a region that a server has
+ * reported.
  */
 final class PresignedUrls implements ExecutionInterceptor {
 

@@ -12,8 +12,8 @@ import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Trusts the CAs in a file. Those of the system count too, because a role is assumed at Amazon.
- * Safe for several threads.
+ * Trusts the CAs in a file. The system's CAs are trusted too, because assuming a role needs a
+ * request to Amazon. Safe for several threads.
  */
 final class PrivateAuthority {
   private List<X509Certificate> trusted = List.of();
@@ -21,7 +21,7 @@ final class PrivateAuthority {
   /** Null without a file. The JDK reuses a connection only with the same factory. */
   private volatile SSLSocketFactory sockets;
 
-  /** Takes what the file holds now, because a CA may be replaced while the node runs. */
+  /** Reads the file's current content, because a CA may be replaced while the node runs. */
   synchronized void read(Path file) throws IOException, GeneralSecurityException {
     List<X509Certificate> now = PemFile.read(file).certificates();
     if (!now.equals(trusted)) {

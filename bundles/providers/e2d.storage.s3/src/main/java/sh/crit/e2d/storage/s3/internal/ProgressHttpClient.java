@@ -12,9 +12,10 @@ import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
- * The JDK's HTTP client with two additions. A request whose body is no longer accepted fails after
- * a timeout (the JDK has a timeout only for reading), and an interrupt ends a request (the JDK's
- * sockets ignore it). Each store has its own, which counts and ends only that store's requests.
+ * The JDK's HTTP client with two additions. A request fails after a timeout if the server stops
+ * accepting its body (the JDK has a timeout only for reading), and an interrupt aborts a request
+ * (the JDK's sockets ignore it). Each store has its own client, which counts and aborts only that
+ * store's requests.
  */
 final class ProgressHttpClient implements SdkHttpClient {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressHttpClient.class);
@@ -29,7 +30,10 @@ final class ProgressHttpClient implements SdkHttpClient {
   private final Loop watch = new Loop("the S3 request watchdog", Loop.BRIEF, LOG::error);
   private volatile Runnable counter = () -> {};
 
-  /** For the SDK's clients, which all stores share: it uses that of the calling store. */
+  /**
+   * The HTTP client for the SDK clients that all stores share. It delegates to the client of the
+   * calling store.
+   */
   static final class OfCaller implements SdkHttpClient {
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
@@ -47,7 +51,10 @@ final class ProgressHttpClient implements SdkHttpClient {
     watch.start("e2d-s3-progress", LOOK, LOOK, this::abortIfStalled);
   }
 
-  /** Makes calls of a shared client, which sends its requests on the calling thread. */
+  /**
+   * Runs calls of a shared SDK client through this HTTP client. The SDK client sends its requests
+   * on the calling thread.
+   */
   <T> T during(Supplier<T> calls) {
     CURRENT.set(this);
     try {

@@ -18,9 +18,9 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
- * Credentials of a role's session: of a configured role, or of the credentials' own role with the
- * user's session name, which Amazon logs. If the own role may not be assumed, the credentials are
- * used directly.
+ * The credentials of a role session, either for a configured role, or for the credentials' own role
+ * with the user's session name, which Amazon logs. If their own role may not be assumed, the
+ * credentials are used directly.
  */
 final class RoleSession implements AwsCredentialsProvider {
   private static final Logger LOG = LoggerFactory.getLogger(RoleSession.class);

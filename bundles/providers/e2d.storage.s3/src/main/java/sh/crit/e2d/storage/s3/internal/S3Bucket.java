@@ -24,7 +24,7 @@ final class S3Bucket implements AutoCloseable {
    */
   static final String WRITER = "e2d-writer";
 
-  /** Begins the versions of objects without an entity tag. */
+  /** The prefix of the versions of objects without an entity tag. */
   private static final String UNTAGGED = "of ";
 
   private static final int NOT_FOUND = 404;
@@ -110,8 +110,9 @@ final class S3Bucket implements AutoCloseable {
       shared.sawBucket(location, clock.instant());
       return Optional.of(head);
     } catch (S3Exception e) {
-      // An answer to HEAD has no body that would distinguish a missing bucket from a missing
-      // object, and bad credentials from missing permissions. An answer to GET has one.
+      // A response to HEAD has no body, so it cannot distinguish a missing bucket from a missing
+      // object, or bad credentials from missing permissions. In case of doubt, send a GET, whose
+      // response has one.
       if (e.statusCode() / 100 == 5) {
         throw S3Errors.of(location, key, e);
       }
@@ -139,7 +140,7 @@ final class S3Bucket implements AutoCloseable {
       }
       throw e;
     }
-    // It was written between the two requests.
+    // The object was written between the two requests.
     return Optional.of(call(key, s3 -> s3.headObject(r -> r.bucket(name()).key(key))));
   }
 
@@ -156,8 +157,8 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Some servers put entity tags in quotation marks, others do not. One over a directory has none
-   * for files that were put there directly.
+   * Returns an object's version. Some servers put entity tags in quotation marks, others do not. A
+   * server that is backed by a directory has no tag for files that were put there directly.
    */
   static String version(String entityTag, Instant modified) {
     return entityTag == null ? UNTAGGED + modified.getEpochSecond() : entityTag.replace("\"", "");

@@ -62,7 +62,7 @@ final class S3Connection {
     bucketsSeen.put(location.base(), now);
   }
 
-  /** Whether the bucket was there a moment ago. Only an empty one can be deleted. */
+  /** Whether the bucket existed a moment ago. Only an empty bucket can be deleted. */
   boolean knowsBucket(Location location, Instant now) {
     Instant seen = bucketsSeen.get(location.base());
     return seen != null && Duration.between(seen, now).abs().compareTo(BUCKET_KNOWN) < 0;
@@ -77,13 +77,15 @@ final class S3Connection {
    * container, machine.
    */
   AwsCredentials ofEnvironment() {
-    // They are renewed before they expire, outside of the lock, because that may take a while.
+    // Resolve outside the lock, because credentials are renewed before they expire, which may take
+    // a while.
     AwsCredentialsProvider asked = chain();
     try {
       return SdkClassLoader.with(asked::resolveCredentials);
     } catch (SdkClientException e) {
-      // The chain only asks the source that answered first, but others may have credentials now. An
-      // unreachable source is not replaced by another one, which may have fewer permissions.
+      // Discard the chain: it only asks the source that answered first, but other sources may have
+      // credentials by now. An unreachable source is not replaced, because another one may have
+      // fewer permissions.
       if (!S3Errors.isOfNetwork(e)) {
         forget(asked);
       }
@@ -91,7 +93,7 @@ final class S3Connection {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Another thread may have replaced it.
+  @SuppressWarnings("ReferenceEquality") // Another thread may have replaced the chain.
   private synchronized void forget(AwsCredentialsProvider failed) {
     if (chain == failed) {
       chain = null;
@@ -102,7 +104,7 @@ final class S3Connection {
     if (chain == null) {
       chain =
           DefaultCredentialsProvider.builder()
-              // Another program may renew the file's content.
+              // Reload the file when it changes, because another program may renew its content.
               .profileFile(ProfileFileSupplier.defaultSupplier())
               .build();
     }
@@ -143,11 +145,11 @@ final class S3Connection {
   }
 
   /**
-   * Reads the region from an answer that refuses another one.
+   * Reads the correct region from a response that refuses a request's region.
    *
    * @param before the region of the refused request; another store may have learnt the right one
    *     since
-   * @return whether the region has changed, so that the request should be repeated
+   * @return whether the region has changed, so that the request should be retried
    */
   boolean learnsRegion(AwsServiceException refusal, Region before, Region otherwise) {
     if (!OF_REGION.contains(S3Errors.code(refusal))) {

@@ -81,12 +81,15 @@ final class S3Credentials {
         .orElseGet(() -> new Chain(shared));
   }
 
-  /** No other source stands in for a profile, because those are meant for another server. */
+  /**
+   * Uses only this profile, without a fallback, because the other sources of credentials are meant
+   * for another server.
+   */
   private static AwsCredentialsProvider ofProfile(String name) {
     AtomicReference<AwsCredentialsProvider> known = new AtomicReference<>();
     return () -> {
       try {
-        // The SDK follows a file that is renewed, but not one that appears later.
+        // The SDK reloads a file that changes, but does not pick up one that appears later.
         AwsCredentialsProvider profile = known.updateAndGet(p -> p == null ? profile(name) : p);
         return SdkClassLoader.with(profile::resolveCredentials);
       } catch (SdkException | IllegalArgumentException | IllegalStateException e) {
@@ -123,8 +126,8 @@ final class S3Credentials {
   }
 
   /**
-   * Warns about two sets of credentials: the Go program ignored ours, so an outdated pair may still
-   * be set.
+   * Warns about two sets of credentials. The Go version ignored e2d's own variables, so an outdated
+   * pair may still be set in them.
    */
   private static void warnAboutOthers(Map<String, String> environment, S3Connection shared) {
     if (environment.getOrDefault("E2D_AWS_ACCESS_KEY", "").isEmpty()) {

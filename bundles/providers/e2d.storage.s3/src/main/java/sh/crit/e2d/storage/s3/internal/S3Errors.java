@@ -14,8 +14,8 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Translates a store's answers to errors with the URL and a remedy. The server's own message is
- * omitted, because some repeat what was signed.
+ * Translates a store's responses to errors with the URL and a remedy. The server's own message is
+ * omitted, because some servers echo the signed request in it.
  */
 final class S3Errors {
   /** Temporary errors, with any HTTP status: some follow a 200. */
@@ -38,7 +38,7 @@ final class S3Errors {
   private static final String KMS_DENIED =
       "access to the KMS key is denied; allow kms:GenerateDataKey and kms:Decrypt on it";
 
-  /** As Ceph and MinIO say it. */
+  /** The error codes with which Ceph and MinIO report a full store. */
   private static final Set<String> FULL =
       Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull");
 
@@ -74,7 +74,10 @@ final class S3Errors {
         : answered(location, key, answer);
   }
 
-  /** A bucket that demands encryption denies a new object like one that lacks a permission. */
+  /**
+   * Translates the failure of a write. A bucket that requires encryption denies a new object with
+   * the same error as for a missing permission.
+   */
   static E2dException ofCreation(Location at, String key, SdkException e, boolean encrypts) {
     String settings = at.setting("serverSideEncryption") + " or " + at.setting("kmsKeyId");
     String code = e instanceof AwsServiceException answer && !isOfKms(answer) ? code(answer) : "";
@@ -105,7 +108,7 @@ final class S3Errors {
         && !isOfKms(answer);
   }
 
-  /** Amazon names the permission that is missing. */
+  /** Whether a denial concerns the KMS key. Amazon's message includes the missing permission. */
   private static boolean isOfKms(AwsServiceException e) {
     return e.awsErrorDetails() != null
         && String.valueOf(e.awsErrorDetails().errorMessage())

@@ -88,7 +88,7 @@ record S3Listing(S3Bucket bucket, String prefix, int pageSize) {
     return new StoredObject(
         name(found),
         found.size(),
-        // A listing has more precise times than the response to HEAD.
+        // Truncate the time, because a listing has more precise times than the response to HEAD.
         found.lastModified().truncatedTo(ChronoUnit.SECONDS),
         S3Bucket.version(found.eTag(), found.lastModified()));
   }

@@ -58,7 +58,7 @@ final class S3ObjectStream extends FilterInputStream {
 
   @Override
   public void close() {
-    // Closing it would read the rest.
+    // Abort the response, because closing it would read the rest of the body.
     response.abort();
   }
 }

@@ -48,7 +48,10 @@ final class S3Paging {
     Page<T> send(Cursor from) throws E2dException;
   }
 
-  /** Passes each page on, and returns false if the server does not lead to the last one. */
+  /**
+   * Passes each page to the consumer. Returns false if the server's paging never reaches the last
+   * page.
+   */
   static <T> boolean readAll(Request<T> request, Consumer<List<T>> pages) throws E2dException {
     Set<Cursor> cursors = new HashSet<>();
     Set<List<T>> bounds = new HashSet<>();
@@ -71,8 +74,9 @@ final class S3Paging {
   }
 
   /**
-   * Without the flag, neither a full page is the last one, nor an empty response that names no
-   * bucket. The SDK parses any XML as such a response.
+   * Whether more pages may follow. If the flag is missing, a full page counts as truncated, and so
+   * does an empty response without a bucket name, because the SDK parses any XML as such a
+   * response.
    */
   static boolean isTruncated(Boolean flag, String bucket, int entries, Integer maxKeys) {
     if (flag != null) {

@@ -11,17 +11,17 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Access to buckets.
+ * The settings for access to buckets.
  *
- * @param region empty for that of the environment or the machine
- * @param endpoint of another S3 server than Amazon's
- * @param spacesEndpoint of another server than DigitalOcean's, for Spaces
+ * @param region empty for the region of the environment or the machine
+ * @param endpoint the URL of an S3 server other than Amazon's
+ * @param spacesEndpoint the URL of a Spaces server other than DigitalOcean's
  * @param pathStyle whether the bucket is in the path instead of the host name
- * @param role to assume first
- * @param timeout the time without progress after which a request is repeated
- * @param partSize of the first parts of an upload, in bytes; later ones may be larger
- * @param copyPart larger objects are copied in parts of this size, because a copy sends nothing
- *     before its end and must not take long
+ * @param role the role to assume first
+ * @param timeout the time without progress after which a request is retried
+ * @param partSize the size of the first parts of an upload, in bytes; later ones may be larger
+ * @param copyPart larger objects are copied in parts of this size, because a copy request sends
+ *     nothing until it is done, and so must not take long
  */
 public record S3Settings(
     Optional<String> region,
@@ -42,10 +42,11 @@ public record S3Settings(
   record Role(Optional<String> arn, Optional<String> session) {}
 
   /**
-   * Whom the client trusts, who it is, and how the server protects what it stores.
+   * The client's trusted CAs and identity, and the server-side encryption.
    *
    * @param caCert CAs to trust besides those of the system
-   * @param profile of Amazon's files, in place of all other sources of credentials
+   * @param profile the profile in Amazon's configuration files, which replaces all other sources of
+   *     credentials
    */
   record Security(
       Optional<Path> caCert, Optional<String> profile, Optional<ServerEncryption> encryption) {}
@@ -94,7 +95,7 @@ public record S3Settings(
     }
   }
 
-  // Not repeated in the message, because a user may have put a password into it.
+  // The message omits the endpoint, because a user may have put a password into it.
   private static E2dException refused() {
     return new E2dException(
         ErrorCode.BAD_CONFIGURATION,

@@ -25,10 +25,10 @@ import sh.crit.e2d.spi.storage.Store;
 public final class S3Storage implements StorageProvider {
   private final S3Settings settings;
 
-  /** By the query of the URL. */
+  /** The shared connections, keyed by the query of the URL. */
   private final Map<String, S3Connection> connections = new ConcurrentHashMap<>();
 
-  /** Used by the framework, again for a changed configuration. */
+  /** Called by the framework, and again whenever the configuration changes. */
   @Activate
   public S3Storage(S3Settings.Config config) throws E2dException {
     this(S3Settings.of(config));

@@ -37,9 +37,9 @@ final class S3Store implements Store {
   }
 
   /**
-   * Opens the store without a request.
+   * Opens the store without sending a request.
    *
-   * @param shared with earlier stores that had the same settings
+   * @param shared the state shared with earlier stores that had the same settings
    */
   static S3Store open(
       Location location,
@@ -85,7 +85,7 @@ final class S3Store implements Store {
     try {
       return S3ObjectStream.open(bucket, key, Optional.empty(), offset);
     } catch (E2dException e) {
-      // No bytes follow the last one, and S3 refuses an empty range.
+      // The offset is at the end of the object, and S3 refuses an empty range.
       if (e.getCause() instanceof AwsServiceException answer
           && answer.statusCode() == RANGE_NOT_SATISFIABLE) {
         return InputStream.nullInputStream();

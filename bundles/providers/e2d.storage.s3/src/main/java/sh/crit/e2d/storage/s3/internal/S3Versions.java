@@ -62,7 +62,7 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
         new Cursor(page.nextKeyMarker(), page.nextVersionIdMarker()).orAfter(last));
   }
 
-  /** The SDK separates versions from deletions, and a stable sort brings them together again. */
+  /** Merges versions and delete markers, which the SDK returns separately, with a stable sort. */
   private List<Version> versions(ListObjectVersionsResponse page) {
     return Stream.concat(
             page.versions().stream()
@@ -116,7 +116,7 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
             rules.stream()
                 .map(LifecycleRule::noncurrentVersionExpiration)
                 .filter(Objects::nonNull)
-                // MinIO also takes a number of versions without an age.
+                // MinIO also accepts a rule with a number of versions but no age.
                 .map(expiry ->
                     Duration.ofDays(Objects.requireNonNullElse(expiry.noncurrentDays(), 0)))
                 .min(Comparator.naturalOrder()),
@@ -185,7 +185,10 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
     }
   }
 
-  /** It has a forced deletion, and lets a writer choose the ID and the time of a version. */
+  /**
+   * Whether the server is MinIO, which supports forced deletion, and lets a writer choose the ID
+   * and the time of a version.
+   */
   private static boolean isMinio(HeadObjectResponse answer) {
     return answer.sdkHttpResponse().firstMatchingHeader("Server").orElse("").startsWith("MinIO");
   }

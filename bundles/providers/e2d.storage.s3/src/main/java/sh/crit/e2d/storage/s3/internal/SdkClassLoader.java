@@ -3,8 +3,8 @@ package sh.crit.e2d.storage.s3.internal;
 import java.util.function.Supplier;
 
 /**
- * The SDK finds its own parts by the thread's class loader, which is the wrong one in an OSGi
- * framework.
+ * Runs SDK calls with this bundle's class loader. The SDK finds its own classes through the
+ * thread's context class loader, which is the wrong one in an OSGi framework.
  */
 final class SdkClassLoader {
   private SdkClassLoader() {}

@@ -11,8 +11,8 @@ import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Asks the server to encrypt each new object. Amazon refuses the headers for that in any request
- * that does not begin an object.
+ * Asks the server to encrypt each new object. Amazon refuses the encryption headers in any request
+ * that does not start a new object.
  *
  * @param kind the value of {@code x-amz-server-side-encryption}
  */

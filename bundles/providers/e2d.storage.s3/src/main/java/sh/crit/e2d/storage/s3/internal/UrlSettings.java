@@ -10,8 +10,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Reads the settings in the query of an {@code s3://} URL. Such a URL takes none from the
- * configuration, because those are meant for another server. No message repeats a value, since
+ * Reads the settings in the query of an {@code s3://} URL. Such a URL takes no settings from the
+ * configuration, because those are meant for another server. Messages never quote a value, because
  * people put secrets into URLs.
  */
 final class UrlSettings {
@@ -61,7 +61,7 @@ final class UrlSettings {
             value.apply("kmsKeyId"));
   }
 
-  /** Empty for a wrong escape. */
+  /** Decodes a value; empty if it has an invalid escape. */
   private static String decoded(String value) {
     try {
       return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);

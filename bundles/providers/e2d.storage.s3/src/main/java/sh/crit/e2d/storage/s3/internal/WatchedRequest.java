@@ -29,7 +29,8 @@ final class WatchedRequest implements ExecutableHttpRequest {
       Consumer<WatchedRequest> ended) {
     this.started = started;
     this.ended = ended;
-    // The JDK waits five seconds for an answer to Expect from servers that do not support it.
+    // Remove Expect, because the JDK waits five seconds for a response to it from servers that do
+    // not support it.
     HttpExecuteRequest.Builder copy =
         HttpExecuteRequest.builder()
             .request(request.httpRequest().copy(r -> r.removeHeader("Expect")));
