@@ -44,7 +44,6 @@ import sh.crit.e2d.db.test.WithEtcd;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** Runs the packaged bundle in a real framework, used by a bundle that only has its API. */
@@ -140,11 +139,9 @@ class DbOSGiTest {
             List.of(),
             List.of(),
             Optional.empty(),
-            WarningCode.OTHER.all(List.of()),
-            WarningCode.OTHER.all(List.of()),
-            Optional.empty().isPresent()
-                ? NodeStatusView.BackupHealth.OK
-                : NodeStatusView.BackupHealth.PENDING);
+            List.of(),
+            List.of(),
+            NodeStatusView.BackupHealth.PENDING);
     return (NodeService)
         Proxy.newProxyInstance(
             NodeService.class.getClassLoader(),

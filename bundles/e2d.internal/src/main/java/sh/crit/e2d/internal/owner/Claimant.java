@@ -80,14 +80,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
       Map<String, String> members) {
     /** For a node that knows no machines, such as a companion. */
     public static final Place UNKNOWN =
-        new Place(
-            "",
-            "",
-            Map.of(),
-            Set.of(),
-            Duration.ZERO,
-            "",
-            "".isEmpty() ? Map.of() : Map.of("", ""));
+        new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of());
   }
 
   /**

@@ -249,9 +249,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         companion,
         WarningCode.OTHER.all(List.of(words)),
         WarningCode.OTHER.all(List.of("not answering: " + words)),
-        Optional.empty().isPresent()
-            ? NodeStatusView.BackupHealth.OK
-            : NodeStatusView.BackupHealth.PENDING);
+        NodeStatusView.BackupHealth.PENDING);
   }
 
   @Override

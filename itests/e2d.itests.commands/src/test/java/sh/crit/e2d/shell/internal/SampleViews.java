@@ -96,7 +96,7 @@ public final class SampleViews {
         List.of(),
         List.of(),
         Optional.empty(),
-        WarningCode.OTHER.all(List.of()),
+        List.of(),
         WarningCode.OTHER.all(List.of(warning)),
         Optional.of(backup).isPresent()
             ? NodeStatusView.BackupHealth.OK
@@ -131,10 +131,8 @@ public final class SampleViews {
         List.of(),
         Optional.empty(),
         WarningCode.OTHER.all(List.of("2 more nodes with the cluster token of this one")),
-        WarningCode.OTHER.all(List.of()),
-        Optional.empty().isPresent()
-            ? NodeStatusView.BackupHealth.OK
-            : NodeStatusView.BackupHealth.PENDING);
+        List.of(),
+        NodeStatusView.BackupHealth.PENDING);
   }
 
   /** The result of discovery, or a problem instead. */

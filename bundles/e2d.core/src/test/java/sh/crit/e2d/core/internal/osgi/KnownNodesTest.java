@@ -12,7 +12,6 @@ import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.WarningCode;
 
 /** Which nodes belong to the cluster of node n1. */
 class KnownNodesTest {
@@ -65,11 +64,9 @@ class KnownNodesTest {
         List.of(),
         List.of(),
         Optional.empty(),
-        WarningCode.OTHER.all(List.of()),
-        WarningCode.OTHER.all(List.of()),
-        Optional.empty().isPresent()
-            ? NodeStatusView.BackupHealth.OK
-            : NodeStatusView.BackupHealth.PENDING);
+        List.of(),
+        List.of(),
+        NodeStatusView.BackupHealth.PENDING);
   }
 
   private List<String> others(MemberView... members) {

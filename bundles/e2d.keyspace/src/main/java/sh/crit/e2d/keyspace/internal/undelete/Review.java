@@ -31,7 +31,7 @@ final class Review {
   private final Survey survey;
   private final Relations relations;
   private final Replacements replacements = new Replacements();
-  private final Failovers failovers = new Failovers();
+  private final Failovers podAdoptions = new Failovers();
   private final ReturningKinds kinds = new ReturningKinds();
   private final Clashes clashes = new Clashes();
   private final Warnings warnings = new Warnings();
@@ -95,7 +95,7 @@ final class Review {
 
   private void gather(KeyState.Key key, ApiObject object, ObjectState written) throws E2dException {
     relations.add(object);
-    failovers.add(object);
+    podAdoptions.add(object);
     Optional<KeyState.Key> replacing = written.state().find(key.name());
     if (replacing.isPresent()) {
       // A file of replaced values does not know when its keys were created.
@@ -189,7 +189,7 @@ final class Review {
       return;
     }
     now.ifPresent(seen -> guard.remember(place, seen));
-    failovers.check(object, doom.isPresent(), later.objects());
+    podAdoptions.check(object, doom.isPresent(), later.objects());
     clashes.check(object);
     encryption.add(object);
     warnings.add(object, doom);

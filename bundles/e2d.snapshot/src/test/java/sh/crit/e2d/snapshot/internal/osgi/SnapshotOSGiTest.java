@@ -32,7 +32,6 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;
@@ -124,11 +123,9 @@ class SnapshotOSGiTest {
             List.of(),
             List.of(),
             Optional.empty(),
-            WarningCode.OTHER.all(List.of()),
-            WarningCode.OTHER.all(List.of()),
-            Optional.empty().isPresent()
-                ? NodeStatusView.BackupHealth.OK
-                : NodeStatusView.BackupHealth.PENDING);
+            List.of(),
+            List.of(),
+            NodeStatusView.BackupHealth.PENDING);
     return (NodeService)
         Proxy.newProxyInstance(
             NodeService.class.getClassLoader(),

@@ -153,9 +153,7 @@ final class SampleCluster {
             Optional.empty(),
             WarningCode.OTHER.all(List.of("n2")),
             WarningCode.OTHER.all(Stream.concat(alarms.stream(), warnings.stream()).toList()),
-            Optional.empty().isPresent()
-                ? NodeStatusView.BackupHealth.OK
-                : NodeStatusView.BackupHealth.PENDING);
+            NodeStatusView.BackupHealth.PENDING);
     return ClusterState.of(
         new Sampler.Sample(status.with(standby), listed).with(healthProblems),
         own,

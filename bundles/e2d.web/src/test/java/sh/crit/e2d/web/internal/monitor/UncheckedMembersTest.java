@@ -12,7 +12,6 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.WarningCode;
 
 /** A companion beside n1, whose fellow members serve clients only on their own machines. */
 class UncheckedMembersTest {
@@ -55,11 +54,9 @@ class UncheckedMembersTest {
             List.of(),
             List.of(),
             Optional.of(CompanionView.NO_RECORDER),
-            WarningCode.OTHER.all(List.of()),
-            WarningCode.OTHER.all(List.of()),
-            Optional.empty().isPresent()
-                ? NodeStatusView.BackupHealth.OK
-                : NodeStatusView.BackupHealth.PENDING);
+            List.of(),
+            List.of(),
+            NodeStatusView.BackupHealth.PENDING);
     MemberStatus local =
         new MemberStatus(1, 1, leader, 2, 1, 10, 1, false, "3.7.0", List.of(), "", "", 1, 0, 1);
     Sampler.Sample sample = new Sampler.Sample(status, members);

@@ -56,16 +56,16 @@ public final class OwnerPoller {
 
   private OptionalLong startedNanos = OptionalLong.empty();
 
-  /** Whether a failover overrides the store, until the cluster serves. */
+  /** Whether e2d takeover overrides the store, until the cluster serves. */
   private boolean ordered;
 
   /**
-   * The ID of the failover command that this node received directly. The other members repeat it
-   * once.
+   * The ID of the takeover of the store that this node received directly. The other members repeat
+   * it once.
    */
-  private String ownFailover = "";
+  private String ownStoreTakeover = "";
 
-  private String repeatedFailover = "";
+  private String repeatedStoreTakeover = "";
   private boolean saving;
 
   /**
@@ -99,12 +99,12 @@ public final class OwnerPoller {
 
   private void forget() {
     turns.forget();
-    endFailover();
+    endStoreTakeover();
   }
 
-  private void endFailover() {
+  private void endStoreTakeover() {
     ordered = false;
-    ownFailover = "";
+    ownStoreTakeover = "";
   }
 
   /** Returns who owns the store, for a node with this data. */
@@ -161,7 +161,7 @@ public final class OwnerPoller {
     boolean owned = turns.is(Verdict.OWNER);
     Optional<StoreStanding> answer = turns.takeAnswer();
     if (owned && turns.is(Verdict.TAKEN)) {
-      endFailover();
+      endStoreTakeover();
     }
     saveDue |= answer.isPresent();
     if (answer.isPresent() && !ordered) {
@@ -183,7 +183,7 @@ public final class OwnerPoller {
         parts.fingerprint(),
         known.state(turns.current().value()),
         known.saved().replacedBy(),
-        ownFailover);
+        ownStoreTakeover);
   }
 
   /** Records the results of a round, and takes a turn in the store if one is due. */
@@ -201,7 +201,7 @@ public final class OwnerPoller {
       noteStart(config, at, nodes);
       noteMembers(config, nodes);
       turns.poll(new Claimants(config, at, parts, nodes), known);
-      repeatFailover(nodes);
+      repeatStoreTakeover(nodes);
     }
     save();
   }
@@ -291,7 +291,7 @@ public final class OwnerPoller {
       known = known.among(nodes, standing);
     }
     if (nodes.quorum().isPresent()) {
-      endFailover();
+      endStoreTakeover();
       if (standing.isPresent() && !startedFirst) {
         known = known.servingAt(parts.home(config.peerUrl()), nodes, standing.get());
       }
@@ -299,16 +299,16 @@ public final class OwnerPoller {
   }
 
   /**
-   * Repeats a failover that another member announces, because each member may have its own store
-   * directory, or no access to the store.
+   * Repeats a takeover of the store that another member announces, because each member may have its
+   * own store directory, or no access to the store.
    */
-  private void repeatFailover(MemberNodes nodes) {
+  private void repeatStoreTakeover(MemberNodes nodes) {
     if (known.isReplaced() || turns.is(Verdict.ASKING)) {
       nodes
           .told(OwnerInfo::takeover)
-          .filter(id -> !id.equals(repeatedFailover))
+          .filter(id -> !id.equals(repeatedStoreTakeover))
           .ifPresent(id -> {
-            repeatedFailover = id;
+            repeatedStoreTakeover = id;
             order(() -> {});
           });
     }
@@ -337,7 +337,7 @@ public final class OwnerPoller {
    */
   public void takeOver(EngineConfig config, CompletableFuture<Void> done) {
     order(() -> {
-      ownFailover = config.instance() + "-" + scheduler.nanos();
+      ownStoreTakeover = config.instance() + "-" + scheduler.nanos();
       done.complete(null);
     });
   }
