@@ -28,12 +28,12 @@ public final class Placements {
 
   private final Observation seen;
   private final long presentSince;
-  private final List<Placement> told;
+  private final List<Placement> reportedByPeers;
 
   public Placements(ClusterSpec spec, Observation seen, long nowNanos) {
     this.seen = seen;
     this.presentSince = nowNanos - spec.presence().toNanos();
-    this.told =
+    this.reportedByPeers =
         present()
             .filter(p -> p.clusterToken().equals(spec.clusterToken()))
             .flatMap(p -> p.machine().stream())
@@ -49,13 +49,15 @@ public final class Placements {
 
   /** Returns the placements that this node has saved and those that reachable nodes report. */
   public Stream<Placement> all() {
-    return Stream.concat(seen.state().placements().stream(), told.stream());
+    return Stream.concat(seen.state().placements().stream(), reportedByPeers.stream());
   }
 
   /** Returns the placements that this node must save. */
   public List<Placement> toSave() {
     Map<String, Placement> known = new TreeMap<>();
-    told.stream().filter(p -> p.machine().isEmpty() && p.gone()).forEach(p -> known.put(key(p), p));
+    reportedByPeers.stream()
+        .filter(p -> p.machine().isEmpty() && p.gone())
+        .forEach(p -> known.put(key(p), p));
     seen.state().placements().forEach(p -> known.put(key(p), p));
     seen.peers().sightings().stream()
         .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos))
@@ -81,7 +83,7 @@ public final class Placements {
    * Returns the placements that this node sends to its peers. Without a cluster, it adds the
    * missing nodes, so that one command on any node can give up all of them.
    */
-  public List<Placement> toTell() {
+  public List<Placement> toAnnounce() {
     List<Placement> saved = seen.state().placements();
     return seen.cluster().value().isPresent()
         ? saved
@@ -195,7 +197,7 @@ public final class Placements {
     }
     DataDescriptor data = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
     return seen.peers().sightings().stream().anyMatch(s -> isOf(placement, s.info()))
-        || told.contains(new Placement(placement.instance(), 0, "", false))
+        || reportedByPeers.contains(new Placement(placement.instance(), 0, "", false))
         || (!data.isAbsent() && data.members().isEmpty())
         || data.members().stream().anyMatch(m -> m.id() == placement.memberId());
   }

@@ -61,7 +61,7 @@ final class Departure {
   /** Records how far this node's departure has progressed. */
   static RuleContext update(RuleContext before) {
     boolean notice = Tenures.own(before).ends();
-    RuleContext context = before.noting(Condition.NOTICE, notice);
+    RuleContext context = before.withCondition(Condition.NOTICE, notice);
     boolean turn =
         applies(context)
             && member(context)
@@ -69,14 +69,14 @@ final class Departure {
                 .isPresent();
     RuleContext next =
         context
-            .noting(Condition.TURN, turn)
-            .noting(Condition.ALL_GO, notice && DepartureTurn.allGo(context))
-            .noting(
+            .withCondition(Condition.TURN, turn)
+            .withCondition(Condition.ALL_GO, notice && DepartureTurn.allGo(context))
+            .withCondition(
                 Condition.STORED,
                 holds(context, Condition.STORED)
                     && !context.etcd().running()
                     && !context.data().isAbsent());
-    return next.noting(
+    return next.withCondition(
         Condition.RELEASED, notice && (holds(next, Condition.RELEASED) || isDispensable(next)));
   }
 

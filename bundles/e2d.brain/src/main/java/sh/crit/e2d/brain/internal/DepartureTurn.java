@@ -42,7 +42,7 @@ final class DepartureTurn {
     List<Member> others = Leaving.healthyOthers(context, cluster, me);
     if (others.stream()
             .noneMatch(m ->
-                !Tenures.goes(context, m)
+                !Tenures.isLeaving(context, m)
                     && (context.platform().shuttingDown() || serves(context, m)))
         && (cluster.voters() <= 2 || !hasNewcomer(context, cluster))) {
       return Optional.of(SUCCESSOR);
@@ -133,7 +133,9 @@ final class DepartureTurn {
         context.cluster().stream()
             .flatMap(c -> c.members().stream())
             .anyMatch(m ->
-                !m.learner() && !Tenures.goes(context, m) && !FailureDetector.isAbsent(context, m));
+                !m.learner()
+                    && !Tenures.isLeaving(context, m)
+                    && !FailureDetector.isAbsent(context, m));
     // No node can join without a quorum, but empty nodes can restore what this node backs up.
     boolean closed =
         context.hasStore()
@@ -144,7 +146,7 @@ final class DepartureTurn {
             > context.spec().presence().toNanos()
         && context.clusterPeers().stream()
             .allMatch(p ->
-                Tenures.goes(context, p)
+                Tenures.isLeaving(context, p)
                     || (p.data().isAbsent()
                         && (closed || Tenures.of(p) == MachineInfo.Tenure.UNLISTED)));
   }

@@ -200,7 +200,7 @@ final class EtcdRunningRules {
     if (moved.isPresent() && context.readingIsAfterLastStep()) {
       return moved.get();
     }
-    if (cluster.voters() >= Tenures.memberships(context, cluster)) {
+    if (cluster.voters() >= Tenures.allowedVoters(context, cluster)) {
       return builder.wait(
           NodeStatus.LEARNER,
           "the cluster already has "

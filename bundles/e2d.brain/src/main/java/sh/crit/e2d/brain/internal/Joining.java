@@ -175,7 +175,7 @@ final class Joining {
   private static Decision asNewMember(RuleContext context, ClusterReading cluster) {
     DecisionBuilder builder = new DecisionBuilder(context, Situation.JOINS);
     String id = HexId.format(cluster.clusterId());
-    if (cluster.members().size() >= Tenures.memberships(context, cluster)) {
+    if (cluster.members().size() >= Tenures.allowedVoters(context, cluster)) {
       return builder.wait(
           "cluster "
               + id

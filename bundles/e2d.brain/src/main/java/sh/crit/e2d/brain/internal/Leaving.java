@@ -160,7 +160,7 @@ final class Leaving {
                         .node(m.id())
                         .flatMap(context.checkup()::impairment)
                         .isPresent())
-                .thenComparing(m -> Tenures.goes(context, m))
+                .thenComparing(m -> Tenures.isLeaving(context, m))
                 .thenComparingLong(Member::id))
         .toList();
   }

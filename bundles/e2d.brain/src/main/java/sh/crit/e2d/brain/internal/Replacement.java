@@ -44,8 +44,8 @@ final class Replacement {
   static RuleContext update(RuleContext context) {
     if (context.cluster().isEmpty()) {
       return context
-          .noting(Condition.VACANCY, false)
-          .noting(Condition.STANDING_BY, awaitsMoreMachines(context));
+          .withCondition(Condition.VACANCY, false)
+          .withCondition(Condition.STANDING_BY, awaitsMoreMachines(context));
     }
     ClusterReading cluster = context.cluster().get();
     Turnover before = context.memory().turnover();
@@ -63,11 +63,11 @@ final class Replacement {
                     m.learner()
                         || m.isAt(context.self().peerUrl())
                         || FailureDetector.isAbsent(context, m));
-    boolean vacant = cluster.voters() < Tenures.memberships(context, cluster);
+    boolean vacant = cluster.voters() < Tenures.allowedVoters(context, cluster);
     return context
         .with(context.memory().withTurnover(new Turnover(before.since(), named)))
-        .noting(Condition.VACANCY, spare && vacant)
-        .noting(Condition.STANDING_BY, !vacant && standsBy(context, cluster));
+        .withCondition(Condition.VACANCY, spare && vacant)
+        .withCondition(Condition.STANDING_BY, !vacant && standsBy(context, cluster));
   }
 
   /**
@@ -81,7 +81,7 @@ final class Replacement {
             .noneMatch(m ->
                 m.isAt(context.self().peerUrl())
                     || FailureDetector.isAbsent(context, m)
-                    || Tenures.goes(context, m));
+                    || Tenures.isLeaving(context, m));
   }
 
   /**
@@ -145,7 +145,7 @@ final class Replacement {
         spares.stream().anyMatch(spare -> wasNamed || isNamed(context, spare))
             && (member.learner() || cluster.voters() > ClusterSpec.quorum(context.size()))
             && isLongUnreachable(context, member)
-            && isUnnamed(context, cluster, member);
+            && isDroppedByDiscovery(context, cluster, member);
     return replaced
         ? Optional.of(
             " is unreachable, its machine is no longer in service, and a spare is available")
@@ -165,7 +165,8 @@ final class Replacement {
    * Whether discovery has dropped the member. A result that lists no live member proves nothing. A
    * dead machine may stay listed until its hook times out.
    */
-  private static boolean isUnnamed(RuleContext context, ClusterReading cluster, Member member) {
+  private static boolean isDroppedByDiscovery(
+      RuleContext context, ClusterReading cluster, Member member) {
     List<HostPort> named =
         context
             .seen()

@@ -31,10 +31,10 @@ final class SuspectCheck extends VERIFY_SUSPECT2 {
   @Override
   protected synchronized void addSuspects(Collection<Address> nodes) {
     super.addSuspects(nodes);
-    lookSoon();
+    scheduleCheck();
   }
 
-  private synchronized void lookSoon() {
+  private synchronized void scheduleCheck() {
     if (!looking && !suspects.isEmpty()) {
       looking = true;
       Future<?> _ = timer.schedule(this::checkSuspects, timeout, TimeUnit.MILLISECONDS);
@@ -48,7 +48,7 @@ final class SuspectCheck extends VERIFY_SUSPECT2 {
     try {
       run();
     } finally {
-      lookSoon();
+      scheduleCheck();
     }
   }
 }

@@ -218,11 +218,6 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("companion-history.json");
   }
 
-  /** The IDs of a companion's last two clusters, as builds before 1.0.0 wrote them. */
-  public Path companionClusters() {
-    return home().resolve("clusters");
-  }
-
   /** The members of the cluster that a companion accompanies; may be lost. */
   public Path companionMembers() {
     return home().resolve("members.json");

@@ -74,9 +74,6 @@ public interface NodeService extends Appliance {
     return new HealthView(healthChecks().healthy());
   }
 
-  /** Whether the cluster is managed externally, and this node only accompanies it. Never blocks. */
-  boolean isCompanion();
-
   /** The health problems as in {@link #nodeStatus}, from what is known already. Never blocks. */
   List<HealthProblem> healthProblems();
 

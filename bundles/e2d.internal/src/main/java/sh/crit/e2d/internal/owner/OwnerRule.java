@@ -125,7 +125,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    */
   boolean isInconclusive(OwnerRecord.Exchange answer) {
     return machines().mayBeOwnAnswer(answer)
-        || hasLostItsTime(answer)
+        || lacksTimestamp(answer)
         || (answer.withoutQuorum()
             && !isCopy()
             && me.role() == Role.SERVING
@@ -136,7 +136,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * Whether the answer lacks the timestamp that is needed to compare clocks, as in a record written
    * by 1.0.0.
    */
-  private boolean hasLostItsTime(OwnerRecord.Exchange answer) {
+  private boolean lacksTimestamp(OwnerRecord.Exchange answer) {
     return answer.answeredMillis() == 0
         && answer.isOpen()
         && me.role() == Role.SERVING
@@ -257,7 +257,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     if (me.party().isRecoveredFrom(record.owner())) {
       return unlessCopy(
           !me.knowsMachines() || machines().areOthersGone(),
-          answer == Answer.SILENT && wasAnsweredByStranger() ? Answer.ALIVE : answer);
+          answer == Answer.SILENT && wasAnsweredByNonMember() ? Answer.ALIVE : answer);
     }
     Claimant.Past past = me.past();
     boolean inPlace = !past.instead().isEmpty() && past.instead().equals(record.owner().cluster());
@@ -275,7 +275,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * Whether a node without a quorum has answered this cluster, while none of the owner's machines
    * has joined the cluster.
    */
-  private boolean wasAnsweredByStranger() {
+  private boolean wasAnsweredByNonMember() {
     return !machines().areOwn()
         && record.exchange().withoutQuorum()
         && me.party().isAmong(record.exchange().rivals());

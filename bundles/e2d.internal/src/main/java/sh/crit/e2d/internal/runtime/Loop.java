@@ -58,7 +58,7 @@ public final class Loop implements AutoCloseable {
   private static final Set<Loop> ALL = Collections.newSetFromMap(new WeakHashMap<>());
 
   private final String name;
-  private final long patience;
+  private final long stallTimeoutNanos;
   private final BiConsumer<String, Throwable> log;
   private final AtomicBoolean woken = new AtomicBoolean();
   private volatile Thread turning;
@@ -92,7 +92,7 @@ public final class Loop implements AutoCloseable {
    */
   public Loop(String name, Duration patience, BiConsumer<String, Throwable> log) {
     this.name = name;
-    this.patience = patience.toNanos();
+    this.stallTimeoutNanos = patience.toNanos();
     this.log = log;
     synchronized (ALL) {
       ALL.add(this);
@@ -260,7 +260,7 @@ public final class Loop implements AutoCloseable {
           public void run() {
             if (!closed) {
               pause = turn(work, afterFailure);
-              insist(scheduleNext);
+              retryWhileOutOfMemory(scheduleNext);
             }
           }
         };
@@ -290,7 +290,7 @@ public final class Loop implements AutoCloseable {
    * retries it while the heap is full. Create the step in advance, because a capturing lambda needs
    * memory too.
    */
-  public static void insist(Runnable step) {
+  public static void retryWhileOutOfMemory(Runnable step) {
     while (true) {
       try {
         step.run();
@@ -311,7 +311,7 @@ public final class Loop implements AutoCloseable {
     pool.setThreadFactory(worker -> {
       Thread thread = new Thread(worker, threadName);
       thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler((ended, e) -> insist(replace));
+      thread.setUncaughtExceptionHandler((ended, e) -> retryWhileOutOfMemory(replace));
       return thread;
     });
     pool.prestartAllCoreThreads();
@@ -357,9 +357,9 @@ public final class Loop implements AutoCloseable {
   private void interruptIfStuck() {
     Thread thread = turning;
     long moved = movedNanos;
-    if (thread != null && System.nanoTime() - moved > patience) {
-      logPlace(thread, moved);
-      if (patience < LASTING.toNanos()) {
+    if (thread != null && System.nanoTime() - moved > stallTimeoutNanos) {
+      logStackTrace(thread, moved);
+      if (stallTimeoutNanos < LASTING.toNanos()) {
         interrupt(thread, moved);
       }
     }
@@ -382,8 +382,8 @@ public final class Loop implements AutoCloseable {
     Failures now = failures;
     String remedy =
         "; the log has the details; if this persists, run e2d detach and start e2d again, while etcd keeps serving";
-    if (thread != null && System.nanoTime() - moved > patience) {
-      logPlace(thread, moved);
+    if (thread != null && System.nanoTime() - moved > stallTimeoutNanos) {
+      logStackTrace(thread, moved);
       return Optional.of(name + " is stalled" + remedy);
     }
     if (now == null || now.count() < FAILURES) {
@@ -398,7 +398,7 @@ public final class Loop implements AutoCloseable {
   }
 
   /** Logs the thread's stack trace, once for each stall. */
-  private void logPlace(Thread thread, long moved) {
+  private void logStackTrace(Thread thread, long moved) {
     if (loggedNanos != moved) {
       loggedNanos = moved;
       Throwable place = new IllegalStateException("the thread " + thread.getName() + " is here");

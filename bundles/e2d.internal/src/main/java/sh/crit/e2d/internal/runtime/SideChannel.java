@@ -47,7 +47,7 @@ public final class SideChannel implements WarningSource {
   private long movedNanos;
   private long dropped;
   private long droppedNanos;
-  private long untold;
+  private long unreportedDrops;
   private String failure = "";
 
   /**
@@ -112,7 +112,7 @@ public final class SideChannel implements WarningSource {
 
   private void startThread() {
     try {
-      Thread thread = new Thread(() -> Loop.insist(this::writeAll), setup.thread());
+      Thread thread = new Thread(() -> Loop.retryWhileOutOfMemory(this::writeAll), setup.thread());
       thread.setDaemon(true);
       thread.start();
       hasThread = true;
@@ -124,7 +124,7 @@ public final class SideChannel implements WarningSource {
 
   private void drop() {
     dropped++;
-    untold++;
+    unreportedDrops++;
     droppedNanos = System.nanoTime();
   }
 
@@ -170,8 +170,8 @@ public final class SideChannel implements WarningSource {
    * so the gap is reported after the lines before it.
    */
   private synchronized long takeGap() {
-    long missing = lines.size() == 1 ? untold : 0;
-    untold -= missing;
+    long missing = lines.size() == 1 ? unreportedDrops : 0;
+    unreportedDrops -= missing;
     return missing;
   }
 
@@ -200,11 +200,6 @@ public final class SideChannel implements WarningSource {
 
   private boolean isBlocked() {
     return !lines.isEmpty() && System.nanoTime() - movedNanos > setup.patience().toNanos();
-  }
-
-  /** How many lines were dropped in all. */
-  public synchronized long dropped() {
-    return dropped;
   }
 
   @Override

@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
  * on the restore's other lines of progress.
  *
  * <p><b>Lifecycle.</b> One for each restore. <b>Threading.</b> Any thread. Lines are only passed on
- * by the thread that created it, and by callers of {@link #accept} and {@link #tell}.
+ * by the thread that created it, and by callers of {@link #accept} and {@link #report}.
  * <b>Errors.</b> None.
  */
 public final class RestoreMeter implements Consumer<String> {
@@ -40,7 +40,7 @@ public final class RestoreMeter implements Consumer<String> {
   private long total;
   private int percent;
   private long nextLine;
-  private boolean unresponsive;
+  private boolean quiet;
 
   /**
    * Starts the clock of a restore.
@@ -69,7 +69,7 @@ public final class RestoreMeter implements Consumer<String> {
   /** Returns a meter for a restore test, which measures the phases but adds no lines of its own. */
   public static RestoreMeter ofTest(Consumer<String> lines, LongSupplier nanos) {
     RestoreMeter progress = new RestoreMeter("", "", lines, nanos);
-    progress.unresponsive = true;
+    progress.quiet = true;
     return progress;
   }
 
@@ -155,18 +155,18 @@ public final class RestoreMeter implements Consumer<String> {
 
   private void tellIfOwner() {
     if (Thread.currentThread().equals(owner)) {
-      tell();
+      report();
     }
   }
 
   /** Passes on a line if one is due. A timer calls this, for phases that report nothing. */
-  public void tell() {
+  public void report() {
     due().map(RestoreView::summary).ifPresent(lines);
   }
 
   private synchronized Optional<RestoreView> due() {
     long spent = nanos.getAsLong() - begun;
-    if (unresponsive || spent < nextLine) {
+    if (quiet || spent < nextLine) {
       return Optional.empty();
     }
     nextLine = spent + BETWEEN_LINES;

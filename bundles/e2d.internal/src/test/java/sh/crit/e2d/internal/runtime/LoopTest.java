@@ -160,7 +160,7 @@ class LoopTest {
   void insistsWhileThereIsNoMemory() {
     AtomicInteger attempts = new AtomicInteger();
 
-    Loop.insist(() -> {
+    Loop.retryWhileOutOfMemory(() -> {
       if (attempts.incrementAndGet() < 2) {
         runOutOfMemory();
       }

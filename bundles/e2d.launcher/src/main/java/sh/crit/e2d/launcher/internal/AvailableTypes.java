@@ -46,7 +46,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   }
 
   /** Returns a loader that accepts only the available types and schemes. */
-  ConfigurationLoader only(ConfigurationLoader loader) {
+  ConfigurationLoader loaderAcceptingOnlyAvailable(ConfigurationLoader loader) {
     return loader.with(types, this::serves, "; or the plugin for it is missing: " + plugins);
   }
 
@@ -55,7 +55,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   }
 
   /** A loader that also accepts the configured values, because a plugin may be added later. */
-  ConfigurationLoader and(String type, ConfigurationLoader loader) {
+  ConfigurationLoader loaderAlsoAccepting(String type, ConfigurationLoader loader) {
     Set<String> all = new TreeSet<>(types);
     if (!names().contains(type)) {
       all.add(type);

@@ -28,7 +28,7 @@ record BundleRestoreCommand(OfflineContext context) implements OfflineCommand {
     if (!call.has("--bundle")) {
       return new RemoteCommands(context).ask(call);
     }
-    ProcessEnvironment around = context.around();
+    ProcessEnvironment around = context.process();
     Path file = call.flag("--config").map(around::resolve).orElse(OfflineContext.SYSTEM_WIDE);
     try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
       BundleReport report =

@@ -82,11 +82,11 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
       throw usage("e2d certs issue takes --print or --dir, not both");
     }
     ConfigurationChoice choice = context.choice(call);
-    Path directory = context.around().resolve(call.flag("--dir").orElse(""));
+    Path directory = context.process().resolve(call.flag("--dir").orElse(""));
     Terms terms = terms(call, choice, directory);
     KeyType keys =
         call.flag("--keys").filter("rsa"::equals).isPresent() ? KeyType.RSA : KeyType.ECDSA;
-    try (CryptoLibrary library = CryptoLibrary.open(context.around().layout())) {
+    try (CryptoLibrary library = CryptoLibrary.open(context.process().layout())) {
       Signed made =
           library
               .issuer()
@@ -102,11 +102,12 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
   private int renew(Call call) throws E2dException {
     boolean piped = isPiped(call);
     ConfigurationChoice choice = context.choice(call);
-    List<Path> files = call.arguments().stream().map(context.around()::resolve).distinct().toList();
+    List<Path> files =
+        call.arguments().stream().map(context.process()::resolve).distinct().toList();
     Terms terms = terms(call, choice, files.get(0).resolveSibling(".").normalize());
     JsonArray results = new JsonArray();
     StringBuilder text = new StringBuilder();
-    try (CryptoLibrary library = CryptoLibrary.open(context.around().layout())) {
+    try (CryptoLibrary library = CryptoLibrary.open(context.process().layout())) {
       CertificateIssuer issuer = library.issuer();
       for (Signed each :
           piped ? List.of(issuer.renew(terms, input())) : issuer.renew(terms, files)) {
@@ -122,9 +123,9 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
       PemFile file =
           isPiped(call)
               ? PemFile.of(Path.of("standard input"), input())
-              : PemFile.read(context.around().resolve(call.arguments().get(0)));
+              : PemFile.read(context.process().resolve(call.arguments().get(0)));
       return new RemoteCommands(context)
-          .ask(new Call(call.name(), List.of(word(file.chain())), call.flags()));
+          .ask(new Call(call.name(), List.of(encodeChain(file.chain())), call.flags()));
     } catch (IOException | GeneralSecurityException e) {
       throw unreadable(e);
     }
@@ -134,7 +135,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
   private Terms terms(Call call, ConfigurationChoice choice, Path beside) throws E2dException {
     Optional<Duration> life = call.flag("--days").map(Long::valueOf).map(Duration::ofDays);
     boolean adopt = call.has("--adopt");
-    Path directory = call.flag("--ca").map(context.around()::resolve).orElse(beside);
+    Path directory = call.flag("--ca").map(context.process()::resolve).orElse(beside);
     Terms local = new Terms(directory.resolve("ca.crt"), directory.resolve("ca.key"), life, adopt);
     if (call.has("--ca")) {
       return local;
@@ -166,7 +167,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     result.addProperty("name", signed.name());
     result.addProperty("notAfter", end(signed));
     result.add("written", files);
-    result.addProperty("remembered", signed.forClient() && tellNode(signed, choice));
+    result.addProperty("remembered", signed.forClient() && sendToNode(signed, choice));
     try {
       result.addProperty("certificate", PemFile.text(List.of(signed.certificate())));
       result.addProperty("key", files.isEmpty() ? signed.key() : "");
@@ -181,12 +182,12 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
    * Sends the certificate to the node. A failure is only a warning, because the certificate already
    * exists.
    */
-  private boolean tellNode(Signed signed, ConfigurationChoice choice) {
+  private boolean sendToNode(Signed signed, ConfigurationChoice choice) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     ByteArrayOutputStream notes = new ByteArrayOutputStream();
     String reason;
     try {
-      List<String> words = List.of("certs", "remember", word(List.of(signed.certificate())));
+      List<String> words = List.of("certs", "remember", encodeChain(List.of(signed.certificate())));
       if (new ControlClient(context.checker().files(choice)).call(words, true, answer, notes)
           == OfflineContext.SUCCESS) {
         notes.toString(UTF_8).lines().forEach(context::warn);
@@ -229,7 +230,8 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     return signed.certificate().getNotAfter().toInstant().toString();
   }
 
-  private static String word(List<X509Certificate> chain) throws CertificateEncodingException {
+  private static String encodeChain(List<X509Certificate> chain)
+      throws CertificateEncodingException {
     String text = PemFile.text(chain.stream().limit(MAX_CHAIN).toList());
     return Call.CONTENT + Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
@@ -247,7 +249,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
 
   private byte[] input() throws E2dException {
     try {
-      byte[] content = context.around().in().readNBytes(MAX_BYTES);
+      byte[] content = context.process().in().readNBytes(MAX_BYTES);
       if (content.length == 0) {
         throw usage(
             "standard input is empty; kubectl exec and docker exec pass it on only with -i");

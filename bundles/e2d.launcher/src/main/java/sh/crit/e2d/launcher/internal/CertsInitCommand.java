@@ -39,7 +39,7 @@ record CertsInitCommand(OfflineContext context) implements OfflineCommand {
   @Override
   public int run(Call call) throws E2dException {
     Made made;
-    try (CryptoLibrary library = CryptoLibrary.open(context.around().layout())) {
+    try (CryptoLibrary library = CryptoLibrary.open(context.process().layout())) {
       Report report = library.certificates().init(request(call));
       made = new Made(names(report.written()), names(report.kept()), report.warnings());
     }
@@ -67,7 +67,7 @@ record CertsInitCommand(OfflineContext context) implements OfflineCommand {
     }
     boolean rsa = call.flag("--keys").filter("rsa"::equals).isPresent();
     return new CertificateFiles.Request(
-        context.around().resolve(call.flag("--dir").orElse("")),
+        context.process().resolve(call.flag("--dir").orElse("")),
         rsa ? KeyType.RSA : KeyType.ECDSA,
         call.flag("--hosts").map(CertsInitCommand::hosts).orElseGet(OwnHosts::find),
         caLife,

@@ -46,7 +46,7 @@ record ConfigurationCommands(OfflineContext context) implements OfflineCommand {
     if (request == null) {
       throw CommandParser.usage("preflight is an internal command; use e2d config validate");
     }
-    return context.print(Gsons.UNESCAPED.toJson(request.run(context.around().layout())) + "\n");
+    return context.print(Gsons.UNESCAPED.toJson(request.run(context.process().layout())) + "\n");
   }
 
   private int validate(Call call) throws E2dException {

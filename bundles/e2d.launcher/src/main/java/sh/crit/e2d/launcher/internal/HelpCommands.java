@@ -100,7 +100,7 @@ record HelpCommands(OfflineContext context) implements OfflineCommand {
   @Override
   public int run(Call call) throws E2dException {
     if (call.name().equals("version")) {
-      Versions versions = Versions.of(context.around().layout());
+      Versions versions = Versions.of(context.process().layout());
       return context.answer(call, versions, versions.text());
     }
     return context.print(

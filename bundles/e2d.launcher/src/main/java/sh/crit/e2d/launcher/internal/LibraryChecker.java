@@ -191,11 +191,14 @@ final class LibraryChecker implements ConfigurationChecker {
     AvailableTypes offered = AvailableTypes.by(layout);
     if (hasData(named.dataDir())) {
       List<ConfigurationProblem> missing = offered.missing(type, rareSchemes, any);
-      missing.addAll(AvailableTypes.tolerated(offered.and(type, loader).load(source, environment)));
+      missing.addAll(
+          AvailableTypes.tolerated(
+              offered.loaderAlsoAccepting(type, loader).load(source, environment)));
       ConfigurationLoader names = loader.with(Set.of(), scheme -> true, "");
       return new Read(names.load(source, environment), missing);
     }
-    return new Read(offered.only(loader).load(source, environment), List.of());
+    return new Read(
+        offered.loaderAcceptingOnlyAvailable(loader).load(source, environment), List.of());
   }
 
   /** Problems of discovery must not prevent a node with data from serving. */

@@ -64,7 +64,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
 
   private int runNode(Call call) throws E2dException, InterruptedException {
     ConfigurationChoice choice = context.choice(call);
-    context.becomeNode();
+    context.useNodeStandardError();
     Checked node = context.checker().check(choice);
     boolean waited = false;
     while (node.location().awaited().isPresent()) {
@@ -91,16 +91,16 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     }
     List<String> unremembered =
         node.location().remember().filter(any -> !isContainer()).stream().toList();
-    LaunchLogging.e2d(context.around().layout(), background ? node.files().logs() : null);
+    LaunchLogging.e2d(context.process().layout(), background ? node.files().logs() : null);
     first.report();
     List<Path> memory = node.location().memory().directories();
-    NodeRun run = new NodeRun(context.around().layout(), Versions.own(), memory, unremembered);
+    NodeRun run = new NodeRun(context.process().layout(), Versions.own(), memory, unremembered);
     return run.run(node, choice) ? DETACHED : OfflineContext.SUCCESS;
   }
 
   /** A container runtime mounts the volumes itself. A systemd service has no such guarantee. */
   private boolean isContainer() {
-    Map<String, String> environment = context.around().environment();
+    Map<String, String> environment = context.process().environment();
     return !environment.containsKey("INVOCATION_ID")
         && (environment.containsKey("KUBERNETES_SERVICE_HOST")
             || Files.exists(Path.of("/.dockerenv"))
@@ -122,14 +122,14 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   private EtcdFirst startEtcdFirst(Checked node, ConfigurationChoice choice) {
     EtcdFirst first =
         new EtcdFirst(
-            context.around().layout().home(),
+            context.process().layout().home(),
             choice,
-            context.around().environment(),
+            context.process().environment(),
             node.configuration().network(),
             node.configuration().get(Keys.SNAPSHOT_FILE).isPresent());
     first.start(
         node.files(),
-        new NamedPeers(context.around().layout(), Versions.own(), node.configuration())::areOnly);
+        new NamedPeers(context.process().layout(), Versions.own(), node.configuration())::areOnly);
     return first;
   }
 
@@ -147,7 +147,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     }
     Checked node = context.checker().check(choice);
     requireSameDataDir(node, choice);
-    Starter starter = new Starter(context.around().layout(), node, context::say);
+    Starter starter = new Starter(context.process().layout(), node, context::say);
     Optional<Readiness> running = starter.alreadyRunning();
     boolean late = node.location().awaited().isPresent();
     if (running.isEmpty()) {
@@ -158,7 +158,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     }
     Readiness outcome = running.isPresent() ? running.get() : starter.start(choice, late);
     String text = running.isPresent() ? "already started: " + outcome.report() : outcome.report();
-    context.around().out().println(call.json() ? outcome.json() : text);
+    context.process().out().println(call.json() ? outcome.json() : text);
     return outcome.serves() ? OfflineContext.SUCCESS : OfflineContext.DEGRADED;
   }
 
@@ -168,7 +168,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
    */
   private void requireSameDataDir(Checked node, ConfigurationChoice choice) throws E2dException {
     Optional<Path> ofService = context.node(choice).dataDirOfService();
-    if (!context.around().environment().containsKey("E2D_DATA_DIR")
+    if (!context.process().environment().containsKey("E2D_DATA_DIR")
         && ofService.filter(dir -> !dir.equals(node.files().dataDir())).isPresent()) {
       throw usage(
           "only the service's environment sets the data directory "
@@ -204,8 +204,8 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
 
   /** Records which classes a start needs, when e2d is installed. */
   private int train() throws E2dException, InterruptedException {
-    LaunchLogging.e2d(context.around().layout(), null);
-    new ArchiveTraining(context.around().layout(), Versions.own()).run(context.checker());
+    LaunchLogging.e2d(context.process().layout(), null);
+    new ArchiveTraining(context.process().layout(), Versions.own()).run(context.checker());
     return OfflineContext.SUCCESS;
   }
 }

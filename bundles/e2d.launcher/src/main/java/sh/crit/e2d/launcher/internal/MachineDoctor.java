@@ -114,7 +114,8 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     try {
       new StandaloneCommands(context)
-          .alone(new Call("snapshot check", List.of(), Map.of("--output", "json")), choice, answer);
+          .runWithoutNode(
+              new Call("snapshot check", List.of(), Map.of("--output", "json")), choice, answer);
     } catch (E2dException e) {
       return List.of(
           new Finding(

@@ -82,7 +82,7 @@ record NextStart(
       return List.of();
     }
     return AvailableTypes.by(layout)
-        .only(checker().loader(content, scheme -> false))
+        .loaderAcceptingOnlyAvailable(checker().loader(content, scheme -> false))
         .load(content, environment)
         .problems()
         .stream()

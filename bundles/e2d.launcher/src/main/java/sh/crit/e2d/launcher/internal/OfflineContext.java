@@ -33,22 +33,24 @@ final class OfflineContext {
 
   private static final String PREFIX = "e2d: ";
 
-  private final ProcessEnvironment around;
+  private final ProcessEnvironment process;
   private final Supplier<PrintStream> errorsOfNode;
   private final ConfigurationChecker checker;
   private PrintStream err;
   private CommandCatalog catalog;
 
   OfflineContext(
-      ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
-    this.around = around;
+      ProcessEnvironment process,
+      ConfigurationChecker checker,
+      Supplier<PrintStream> errorsOfNode) {
+    this.process = process;
     this.errorsOfNode = errorsOfNode;
     this.checker = checker;
-    this.err = around.err();
+    this.err = process.err();
   }
 
-  ProcessEnvironment around() {
-    return around;
+  ProcessEnvironment process() {
+    return process;
   }
 
   ConfigurationChecker checker() {
@@ -57,7 +59,7 @@ final class OfflineContext {
 
   CommandCatalog catalog() throws E2dException {
     if (catalog == null) {
-      catalog = around.layout().commands();
+      catalog = process.layout().commands();
     }
     return catalog;
   }
@@ -81,7 +83,7 @@ final class OfflineContext {
   }
 
   /** From now on, messages go to the standard error of a node, which never blocks. */
-  void becomeNode() {
+  void useNodeStandardError() {
     err = errorsOfNode.get();
   }
 
@@ -94,7 +96,7 @@ final class OfflineContext {
   }
 
   int print(String text) {
-    around.out().print(text);
+    process.out().print(text);
     return SUCCESS;
   }
 
@@ -108,7 +110,7 @@ final class OfflineContext {
     if (given.isPresent()) {
       return given.get().equals(STANDARD_INPUT)
           ? ConfigurationChoice.ofText(standardInput())
-          : ConfigurationChoice.ofFile(around.resolve(given.get()));
+          : ConfigurationChoice.ofFile(process.resolve(given.get()));
     }
     Optional<Path> remembered = serviceFile().or(last()::recall);
     if (remembered.isPresent()) {
@@ -124,7 +126,7 @@ final class OfflineContext {
    * e2d without -c.
    */
   private Optional<Path> serviceFile() {
-    if (!around.layout().home().equals(SystemService.HOME)) {
+    if (!process.layout().home().equals(SystemService.HOME)) {
       return Optional.empty();
     }
     return SystemService.installed()
@@ -149,16 +151,16 @@ final class OfflineContext {
   }
 
   ChosenNode node(ConfigurationChoice choice) {
-    return new ChosenNode(around.layout(), around.environment(), choice);
+    return new ChosenNode(process.layout(), process.environment(), choice);
   }
 
   private LastConfiguration last() {
-    return new LastConfiguration(around.layout(), around.environment());
+    return new LastConfiguration(process.layout(), process.environment());
   }
 
   String standardInput() throws E2dException {
     try {
-      return new String(around.in().readAllBytes(), StandardCharsets.UTF_8);
+      return new String(process.in().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new E2dException(
           ErrorCode.BAD_CONFIGURATION,

@@ -36,7 +36,7 @@ public final class Program {
   public int run(List<String> words) {
     try {
       int code = run(CommandParser.parse(context.catalog(), words));
-      context.around().out().flush();
+      context.process().out().flush();
       return code;
     } catch (E2dException e) {
       e.getMessage().lines().forEach(context::say);
@@ -55,7 +55,7 @@ public final class Program {
       return context.print(HelpCommands.text(context.catalog(), call.name()));
     } else if (call.name().isEmpty()) {
       // Nothing was done, so the exit code is that of wrong usage.
-      context.around().err().print(HelpCommands.text(context.catalog(), ""));
+      context.process().err().print(HelpCommands.text(context.catalog(), ""));
       return ErrorCode.BAD_USAGE.exitCode();
     }
     Optional<OfflineCommand> own = context.command(call.name());

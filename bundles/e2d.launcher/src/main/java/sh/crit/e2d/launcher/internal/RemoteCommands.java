@@ -63,11 +63,11 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     NodeFiles files = context.checker().files(choice);
     ClientTimeouts timeout = timeout(call, context.catalog());
     boolean typed = call.arguments().isEmpty();
-    boolean interactive = typed && context.around().keyboard() && context.around().screen();
+    boolean interactive = typed && context.process().keyboard() && context.process().screen();
     TypedChanges changes = new TypedChanges();
-    ShellKeyboard keyboard = new ShellKeyboard(changes::add, context.around().out());
+    ShellKeyboard keyboard = new ShellKeyboard(changes::add, context.process().out());
     ConfigurationSource source = LibraryChecker.source(choice);
-    Map<String, String> environment = context.around().environment();
+    Map<String, String> environment = context.process().environment();
     Call.Editor editor =
         isOwn(files)
             ? ConfigurationFile.forOwnNode(source, environment)
@@ -81,8 +81,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     }
     String lines = typed ? context.standardInput() : String.join(" ", call.arguments());
     changes.add(lines);
-    return new ControlClient(files, timeout, context.around().screen(), editor)
-        .line(lines, call.json(), context.around().out(), context.around().err());
+    return new ControlClient(files, timeout, context.process().screen(), editor)
+        .line(lines, call.json(), context.process().out(), context.process().err());
   }
 
   /**
@@ -111,10 +111,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
   int ask(Call call, NodeFiles files) throws E2dException {
     try {
       OutputStream out =
-          call.has("--follow") ? untilUnread(context.around().out()) : context.around().out();
-      return client(call, files).call(words(call), call.json(), out, context.around().err());
+          call.has("--follow") ? untilUnread(context.process().out()) : context.process().out();
+      return client(call, files).call(words(call), call.json(), out, context.process().err());
     } catch (E2dException e) {
-      if (call.has("--follow") && context.around().out().checkError()) {
+      if (call.has("--follow") && context.process().out().checkError()) {
         return OfflineContext.SUCCESS;
       }
       Optional<Readiness> waiting =
@@ -131,7 +131,7 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
         throw new E2dException(
             ErrorCode.UNREACHABLE, "client.connect", files.dataDir().toString(), why, e);
       }
-      context.around().out().println(call.json() ? waiting.get().json() : waiting.get().report());
+      context.process().out().println(call.json() ? waiting.get().json() : waiting.get().report());
       return OfflineContext.DEGRADED;
     }
   }
@@ -169,23 +169,23 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     ControlClient client = client(call, context.checker().files(context.choice(call)));
     ReportFile file =
         ReportFile.at(
-            context.around().resolve(call.arguments().isEmpty() ? "." : call.arguments().get(0)),
+            context.process().resolve(call.arguments().isEmpty() ? "." : call.arguments().get(0)),
             Instant.now());
     List<String> words = List.of(call.name(), file.path().toString());
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    int exitCode = client.call(words, call.json(), answer, context.around().err(), archive);
+    int exitCode = client.call(words, call.json(), answer, context.process().err(), archive);
     if (archive.size() > 0) {
       file.write(archive.toByteArray());
     }
-    context.around().out().writeBytes(answer.toByteArray());
-    context.around().out().flush();
+    context.process().out().writeBytes(answer.toByteArray());
+    context.process().out().flush();
     return exitCode;
   }
 
   private ControlClient client(Call call, NodeFiles files) throws E2dException {
     return new ControlClient(
-        files, timeout(call, context.catalog()), context.around().screen(), Call.Editor.NONE);
+        files, timeout(call, context.catalog()), context.process().screen(), Call.Editor.NONE);
   }
 
   /** Resolves the argument as a path, unless it is a version. */
@@ -195,7 +195,7 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
             .map(word ->
                 Operation.Upgrade.isVersion(word)
                     ? word
-                    : context.around().resolve(word).toString())
+                    : context.process().resolve(word).toString())
             .toList();
     return ask(new Call(call.name(), etcd, call.flags()));
   }
@@ -209,14 +209,14 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     List<String> name = List.of(call.name().split(" ", -1));
     List<String> arguments = new ArrayList<>();
     call.arguments()
-        .forEach(word -> arguments.add(placed(command.argument(arguments.size()), word)));
+        .forEach(word -> arguments.add(resolveIfPath(command.argument(arguments.size()), word)));
     List<String> flags = new ArrayList<>();
     for (Flag flag : command.flags()) {
       call.flag(flag.longName())
           .ifPresent(value -> {
             flags.add(flag.longName());
             if (!flag.value().isEmpty()) {
-              flags.add(placed(flag.value(), value));
+              flags.add(resolveIfPath(flag.value(), value));
             }
           });
     }
@@ -232,9 +232,9 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     return Stream.of(name, arguments, flags).flatMap(List::stream).toList();
   }
 
-  private String placed(String name, String value) {
+  private String resolveIfPath(String name, String value) {
     return Flag.isPath(name) && !value.startsWith(Call.CONTENT)
-        ? context.around().resolve(value).toString()
+        ? context.process().resolve(value).toString()
         : value;
   }
 
@@ -255,7 +255,7 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     }
     return switch (command.timeout()) {
       case MINUTE -> ClientTimeouts.USUAL;
-      case THREE_MINUTES -> ClientTimeouts.ORDER;
+      case THREE_MINUTES -> ClientTimeouts.OPERATION;
       case UNLIMITED -> ClientTimeouts.WORK;
     };
   }

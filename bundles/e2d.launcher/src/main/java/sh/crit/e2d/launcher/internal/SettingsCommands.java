@@ -38,7 +38,7 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
 
   @Override
   public int run(Call typed) throws E2dException {
-    ProcessEnvironment around = context.around();
+    ProcessEnvironment around = context.process();
     ConfigurationChoice choice = context.choice(typed);
     ConfigurationSource source = LibraryChecker.source(choice);
     Call call = withInput(typed);
@@ -74,15 +74,15 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     try {
       int code =
-          new ControlClient(files.get(), timeout, context.around().screen(), call.editor())
-              .call(words, call.json(), context.around().out(), errors);
+          new ControlClient(files.get(), timeout, context.process().screen(), call.editor())
+              .call(words, call.json(), context.process().out(), errors);
       if (code == ErrorCode.NOT_RUNNING.exitCode()) {
         return OptionalInt.empty();
       } else if (code != 0 && call.name().equals("config show")) {
         context.warn("only the file is shown, because the node cannot report its active settings");
         return OptionalInt.empty();
       }
-      context.around().err().writeBytes(errors.toByteArray());
+      context.process().err().writeBytes(errors.toByteArray());
       return OptionalInt.of(code);
     } catch (E2dException e) {
       if (e.code() != ErrorCode.NOT_RUNNING && changes) {
@@ -114,7 +114,7 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
   private Call withInput(Call call) throws E2dException {
     List<String> arguments = new ArrayList<>(call.arguments());
     BufferedReader in =
-        new BufferedReader(new InputStreamReader(context.around().in(), StandardCharsets.UTF_8));
+        new BufferedReader(new InputStreamReader(context.process().in(), StandardCharsets.UTF_8));
     for (int i = 1; call.name().equals("config set") && i < arguments.size(); i += 2) {
       if (arguments.get(i).equals(OfflineContext.STANDARD_INPUT)) {
         arguments.set(
@@ -129,7 +129,7 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
   }
 
   private Optional<String> line(BufferedReader in, String key) {
-    Console console = context.around().keyboard() ? System.console() : null;
+    Console console = context.process().keyboard() ? System.console() : null;
     try {
       return console == null
           ? Optional.ofNullable(in.readLine())

@@ -56,9 +56,9 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
       return new RemoteCommands(context).ask(call);
     }
     ConfigurationChoice choice = context.choice(call);
-    int exitCode = alone(call, choice, context.around().out());
+    int exitCode = runWithoutNode(call, choice, context.process().out());
     if (exitCode == OfflineContext.SUCCESS && call.name().equals("snapshot export")) {
-      separateWal(choice).map(WAL_WARNING::formatted).ifPresent(context.around().err()::println);
+      separateWal(choice).map(WAL_WARNING::formatted).ifPresent(context.process().err()::println);
     }
     return exitCode;
   }
@@ -70,7 +70,7 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
   private Optional<Path> separateWal(ConfigurationChoice choice) {
     LoadResult result =
         new ConfigurationLoader(Set.of(), scheme -> true)
-            .load(LibraryChecker.source(choice), context.around().environment());
+            .load(LibraryChecker.source(choice), context.process().environment());
     if (!(result instanceof LoadResult.Loaded loaded)) {
       return Optional.empty();
     }
@@ -92,8 +92,8 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /** Runs a command of the bundles in this process. */
-  int alone(Call call, ConfigurationChoice choice, OutputStream out) throws E2dException {
-    ProcessEnvironment around = context.around();
+  int runWithoutNode(Call call, ConfigurationChoice choice, OutputStream out) throws E2dException {
+    ProcessEnvironment around = context.process();
     String component = context.catalog().ofNode(call.name()).orElseThrow().className();
     try (StandaloneRun run = new StandaloneRun(around.layout(), around.environment())) {
       Path dataDir = run.files().dataDir();
@@ -104,7 +104,7 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
                 call.flag("--url"),
                 call.flag("--key").map(around::resolve));
         if (call.name().equals("snapshot export") && !call.has("--url")) {
-          tellOwnCluster(choice, run.files());
+          copyClusterRecord(choice, run.files());
         }
         run.start(
             store.properties(
@@ -128,7 +128,7 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
    * Passes on the record of the cluster that the configuration belongs to. An empty file means that
    * the cluster is unknown.
    */
-  private void tellOwnCluster(ConfigurationChoice choice, NodeFiles to) throws E2dException {
+  private void copyClusterRecord(ConfigurationChoice choice, NodeFiles to) throws E2dException {
     try {
       Files.write(to.companionHistory(), ownHistory(choice));
     } catch (IOException e) {

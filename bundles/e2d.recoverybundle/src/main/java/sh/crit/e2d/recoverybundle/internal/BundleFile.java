@@ -63,7 +63,8 @@ final class BundleFile implements BundleTarget {
               part,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
               Permissions.OWNER_FILE)) {
-        bundle.writeTo(bundle.sparing(file.getParent(), Channels.newOutputStream(out)), passphrase);
+        bundle.writeTo(
+            bundle.withDiskReserve(file.getParent(), Channels.newOutputStream(out)), passphrase);
         out.force(true);
       }
       progress.accept("the bundle is written; reading it back");

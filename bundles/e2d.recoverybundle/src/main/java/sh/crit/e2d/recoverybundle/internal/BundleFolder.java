@@ -107,7 +107,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
       String url = store.url(name);
       bundle.writeTo(
           url.startsWith("file:")
-              ? bundle.sparing(Path.of(URI.create(url)).getParent(), upload.stream())
+              ? bundle.withDiskReserve(Path.of(URI.create(url)).getParent(), upload.stream())
               : upload.stream(),
           passphrase);
       stored = upload.complete(Condition.ABSENT);

@@ -126,7 +126,7 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
    * Wraps the stream of a file in this directory so that it leaves free space for etcd. The copy of
    * the store is on etcd's disk.
    */
-  OutputStream sparing(Path directory, OutputStream file) {
+  OutputStream withDiskReserve(Path directory, OutputStream file) {
     DiskReserve reserve = DiskReserve.of(directory, description().databaseSize());
     boolean shared =
         DiskReserve.mayBeEtcds(directory, List.of(store())) || reserve.measure(0).threshold() > 0;

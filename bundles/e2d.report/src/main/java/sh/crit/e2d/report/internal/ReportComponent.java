@@ -90,11 +90,11 @@ public final class ReportComponent implements Reports {
     sources.add(
         new ReportArchive.Source(
             status.map(NodeStatusView::node).orElse("this node"), own()::read));
-    List<PeerSighting> reachable = gossip.map(Gossip::sightings).orElse(List.of());
+    List<PeerSighting> sightings = gossip.map(Gossip::sightings).orElse(List.of());
     String ownUrl = status.map(NodeStatusView::peerUrl).orElse("");
     find(Questions.class)
         .ifPresent(questions ->
-            sources.addAll(ReportQuestions.others(questions, reachable, members, ownUrl)));
+            sources.addAll(ReportQuestions.others(questions, sightings, members, ownUrl)));
     return ReportArchive.write(sources, archive);
   }
 }

@@ -116,7 +116,7 @@ final class Standby {
     }
     if (isStandby() && parts.memory().get().origin() == null) {
       // Every node takes part in reinitializing, so the cooldown survives a leader change.
-      following.catchUp().rest();
+      following.catchUp().startCooldown();
     }
     long millis = asOf.map(Instant::toEpochMilli).orElse(0L);
     EtcdStandby.Position position =
@@ -143,7 +143,7 @@ final class Standby {
     } else if (!current
         && !node.follow().isEmpty()
         && parts.memory().get().equals(StandbyMemory.Content.NONE)) {
-      parts.memory().doubt();
+      parts.memory().markRoleUnknown();
     } else if (!current && !parts.memory().get().standby() && guardsStart()) {
       awaitRecord();
     }
@@ -166,7 +166,7 @@ final class Standby {
         !node.follow().isEmpty()
             || parts.memory().get().seen().stage() == Succession.Stage.FOLLOWING;
     if (role.isEmpty() && likely) {
-      parts.memory().doubt();
+      parts.memory().markRoleUnknown();
     } else {
       parts.memory().adopt(role);
     }

@@ -48,7 +48,7 @@ final class StandbyService implements StandbyControl {
   private final Loop roleLoop = new Loop("the cluster role check", Loop.LASTING, LOG::error);
   private final Loop storeLoop =
       new Loop("the exchange between primary and standby", Loop.LASTING, LOG::error);
-  private final List<Runnable> endings = new CopyOnWriteArrayList<>();
+  private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
 
   /**
    * The services that it uses.
@@ -82,8 +82,8 @@ final class StandbyService implements StandbyControl {
           wakeLoops();
           return "";
         };
-    endings.add(services.questions().answer(WAKE, Questions.Asker.ANYBODY, wake)::close);
-    endings.add(services.process().onChange(roleLoop::wake)::close);
+    closeActions.add(services.questions().answer(WAKE, Questions.Asker.ANYBODY, wake)::close);
+    closeActions.add(services.process().onChange(roleLoop::wake)::close);
     threads.execute(() -> {
       roleLoop.repeat(Duration.ZERO, this::keepRole, AFTER_MISTAKE);
       standby.close();
@@ -159,7 +159,7 @@ final class StandbyService implements StandbyControl {
 
   @Override
   public void close() {
-    endings.forEach(Runnable::run);
+    closeActions.forEach(Runnable::run);
     roleLoop.close();
     storeLoop.close();
     threads.close();

@@ -31,17 +31,18 @@ final class EventStream {
       throws IOException {
     String type = "text/event-stream; charset=utf-8";
     if (exchange.getRequestMethod().equals("HEAD")) {
-      new Answer(Answer.OK, type, "").send(exchange);
+      new WebResponse(WebResponse.OK, type, "").send(exchange);
     } else if (!viewers.enter()) {
-      Answer.text(
-              Answer.UNAVAILABLE, Viewers.MAX + " pages are open on this node; use another node")
+      WebResponse.text(
+              WebResponse.UNAVAILABLE,
+              Viewers.MAX + " pages are open on this node; use another node")
           .send(exchange);
     } else {
       try {
         exchange.getResponseHeaders().set("Content-Type", type);
         // Otherwise nginx holds events back.
         exchange.getResponseHeaders().set("X-Accel-Buffering", "no");
-        exchange.sendResponseHeaders(Answer.OK, 0);
+        exchange.sendResponseHeaders(WebResponse.OK, 0);
         write(exchange.getResponseBody(), viewers, names);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -25,9 +25,9 @@ record NameFilter(boolean shown) {
             .replaceAll(text -> Matcher.quoteReplacement('"' + KeyNames.hide(text.group(1)) + '"'));
   }
 
-  Answer apply(Answer answer) {
-    return answer.type().equals(Answer.JSON)
-        ? new Answer(answer.code(), answer.type(), apply(answer.body()))
+  WebResponse apply(WebResponse answer) {
+    return answer.type().equals(WebResponse.JSON)
+        ? new WebResponse(answer.code(), answer.type(), apply(answer.body()))
         : answer;
   }
 }

@@ -68,18 +68,18 @@ final class PageAccess {
   }
 
   /** Returns the refusal or redirect for a request; empty if the request may proceed. */
-  Optional<Answer> check(HttpExchange exchange) {
+  Optional<WebResponse> check(HttpExchange exchange) {
     boolean local = isLocal(exchange.getLocalAddress(), exchange.getRemoteAddress());
     if (!local && !(exchange instanceof HttpsExchange)) {
       return Optional.of(
-          Answer.text(
+          WebResponse.text(
               403,
               "the status page needs loopback or TLS; e2d page shows how to reach it. The paths here are "
-                  + String.join(", ", Answers.paths())));
+                  + String.join(", ", MonitoringResponses.paths())));
     }
     if (!isOwnHost(exchange)) {
       return Optional.of(
-          Answer.text(
+          WebResponse.text(
               421,
               "the Host header does not match this node; use an address that e2d page prints"));
     }
@@ -122,7 +122,7 @@ final class PageAccess {
     }
   }
 
-  private Optional<Answer> authenticate(HttpsExchange exchange) {
+  private Optional<WebResponse> authenticate(HttpsExchange exchange) {
     Optional<String> linked =
         token(IN_QUERY, Stream.ofNullable(exchange.getRequestURI().getRawQuery()));
     if (linked.isPresent()) {
@@ -133,14 +133,14 @@ final class PageAccess {
               "Set-Cookie",
               COOKIE + "=" + linked.get() + "; Path=/; Secure; HttpOnly; SameSite=Lax");
       exchange.getResponseHeaders().set("Location", "./");
-      return Optional.of(Answer.text(303, "the page is at /"));
+      return Optional.of(WebResponse.text(303, "the page is at /"));
     }
     if (certificate(exchange.getSSLSession()).isPresent() || hasToken(exchange)) {
       return Optional.empty();
     }
     exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"e2d\"");
     return Optional.of(
-        Answer.text(
+        WebResponse.text(
             401,
             "this needs a client certificate of the cluster, or a token that has not expired; e2d page prints a link with one"));
   }

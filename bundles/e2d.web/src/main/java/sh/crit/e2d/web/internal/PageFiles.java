@@ -20,7 +20,7 @@ final class PageFiles {
   private PageFiles() {}
 
   /** Returns the file for a request path; empty if there is none. */
-  static Optional<Answer> at(String path) throws IOException {
+  static Optional<WebResponse> at(String path) throws IOException {
     Matcher name = NAME.matcher(path.equals("/") ? "/index.html" : path);
     if (!name.matches()) {
       return Optional.empty();
@@ -29,8 +29,8 @@ final class PageFiles {
       return file == null
           ? Optional.empty()
           : Optional.of(
-              new Answer(
-                  Answer.OK,
+              new WebResponse(
+                  WebResponse.OK,
                   TYPES.get(name.group(2)) + "; charset=utf-8",
                   new String(file.readAllBytes(), UTF_8)));
     }

@@ -21,12 +21,12 @@ final class Routes {
 
   private static final List<String> DATA = List.of("/events", "/history", "/usage");
 
-  private final Answers answers;
+  private final MonitoringResponses answers;
   private final Monitor monitor;
   private final PageAccess access;
   private final UsageAnswers usage;
 
-  Routes(Answers answers, Monitor monitor, PageAccess access, UsageAnswers usage) {
+  Routes(MonitoringResponses answers, Monitor monitor, PageAccess access, UsageAnswers usage) {
     this.answers = answers;
     this.monitor = monitor;
     this.access = access;
@@ -53,19 +53,20 @@ final class Routes {
   }
 
   private void route(HttpExchange exchange, String path, boolean open) throws IOException {
-    boolean monitoring = Answers.paths().contains(path);
-    Optional<Answer> file = PageFiles.at(path);
+    boolean monitoring = MonitoringResponses.paths().contains(path);
+    Optional<WebResponse> file = PageFiles.at(path);
     if (!monitoring && file.isEmpty() && !DATA.contains(path)) {
-      Answer.text(404, "the available paths are /, " + String.join(", ", Answers.paths()))
+      WebResponse.text(
+              404, "the available paths are /, " + String.join(", ", MonitoringResponses.paths()))
           .send(exchange);
       return;
     }
     if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
       exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-      Answer.text(405, "only GET and HEAD are supported").send(exchange);
+      WebResponse.text(405, "only GET and HEAD are supported").send(exchange);
       return;
     }
-    Optional<Answer> refusal = monitoring && open ? Optional.empty() : access.check(exchange);
+    Optional<WebResponse> refusal = monitoring && open ? Optional.empty() : access.check(exchange);
     if (refusal.isPresent()) {
       refusal.get().send(exchange);
     } else if (monitoring) {
@@ -81,11 +82,12 @@ final class Routes {
     }
   }
 
-  private Answer history(NameFilter names) {
+  private WebResponse history(NameFilter names) {
     return monitor
         .history()
-        .map(json -> new Answer(Answer.OK, Answer.JSON, names.apply(json)))
+        .map(json -> new WebResponse(WebResponse.OK, WebResponse.JSON, names.apply(json)))
         .orElseGet(() ->
-            Answer.text(Answer.UNAVAILABLE, "the disk that holds the history does not respond"));
+            WebResponse.text(
+                WebResponse.UNAVAILABLE, "the disk that holds the history does not respond"));
   }
 }

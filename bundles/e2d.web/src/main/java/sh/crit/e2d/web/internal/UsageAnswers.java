@@ -77,11 +77,11 @@ final class UsageAnswers {
    *
    * @param id the ID of a part; empty for all keys
    */
-  Answer of(String id, NameFilter names) {
+  WebResponse of(String id, NameFilter names) {
     Optional<String> prefix = prefixOf(id);
     Optional<KeyUsage> usage = sources.usage();
     if (prefix.isEmpty()) {
-      return Answer.text(404, "no part of the database has this ID");
+      return WebResponse.text(404, "no part of the database has this ID");
     }
     if (usage.isEmpty()) {
       return notice("The bundle e2d.keyspace, which counts the keys, is not active.");
@@ -94,7 +94,7 @@ final class UsageAnswers {
       return notice("Counting the keys…");
     }
     try {
-      return Answer.json(true, level(usage.get().recent(prefix.get()), names));
+      return WebResponse.json(true, level(usage.get().recent(prefix.get()), names));
     } catch (E2dException e) {
       return notice(
           e.code() == ErrorCode.REFUSED_FOR_NOW
@@ -116,8 +116,8 @@ final class UsageAnswers {
         .isPresent();
   }
 
-  private static Answer notice(String sentence) {
-    return Answer.json(true, Map.of("notice", sentence));
+  private static WebResponse notice(String sentence) {
+    return WebResponse.json(true, Map.of("notice", sentence));
   }
 
   private Level level(UsageView view, NameFilter names) {

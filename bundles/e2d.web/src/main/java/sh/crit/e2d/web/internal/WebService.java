@@ -45,7 +45,7 @@ final class WebService implements Monitoring, AutoCloseable {
   private final InstantSource clock = InstantSource.system();
   private final String advertisedHost;
   private final Monitor monitor;
-  private final Answers answers;
+  private final MonitoringResponses answers;
   private final PageTokens tokens;
   private final List<WebServer> plain = new ArrayList<>();
   private final List<WebServer> secure = new ArrayList<>();
@@ -78,7 +78,7 @@ final class WebService implements Monitoring, AutoCloseable {
             System::nanoTime);
     PageAccess access =
         new PageAccess(tokens, new KeyReaders(sources, System::nanoTime), config.keyNames());
-    answers = new Answers(sources, version, CACHED);
+    answers = new MonitoringResponses(sources, version, CACHED);
     addServers(config, new Routes(answers, monitor, access, new UsageAnswers(sources)));
     monitor.start();
     servers().forEach(WebServer::start);

@@ -14,7 +14,8 @@ class AnswersTest {
 
   private boolean isReady(String member, HealthProblem.Cause cause) {
     sources.healthProblems = List.of(new HealthProblem(member, cause, "its summary", ""));
-    return new Answers(sources, "1", Duration.ZERO).of("/ready").code() == Answer.OK;
+    return new MonitoringResponses(sources, "1", Duration.ZERO).of("/ready").code()
+        == WebResponse.OK;
   }
 
   @Test
@@ -33,10 +34,10 @@ class AnswersTest {
 
   @Test
   void readinessIsNotCachedForLong() {
-    Answers answers = new Answers(sources, "1", Duration.ofHours(1));
-    assertEquals(Answer.OK, answers.of("/ready").code());
+    MonitoringResponses answers = new MonitoringResponses(sources, "1", Duration.ofHours(1));
+    assertEquals(WebResponse.OK, answers.of("/ready").code());
     sources.healthProblems =
         List.of(new HealthProblem("n1", HealthProblem.Cause.DATA_DIFFERS, "its summary", ""));
-    await().until(() -> answers.of("/ready").code() != Answer.OK);
+    await().until(() -> answers.of("/ready").code() != WebResponse.OK);
   }
 }

@@ -410,11 +410,6 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   @Override
-  public boolean isCompanion() {
-    return false;
-  }
-
-  @Override
   public List<String> newerBackups(String backup) throws E2dException {
     return List.of();
   }

@@ -57,7 +57,7 @@ class StalledViewerTest {
 
   private void serve(HttpExchange exchange) {
     try (exchange) {
-      exchange.sendResponseHeaders(Answer.OK, 0);
+      exchange.sendResponseHeaders(WebResponse.OK, 0);
       while (exchange.getRequestURI().getPath().equals("/endless")) {
         exchange.getResponseBody().write(new byte[16 * 1024]);
       }

@@ -65,7 +65,10 @@ class WebServerTest {
             true);
     Routes routes =
         new Routes(
-            new Answers(sources, "1.2.3", cached), monitor, access, new UsageAnswers(sources));
+            new MonitoringResponses(sources, "1.2.3", cached),
+            monitor,
+            access,
+            new UsageAnswers(sources));
     server =
         new WebServer(
             "listen.web",

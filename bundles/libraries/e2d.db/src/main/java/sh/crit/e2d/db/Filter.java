@@ -45,7 +45,7 @@ public sealed interface Filter<T> {
       implements Filter<T> {
     /** Copies the values, which may be null. */
     public Compared {
-      ArgumentChecks.asked(field, "Filter", GetterNames.GIVE);
+      ArgumentChecks.notNullInQuery(field, "Filter", GetterNames.GIVE);
       values = Collections.unmodifiableList(new ArrayList<>(values));
     }
   }
@@ -142,7 +142,9 @@ public sealed interface Filter<T> {
   /** As {@link #in(Property, Collection)}. */
   static <T> Filter<T> in(String field, Collection<?> values) {
     return new Compared<>(
-        field, Comparison.IN, new ArrayList<>(ArgumentChecks.asked(values, "Filter.in", "values")));
+        field,
+        Comparison.IN,
+        new ArrayList<>(ArgumentChecks.notNullInQuery(values, "Filter.in", "values")));
   }
 
   /** Matches texts that start with the prefix. */
@@ -191,7 +193,7 @@ public sealed interface Filter<T> {
 
   /** Matches the rows that the filter does not match. */
   static <T> Filter<T> not(Filter<T> filter) {
-    return new Inverse<>(ArgumentChecks.asked(filter, "Filter.not", "a filter"));
+    return new Inverse<>(ArgumentChecks.notNullInQuery(filter, "Filter.not", "a filter"));
   }
 
   /** Refers to a field of an embedded object: {@code path(User::address, Address::city)}. */
@@ -205,7 +207,7 @@ public sealed interface Filter<T> {
   }
 
   private static void notNull(String method, Object given) {
-    ArgumentChecks.asked(given, method, "filters without null among them");
+    ArgumentChecks.notNullInQuery(given, method, "filters without null among them");
   }
 
   private static <T> Filter<T> one(String field, Comparison comparison, Object value) {

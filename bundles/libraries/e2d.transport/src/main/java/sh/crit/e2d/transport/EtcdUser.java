@@ -45,7 +45,7 @@ public final class EtcdUser implements ClientInterceptor {
    * etcd's responses to a call without a token, in which case the client certificate may have
    * specified a user.
    */
-  private static final List<String> NOBODY =
+  private static final List<String> NO_TOKEN_ERRORS =
       List.of("user name is empty", "user name not found", "permission denied");
 
   private static final long LOGIN_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -136,7 +136,7 @@ public final class EtcdUser implements ClientInterceptor {
   /** Whether a refused call can succeed after a login, whatever it does. */
   private boolean needsLogin(StatusRuntimeException failure, String used) {
     String text = String.valueOf(failure.getStatus().getDescription());
-    List<String> reasons = used.isEmpty() ? NOBODY : OUTDATED;
+    List<String> reasons = used.isEmpty() ? NO_TOKEN_ERRORS : OUTDATED;
     return isNamed() && reasons.stream().anyMatch(text::contains);
   }
 

@@ -112,11 +112,6 @@ public final class FakeNodeService implements ClusterManager {
   }
 
   @Override
-  public boolean isCompanion() {
-    return false;
-  }
-
-  @Override
   public List<HealthProblem> healthProblems() {
     return List.of();
   }

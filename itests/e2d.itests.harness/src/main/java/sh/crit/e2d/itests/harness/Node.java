@@ -274,7 +274,7 @@ public class Node implements AutoCloseable {
    * because those use more CPU time than the nodes.
    */
   public Commands.Result ask(String... words) {
-    return ask(ClientTimeouts.ORDER, words);
+    return ask(ClientTimeouts.OPERATION, words);
   }
 
   private Commands.Result ask(ClientTimeouts timeouts, String... words) {

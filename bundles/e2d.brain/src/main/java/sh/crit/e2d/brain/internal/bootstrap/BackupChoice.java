@@ -40,7 +40,9 @@ public final class BackupChoice {
     boolean matters = context.data().isAbsent() && context.cluster().isEmpty();
     List<String> nodes =
         matters
-            ? KnownBackups.untold(context).stream().map(KnownBackups.UnreachableNode::node).toList()
+            ? KnownBackups.unannounced(context).stream()
+                .map(KnownBackups.UnannouncedNode::node)
+                .toList()
             : List.of();
     Map<String, Long> before = context.memory().restoreProgress().untoldSince();
     Map<String, Long> now = new TreeMap<>();
@@ -66,7 +68,7 @@ public final class BackupChoice {
   }
 
   /** Returns the cluster that the backup replaces at the operator's request; 0 for none. */
-  static long instead(RuleContext context) {
+  static long replacedClusterId(RuleContext context) {
     return ordered(context).map(InPlaceRestoreRecord::clusterId).orElse(0L);
   }
 
@@ -152,8 +154,8 @@ public final class BackupChoice {
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {
     boolean found = KnownBackups.best(context).isPresent();
-    List<KnownBackups.UnreachableNode> untold =
-        KnownBackups.untold(context).stream()
+    List<KnownBackups.UnannouncedNode> untold =
+        KnownBackups.unannounced(context).stream()
             .filter(u ->
                 isNew(context, u)
                     || (!found && (u.holds() || initialMembers.contains(u.initialMember()))))
@@ -161,7 +163,7 @@ public final class BackupChoice {
     if (untold.isEmpty() || kind(context) == Kind.DISREGARDED || ordered(context).isPresent()) {
       return Optional.empty();
     }
-    boolean reading = untold.stream().anyMatch(KnownBackups.UnreachableNode::reading);
+    boolean reading = untold.stream().anyMatch(KnownBackups.UnannouncedNode::reading);
     String then =
         (reading ? ", as long as that makes progress" : ", for up to healthCheckTimeout")
             + "; then backup "
@@ -208,15 +210,15 @@ public final class BackupChoice {
                         + " gossip sends backups")));
   }
 
-  private static boolean isNew(RuleContext context, KnownBackups.UnreachableNode untold) {
+  private static boolean isNew(RuleContext context, KnownBackups.UnannouncedNode untold) {
     long now = context.nowNanos();
     long since = context.memory().restoreProgress().untoldSince().getOrDefault(untold.node(), now);
     return untold.reading() || now - since <= context.spec().healthTimeout().toNanos();
   }
 
-  private static List<Awaited> lines(List<KnownBackups.UnreachableNode> untold, String last) {
+  private static List<Awaited> lines(List<KnownBackups.UnannouncedNode> untold, String last) {
     List<Awaited> lines =
-        new ArrayList<>(untold.stream().map(KnownBackups.UnreachableNode::line).toList());
+        new ArrayList<>(untold.stream().map(KnownBackups.UnannouncedNode::line).toList());
     lines.set(lines.size() - 1, lines.get(lines.size() - 1).with(last));
     return lines;
   }

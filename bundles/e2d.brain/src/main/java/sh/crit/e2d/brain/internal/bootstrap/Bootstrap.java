@@ -301,7 +301,7 @@ public final class Bootstrap {
             token(context, number) + afterLoss(context, backup),
             list,
             backup,
-            BackupChoice.instead(context),
+            BackupChoice.replacedClusterId(context),
             backup.isEmpty() ? 0 : context.seen().wallMillis(),
             RestoreTerms.NONE);
     if (!keepsPromises(context, next)) {
@@ -370,7 +370,7 @@ public final class Bootstrap {
                 ? "the promises of all initial members"
                 : "the proposal of " + all.get(0).name()));
     if (own.isEmpty()) {
-      KnownBackups.untold(context).forEach(untold -> waits.add(untold.line()));
+      KnownBackups.unannounced(context).forEach(untold -> waits.add(untold.line()));
     }
     waits.addAll(BackupChoice.contradictions(context, peers));
     own.filter(b -> BootstrapFromBackup.isGivenUp(context, b))

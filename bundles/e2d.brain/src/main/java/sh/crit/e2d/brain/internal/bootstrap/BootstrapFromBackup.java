@@ -45,7 +45,7 @@ public final class BootstrapFromBackup {
   /** Delays an automatic restore while the cluster that wrote the backup may still be running. */
   public static Optional<Decision> awaitOwner(RuleContext context) {
     return BackupChoice.kind(context) == BackupState.Kind.HOLDS
-            && BackupChoice.instead(context) == 0
+            && BackupChoice.replacedClusterId(context) == 0
         ? StoreOwners.beforePromise(context)
         : Optional.empty();
   }

@@ -81,7 +81,7 @@ public final class InPlaceRestore {
   public static Optional<Decision> decide(RuleContext context) {
     Optional<InPlaceRestoreRecord> own = own(context);
     if (own.isEmpty()) {
-      return reachable(context).or(() -> removedMembersData(context));
+      return acceptOffer(context).or(() -> removedMembersData(context));
     }
     DecisionBuilder builder = new DecisionBuilder(context, Situation.RESTORE_REQUESTED);
     if (own.get().decided()) {
@@ -151,7 +151,7 @@ public final class InPlaceRestore {
    * Accepts another node's offer. Only a member of that cluster whose etcd runs on its data needs
    * to accept.
    */
-  private static Optional<Decision> reachable(RuleContext context) {
+  private static Optional<Decision> acceptOffer(RuleContext context) {
     return context.clusterPeers().stream()
         .filter(p -> p.rewind().filter(r -> r.isBy(p.peerUrl())).isPresent())
         .map(p -> p.rewind().get())

@@ -30,7 +30,7 @@ public final class KnownBackups {
    * @param reading whether it is reading its store, and has not failed so far
    * @param line the message that says what this node waits for
    */
-  record UnreachableNode(
+  record UnannouncedNode(
       String node,
       Ballot.InitialMember initialMember,
       boolean holds,
@@ -49,7 +49,7 @@ public final class KnownBackups {
   /** The best known backup of each node. */
   static List<Offer> all(RuleContext context) {
     return Stream.concat(
-            own(context), context.clusterPeers().stream().flatMap(p -> told(p).stream()))
+            own(context), context.clusterPeers().stream().flatMap(p -> announcedBackup(p).stream()))
         .toList();
   }
 
@@ -78,7 +78,7 @@ public final class KnownBackups {
             .flatMap(b -> b.rejected().stream()));
   }
 
-  private static Optional<Offer> told(NodeInfo peer) {
+  private static Optional<Offer> announcedBackup(NodeInfo peer) {
     return peer.backup().flatMap(BackupState::newest);
   }
 
@@ -144,15 +144,15 @@ public final class KnownBackups {
    * Returns the nodes that may have a better backup than the best known one: those that have not
    * announced their backups yet, and unreachable ones that announced a better backup before.
    */
-  static List<UnreachableNode> untold(RuleContext context) {
-    List<UnreachableNode> untold = new ArrayList<>();
+  static List<UnannouncedNode> unannounced(RuleContext context) {
+    List<UnannouncedNode> untold = new ArrayList<>();
     boolean told = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
     if (context.seen().backup().value().isEmpty() && !told) {
       Awaited line =
           WaitingState.STORE.of(
               "the backup store of this node: " + context.seen().backup().problem());
       untold.add(
-          new UnreachableNode(
+          new UnannouncedNode(
               context.self().instance(),
               context.self().initialMember(),
               false,
@@ -160,23 +160,23 @@ public final class KnownBackups {
               line));
     }
     withUnreadStore(context)
-        .map(p -> untold(p, false, WaitingState.OTHER_NODE.of(p.name() + announcement(p))))
+        .map(p -> unannounced(p, false, WaitingState.OTHER_NODE.of(p.name() + announcement(p))))
         .forEach(untold::add);
     Optional<Offer> best = best(context);
     context.unreachable().stream()
         .filter(p -> ConfigurationConflicts.between(context, p).isEmpty())
         .filter(p ->
-            told(p)
+            announcedBackup(p)
                 .filter(b -> !isRejected(context, b))
                 .filter(b -> best.filter(o -> !b.isBetterThan(o)).isEmpty())
                 .isPresent())
-        .map(p -> untold(p, true, unreachable(p)))
+        .map(p -> unannounced(p, true, unreachable(p)))
         .forEach(untold::add);
     return untold;
   }
 
   private static Awaited unreachable(NodeInfo node) {
-    String backup = told(node).orElseThrow().id();
+    String backup = announcedBackup(node).orElseThrow().id();
     return WaitingState.SILENT_NODE.of(
         node.name()
             + " at "
@@ -185,8 +185,8 @@ public final class KnownBackups {
             + backup);
   }
 
-  private static UnreachableNode untold(NodeInfo node, boolean holds, Awaited line) {
-    return new UnreachableNode(
+  private static UnannouncedNode unannounced(NodeInfo node, boolean holds, Awaited line) {
+    return new UnannouncedNode(
         node.instance(),
         new Ballot.InitialMember(node.name(), node.peerUrl()),
         holds,

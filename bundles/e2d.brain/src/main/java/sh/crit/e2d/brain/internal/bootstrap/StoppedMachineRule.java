@@ -29,7 +29,7 @@ public final class StoppedMachineRule {
   private StoppedMachineRule() {}
 
   public static Optional<Decision> decide(RuleContext context) {
-    if (BackupChoice.instead(context) != 0) {
+    if (BackupChoice.replacedClusterId(context) != 0) {
       // The running cluster has agreed to replace its data with this backup.
       return Optional.empty();
     }
@@ -48,7 +48,7 @@ public final class StoppedMachineRule {
     return new StoppedMachines(context.spec(), context.seen(), context.nowNanos())
         .pending().stream()
             .findFirst()
-            .filter(any -> BackupChoice.instead(context) == 0)
+            .filter(any -> BackupChoice.replacedClusterId(context) == 0)
             .map(id -> WaitingState.MOMENT.of("the platform to report the state of machine " + id))
             .map(
                 what -> new DecisionBuilder(context, Situation.WAITS_FOR_NODES).wait(REASON, what));

@@ -56,7 +56,7 @@ public final class EventMemory {
     if (report.done()) {
       return withDone(m, report).withSeenStep(report.atNanos());
     }
-    boolean forNow = passes(report.failure().orElseThrow());
+    boolean forNow = isTemporaryRefusal(report.failure().orElseThrow());
     int failures = forNow ? m.retries().failures() : m.retries().failures() + 1;
     long delay = forNow ? refusalDelay(m, report.step()) : backOff(failures);
     return m.withFailures(failures, report.atNanos() + delay)
@@ -96,7 +96,7 @@ public final class EventMemory {
   }
 
   /** A temporary refusal is part of a normal join and no reason to slow down. */
-  private static boolean passes(ErrorCode code) {
+  private static boolean isTemporaryRefusal(ErrorCode code) {
     return code == ErrorCode.REFUSED_FOR_NOW || code == ErrorCode.PRECONDITION_FAILED;
   }
 

@@ -196,7 +196,7 @@ public final class RuleContext {
   }
 
   /** Returns a copy whose memory records whether the condition currently holds. */
-  public RuleContext noting(Turnover.Condition condition, boolean holds) {
+  public RuleContext withCondition(Turnover.Condition condition, boolean holds) {
     return holds == memory.turnover().holds(condition)
         ? this
         : with(memory.withTurnover(memory.turnover().with(condition, holds, nowNanos)));

@@ -32,16 +32,16 @@ public final class Tenures {
   }
 
   /** Whether a node is leaving. The platform may know that before the node does. */
-  public static boolean goes(RuleContext context, NodeInfo node) {
+  public static boolean isLeaving(RuleContext context, NodeInfo node) {
     return of(node).ends()
         || node.stance().filter(Stance.LEFT::equals).isPresent()
         || context.platform().terminates(node.gossip());
   }
 
-  public static boolean goes(RuleContext context, Member member) {
+  public static boolean isLeaving(RuleContext context, Member member) {
     return member.isAt(context.self().peerUrl())
         ? own(context).ends() || context.state().stance() == Stance.LEFT
-        : context.nodeOf(member).filter(node -> goes(context, node)).isPresent();
+        : context.nodeOf(member).filter(node -> isLeaving(context, node)).isPresent();
   }
 
   /** Returns the other nodes that would join if the cluster needed another voter. */
@@ -53,7 +53,7 @@ public final class Tenures {
 
   public static boolean wantsMembership(RuleContext context, NodeInfo node) {
     return of(node) == Tenure.STAYING
-        && !goes(context, node)
+        && !isLeaving(context, node)
         && node.status() != NodeStatus.STOPPING
         && node.stance().orElse(Stance.ACTIVE) == Stance.ACTIVE;
   }
@@ -62,7 +62,7 @@ public final class Tenures {
    * How many voters the cluster may have at the moment. A cluster of one must add its next member
    * before the current one can leave.
    */
-  public static long memberships(RuleContext context, ClusterReading cluster) {
+  public static long allowedVoters(RuleContext context, ClusterReading cluster) {
     boolean handsOver =
         context.size() == 1
             && cluster.members().stream()

@@ -61,7 +61,7 @@ public final class Zones {
   /** How many voters are in a zone, not counting those that are leaving. */
   public long voters(ClusterReading cluster, String zone) {
     return cluster.members().stream()
-        .filter(m -> !m.learner() && of(m).equals(zone) && !Tenures.goes(context, m))
+        .filter(m -> !m.learner() && of(m).equals(zone) && !Tenures.isLeaving(context, m))
         .count();
   }
 

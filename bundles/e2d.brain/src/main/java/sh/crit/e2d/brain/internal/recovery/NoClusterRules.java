@@ -288,7 +288,8 @@ public final class NoClusterRules {
     for (HostPort address : context.seen().peers().discovered().value().orElse(List.of())) {
       if (!address.equals(context.self().gossip())
           && context.present().stream().noneMatch(p -> p.gossip().equals(address))) {
-        found.add(WaitingState.UNHEARD_NODE.of(address, underNames(context)).or(unnamed(context)));
+        found.add(
+            WaitingState.UNHEARD_NODE.of(address, hostNameHint(context)).or(unnamed(context)));
       }
     }
     return found;
@@ -298,7 +299,7 @@ public final class NoClusterRules {
    * Returns a hint about nodes that advertise a host name that discovery does not list. Discovery
    * may list them by an address to which that name does not resolve here.
    */
-  private static String underNames(RuleContext context) {
+  private static String hostNameHint(RuleContext context) {
     List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());
     return context.present().stream()
         .filter(p -> isName(p.gossip().host()) && !named.contains(p.gossip()))

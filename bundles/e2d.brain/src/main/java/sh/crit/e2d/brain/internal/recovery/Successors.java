@@ -141,7 +141,7 @@ public final class Successors {
     }
     List<Awaited> waits = restoring(context);
     if (waits.isEmpty()) {
-      waits = silence(context);
+      waits = waitsForUnreachable(context);
     }
     return waits.isEmpty()
         ? Optional.empty()
@@ -168,7 +168,7 @@ public final class Successors {
     return node.founding().current().filter(ballot -> !ballot.includes(peerUrl)).isPresent();
   }
 
-  private static List<Awaited> silence(RuleContext context) {
+  private static List<Awaited> waitsForUnreachable(RuleContext context) {
     Fact<List<HostPort>> discovery = context.seen().peers().discovered();
     Fact<StoreStanding> store = context.store();
     RestoreTrace trace = store.value().map(StoreStanding::trace).orElse(RestoreTrace.NONE);

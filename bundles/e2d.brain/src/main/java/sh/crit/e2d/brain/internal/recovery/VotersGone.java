@@ -32,8 +32,8 @@ public final class VotersGone {
   public static RuleContext update(RuleContext context) {
     boolean down = context.cluster().isEmpty();
     return context
-        .noting(Condition.MAJORITY_GONE, down && isMajorityGone(context))
-        .noting(Condition.ORPHANED, down && isOrphaned(context));
+        .withCondition(Condition.MAJORITY_GONE, down && isMajorityGone(context))
+        .withCondition(Condition.ORPHANED, down && isOrphaned(context));
   }
 
   private static boolean isMajorityGone(RuleContext context) {

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * that a half-written file is ignored. For one thread at a time.
  */
 public final class ExternalEtcdWatch {
-  private final String of;
+  private final String companionOf;
   private final Runnable changed;
   private final Supplier<ExternalEtcdFinder> finders;
   private List<Path> paths = List.of();
@@ -17,7 +17,7 @@ public final class ExternalEtcdWatch {
   private List<String> last = List.of();
 
   public ExternalEtcdWatch(String of, Supplier<ExternalEtcdFinder> finders, Runnable changed) {
-    this.of = of;
+    this.companionOf = of;
     this.finders = finders;
     this.changed = changed;
     search();
@@ -40,7 +40,7 @@ public final class ExternalEtcdWatch {
   private boolean search() {
     ExternalEtcdFinder finder = finders.get();
     try {
-      return finder.find(of).isPresent();
+      return finder.find(companionOf).isPresent();
     } catch (IllegalArgumentException e) {
       return true;
     } finally {

@@ -93,7 +93,7 @@ final class ActiveConfiguration {
     this.loader = loader;
     try {
       inForce = successor.find(loader).orElse(null);
-      note(inForce == null ? DirectChanges.NONE : successor.directChanges());
+      setDirectChanges(inForce == null ? DirectChanges.NONE : successor.directChanges());
     } catch (IOException | E2dException e) {
       throw new IllegalStateException("cannot read the active configuration from Config Admin", e);
     }
@@ -166,7 +166,7 @@ final class ActiveConfiguration {
   LoadResult check(ConfigurationSource content, List<SettingChange> changes) {
     LoadResult result = loader().load(content, environment);
     return result instanceof LoadResult.Loaded file
-        ? judged(combined(file, direct.without(changes)))
+        ? withPluginAndModeChecks(combined(file, direct.without(changes)))
         : result;
   }
 
@@ -203,13 +203,14 @@ final class ActiveConfiguration {
       DirectChanges left =
           (stored == null ? direct : direct.untouched(stored, file)).without(decided);
       LoadResult both = combined(file, left);
-      result = judged(both instanceof LoadResult.Loaded ? both : file);
+      result = withPluginAndModeChecks(both instanceof LoadResult.Loaded ? both : file);
       // A command has checked the machine before it wrote the file.
       result = decided.isEmpty() ? runnable(result) : result;
       if (result instanceof LoadResult.Loaded accepted) {
         takenBack = decided.isEmpty() ? takenBack : Optional.empty();
         if (both instanceof LoadResult.Rejected) {
-          takeBack(left.toString(), "with the edited file, " + reason(both.problems().get(0)));
+          reportReverted(
+              left.toString(), "with the edited file, " + reason(both.problems().get(0)));
         }
         acceptedFile = Optional.empty();
         apply(file, accepted, both instanceof LoadResult.Loaded ? left : DirectChanges.NONE);
@@ -221,7 +222,7 @@ final class ActiveConfiguration {
       }
     }
     problems = result.problems();
-    tell(Notices.rejected(problems, inForce != null), Level.ERROR);
+    logIfChanged(Notices.rejected(problems, inForce != null), Level.ERROR);
   }
 
   private static Optional<byte[]> content(ConfigurationSource source) {
@@ -255,7 +256,7 @@ final class ActiveConfiguration {
     String base = (factoryPid == null ? pid : factoryPid).split("\\|", 2)[0];
     if (!base.equals(pid) && Pid.of(base).isPresent() && writer.delete(pid)) {
       // Components would use this configuration instead of the checked one, or alongside it.
-      takeBack(pid, "e2d supports neither targeted nor factory configurations");
+      reportReverted(pid, "e2d supports neither targeted nor factory configurations");
       return;
     }
     try {
@@ -264,7 +265,7 @@ final class ActiveConfiguration {
         accept(changes);
       }
     } catch (IllegalArgumentException e) {
-      takeBack(pid, e.getMessage());
+      reportReverted(pid, e.getMessage());
     }
     republish();
   }
@@ -279,7 +280,7 @@ final class ActiveConfiguration {
       throw new IllegalArgumentException("the file has an error; correct that first");
     }
     DirectChanges all = direct.and(changes);
-    LoadResult result = runnable(judged(combined(stored, all)));
+    LoadResult result = runnable(withPluginAndModeChecks(combined(stored, all)));
     if (!(result instanceof LoadResult.Loaded accepted)) {
       throw new IllegalArgumentException(reason(result.problems().get(0)));
     }
@@ -302,7 +303,7 @@ final class ActiveConfiguration {
     return problem.origin().key() + ": " + problem.message();
   }
 
-  private void takeBack(String what, String why) {
+  private void reportReverted(String what, String why) {
     String line = Notices.takenBack(what, why);
     LOG.warn("{}", line);
     takenBack = Optional.of(new TakenBack(line, System.nanoTime()));
@@ -319,7 +320,7 @@ final class ActiveConfiguration {
    * invalid plugin value that is already in force is only a warning, so that it does not block
    * other keys.
    */
-  private LoadResult judged(LoadResult result) {
+  private LoadResult withPluginAndModeChecks(LoadResult result) {
     if (!(result instanceof LoadResult.Loaded loaded)) {
       return result;
     }
@@ -357,7 +358,7 @@ final class ActiveConfiguration {
   private void apply(LoadResult.Loaded file, LoadResult.Loaded loaded, DirectChanges changes) {
     DirectChanges needed = changes.effective(file.configuration(), loaded.configuration());
     if (!needed.equals(changes)
-        && judged(combined(file, needed)) instanceof LoadResult.Loaded less) {
+        && withPluginAndModeChecks(combined(file, needed)) instanceof LoadResult.Loaded less) {
       apply(file, less, needed);
     } else {
       activate(file, loaded, changes);
@@ -382,8 +383,8 @@ final class ActiveConfiguration {
       stored = file;
       applied = loaded;
       problems = List.of();
-      note(changes);
-      successor.leave(inForce, direct);
+      setDirectChanges(changes);
+      successor.save(inForce, direct);
     } catch (IOException e) {
       LOG.error("cannot apply the configuration", e);
       String line = Notices.notHandedOn(loaded.label(), e);
@@ -391,11 +392,11 @@ final class ActiveConfiguration {
           List.of(
               new ConfigurationProblem(
                   ErrorCode.FAILED, new ValueOrigin(ValueOrigin.CONFIG_ADMIN, 0, ""), line));
-      tell(List.of(line), Level.ERROR);
+      logIfChanged(List.of(line), Level.ERROR);
       return;
     }
     Stream<String> warnings = loaded.warnings().stream().map(ConfigurationProblem::toString);
-    tell(
+    logIfChanged(
         Stream.concat(Notices.waiting(loaded, update.waiting()).stream(), warnings).toList(),
         Level.WARN);
   }
@@ -423,7 +424,7 @@ final class ActiveConfiguration {
     return written;
   }
 
-  private void note(DirectChanges now) {
+  private void setDirectChanges(DirectChanges now) {
     DirectChanges ended = direct.without(now.all());
     if (!ended.isEmpty()) {
       LOG.info("{} comes from the file again, instead of from Config Admin", ended);
@@ -442,7 +443,7 @@ final class ActiveConfiguration {
   }
 
   /** Logs the warnings if they have changed. */
-  private void tell(List<String> now, Level level) {
+  private void logIfChanged(List<String> now, Level level) {
     if (!now.isEmpty() && !now.equals(ofFile)) {
       now.forEach(line -> LOG.atLevel(level).log("{}", line));
     }

@@ -25,7 +25,7 @@ final class ConfigFilePoller {
   private final Path file;
   private final Runnable changed;
 
-  private volatile byte[] told;
+  private volatile byte[] lastReported;
   private volatile boolean again;
   private byte[] last;
   private volatile Optional<String> problem = Optional.empty();
@@ -33,8 +33,8 @@ final class ConfigFilePoller {
   ConfigFilePoller(Path file, Runnable changed) {
     this.file = file;
     this.changed = changed;
-    this.told = read();
-    this.last = told;
+    this.lastReported = read();
+    this.last = lastReported;
   }
 
   /**
@@ -47,7 +47,7 @@ final class ConfigFilePoller {
 
   /** Whether the file has lost its content at this moment. Any thread. */
   boolean isGone() {
-    return told.length > 0 && file.toFile().length() == 0;
+    return lastReported.length > 0 && file.toFile().length() == 0;
   }
 
   /**
@@ -63,9 +63,9 @@ final class ConfigFilePoller {
     byte[] now = read();
     boolean settled = Arrays.equals(now, last);
     last = now;
-    if (now.length > 0 && settled && (again || !Arrays.equals(now, told))) {
+    if (now.length > 0 && settled && (again || !Arrays.equals(now, lastReported))) {
       again = false;
-      told = now;
+      lastReported = now;
       changed.run();
     }
   }
@@ -77,7 +77,7 @@ final class ConfigFilePoller {
   private byte[] read() {
     try {
       byte[] bytes = content(file);
-      boolean emptied = bytes.length == 0 && told != null && told.length > 0;
+      boolean emptied = bytes.length == 0 && lastReported != null && lastReported.length > 0;
       note(emptied ? Optional.of("is empty") : Optional.empty());
       return bytes;
     } catch (NoSuchFileException e) {

@@ -44,7 +44,7 @@ final class HandoverState {
   /**
    * @throws IOException if Config Admin cannot store it
    */
-  void leave(Configuration inForce, DirectChanges direct) throws IOException {
+  void save(Configuration inForce, DirectChanges direct) throws IOException {
     Map<String, Object> all = FlattenedConfiguration.of(inForce);
     all.put(FRAMEWORK, framework);
     if (!direct.isEmpty()) {
@@ -100,7 +100,7 @@ final class HandoverState {
           }
         };
     listening.set(context.registerService(ConfigurationListener.class, listener, null));
-    leave(inForce, direct);
+    save(inForce, direct);
     return delivered;
   }
 }

@@ -32,22 +32,22 @@ final class AddressSelector {
   static Optional<AdvertisedAddress> choose(
       List<Candidate> candidates, Predicate<Candidate> onRoute, boolean cloud) {
     if (candidates.size() < 2) {
-      return candidates.stream().findFirst().map(one -> told(one, "the only one"));
+      return candidates.stream().findFirst().map(one -> advertised(one, "the only one"));
     }
     Optional<AdvertisedAddress> routed =
         candidates.stream()
             .filter(onRoute)
             .min(BEST)
             .map(one -> staying(one, candidates))
-            .map(one -> told(one, "on the route to the peers"));
+            .map(one -> advertised(one, "on the route to the peers"));
     return routed
         .or(() ->
             candidates.stream()
                 .filter(each -> cloud && !isVirtual(each))
                 .filter(each -> each.address().isSiteLocalAddress())
                 .min(BEST)
-                .map(one -> told(one, "of the private network")))
-        .or(() -> candidates.stream().min(BEST).map(AddressSelector::told));
+                .map(one -> advertised(one, "of the private network")))
+        .or(() -> candidates.stream().min(BEST).map(AddressSelector::advertised));
   }
 
   /**
@@ -109,11 +109,11 @@ final class AddressSelector {
                 .reduce((one, next) -> next));
   }
 
-  private static AdvertisedAddress told(Candidate best) {
-    return told(best, best.outward() ? "on the default route" : "of the first network");
+  private static AdvertisedAddress advertised(Candidate best) {
+    return advertised(best, best.outward() ? "on the default route" : "of the first network");
   }
 
-  private static AdvertisedAddress told(Candidate one, String reason) {
+  private static AdvertisedAddress advertised(Candidate one, String reason) {
     String why =
         isVirtual(one) ? "a network inside this machine, because there is no other" : reason;
     return new AdvertisedAddress(one.text(), one.device() + ", " + why);

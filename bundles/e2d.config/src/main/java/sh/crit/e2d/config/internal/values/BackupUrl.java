@@ -67,7 +67,7 @@ final class BackupUrl {
         draft
             .scalar(key)
             .filter(url -> !url.text().isEmpty() && !values.isOff(key))
-            .map(url -> new Scalar(whole(url.text()), url.origin()));
+            .map(url -> new Scalar(normalized(url.text()), url.origin()));
     given.ifPresent(url -> PathValues.warnOfVariable(values, url));
     given.filter(this::hasValidSettings).map(BackupUrl::withoutSettings).ifPresent(this::check);
     return given.map(Scalar::text);
@@ -114,7 +114,7 @@ final class BackupUrl {
    * Converts an absolute path, a bucket's ARN, or a URL with nonstandard slashes or case to the
    * standard URL.
    */
-  private static String whole(String text) {
+  private static String normalized(String text) {
     if (text.startsWith("/")) {
       return "file://" + text;
     }

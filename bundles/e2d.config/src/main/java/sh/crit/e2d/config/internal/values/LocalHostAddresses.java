@@ -64,7 +64,8 @@ public final class LocalHostAddresses implements HostAddresses {
       CompletableFuture<Optional<InetAddress>> answer =
           Address.isLiteral(host)
               ? CompletableFuture.completedFuture(lookUp(host))
-              : CompletableFuture.supplyAsync(() -> lookUp(host), LocalHostAddresses::beside);
+              : CompletableFuture.supplyAsync(
+                  () -> lookUp(host), LocalHostAddresses::runInBackground);
       return new Lookup(
           answer, answer.copy().completeOnTimeout(Optional.empty(), NAMES_MILLIS, MILLISECONDS));
     }
@@ -177,7 +178,7 @@ public final class LocalHostAddresses implements HostAddresses {
     return lookups.computeIfAbsent(host, Lookup::of);
   }
 
-  private static void beside(Runnable task) {
+  private static void runInBackground(Runnable task) {
     DaemonThreads.start("e2d-names", task);
   }
 

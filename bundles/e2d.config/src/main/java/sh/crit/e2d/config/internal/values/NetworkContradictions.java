@@ -24,7 +24,7 @@ final class NetworkContradictions {
   void checkPeers(Configuration configuration) {
     seeds(configuration);
     ports(configuration.get(Keys.INITIAL_PEERS), configuration.network());
-    reach(configuration);
+    checkReachable(configuration);
   }
 
   private void seeds(Configuration configuration) {
@@ -81,7 +81,7 @@ final class NetworkContradictions {
   }
 
   /** Rejects advertised loopback addresses, which would make every peer connect to itself. */
-  private void reach(Configuration configuration) {
+  private void checkReachable(Configuration configuration) {
     boolean detected = !values.given(Keys.HOST) && Address.isLoopback(configuration.host());
     boolean here =
         configuration.get(Keys.INITIAL_PEERS).stream()
@@ -99,14 +99,14 @@ final class NetworkContradictions {
     boolean misled =
         Stream.of(network.gossip(), network.peer(), network.client())
             .anyMatch(listener -> Address.isLoopback(listener.advertised().host()));
-    if (misled && !here && configuration.requiredClusterSize() > 1 && addresses.isApart()) {
-      told(Keys.LISTEN_GOSSIP, network.gossip());
-      told(Keys.LISTEN_PEER, network.peer());
-      told(Keys.LISTEN_CLIENT, network.client());
+    if (misled && !here && configuration.requiredClusterSize() > 1 && addresses.hasRemotePeer()) {
+      refuseLoopback(Keys.LISTEN_GOSSIP, network.gossip());
+      refuseLoopback(Keys.LISTEN_PEER, network.peer());
+      refuseLoopback(Keys.LISTEN_CLIENT, network.client());
     }
   }
 
-  private void told(Key<?> key, Listener listener) {
+  private void refuseLoopback(Key<?> key, Listener listener) {
     String host = listener.advertised().host();
     Key<?> blamed = values.given(Keys.HOST) && !values.given(key) ? Keys.HOST : key;
     if (Address.isLoopback(host) && values.given(blamed) && values.isValid(blamed)) {

@@ -103,7 +103,7 @@ final class NetworkValues {
   }
 
   /** Whether a peer is on another machine, as far as that can be found out now. */
-  boolean isApart() {
+  boolean hasRemotePeer() {
     return hosts.resolveSoon(peers).values().stream()
         .anyMatch(address -> !address.isLoopbackAddress());
   }
@@ -274,7 +274,7 @@ final class NetworkValues {
   private String bound(Address address) {
     Optional<InetAddress> here = hosts.resolve(address.host());
     boolean own = here.filter(InetAddress::isLoopbackAddress).isPresent();
-    return own && !Address.isLoopback(address.host()) && (discovered || isApart())
+    return own && !Address.isLoopback(address.host()) && (discovered || hasRemotePeer())
         ? everywhere(address)
         : here.map(InetAddress::getHostAddress).orElse(address.host());
   }

@@ -66,7 +66,7 @@ final class ClusterTracker {
   }
 
   /** Polls the endpoints, and waits some seconds for those that are unreachable. */
-  ClusterView look() {
+  ClusterView poll() {
     EndpointSurvey survey = new EndpointSurvey(client, urls());
     if (rounds++ == 0 && !survey.answers().keySet().containsAll(urls())) {
       // Retry once, because the first request has to load the TLS classes.
@@ -105,7 +105,7 @@ final class ClusterTracker {
     if (reading.isEmpty()) {
       reading = answering.stream().flatMap(url -> survey.read(url).stream()).findFirst();
       if (split
-          || reading.map(survey::strangers).orElse(List.of()).stream()
+          || reading.map(survey::foreignEndpoints).orElse(List.of()).stream()
               .anyMatch(configured::contains)) {
         String reason =
             "companion.endpoints belong to different clusters%s: %s; specify only one"
@@ -192,7 +192,7 @@ final class ClusterTracker {
   private ClusterView follow(EndpointSurvey survey, ClusterReading now) {
     followed.ifPresent(last -> noteChange(last, now));
     previous = previous.flatMap(left -> left.after(survey, now, clock.millis()));
-    strangers = survey.strangers(now);
+    strangers = survey.foreignEndpoints(now);
     balancers.learn(survey, now);
     followed = Optional.of(survey.reachable(now, balancers.direct()));
     memory.save(followed.get(), previous);

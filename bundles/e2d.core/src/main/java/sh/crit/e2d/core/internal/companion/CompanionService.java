@@ -104,8 +104,8 @@ public final class CompanionService implements NodeService {
   }
 
   /** Polls the cluster, which takes some seconds if a member is unreachable. */
-  public synchronized void look() {
-    ClusterView view = tracker.look();
+  public synchronized void poll() {
+    ClusterView view = tracker.poll();
     List<MemberView> members =
         view.current()
             .map(all -> memberReport.of(all, any -> Optional.empty()))
@@ -212,7 +212,7 @@ public final class CompanionService implements NodeService {
   }
 
   private synchronized Round withQuorum() throws E2dException {
-    look();
+    poll();
     if (round.view().current().isEmpty()) {
       throw new E2dException(ErrorCode.NO_QUORUM, "members", "", round.view().reason());
     }
@@ -241,11 +241,6 @@ public final class CompanionService implements NodeService {
         checks,
         "",
         Triage.assess(status));
-  }
-
-  @Override
-  public boolean isCompanion() {
-    return true;
   }
 
   @Override

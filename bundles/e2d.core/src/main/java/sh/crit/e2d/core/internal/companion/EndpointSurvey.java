@@ -97,7 +97,7 @@ final class EndpointSurvey {
   }
 
   /** Returns the endpoints that belong to other clusters, even to one with the same ID. */
-  List<String> strangers(ClusterReading cluster) {
+  List<String> foreignEndpoints(ClusterReading cluster) {
     return answers.keySet().stream().filter(url -> isStranger(url, cluster)).toList();
   }
 

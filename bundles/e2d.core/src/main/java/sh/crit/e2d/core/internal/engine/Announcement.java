@@ -69,7 +69,7 @@ final class Announcement {
         platform.own().map(CloudMachine::id).orElse(""),
         platform.zone(config.spec()),
         released ? MachineInfo.Tenure.RELEASED : platform.tenure(config.gossip()),
-        new Placements(config.spec(), seen, nowNanos).toTell(),
+        new Placements(config.spec(), seen, nowNanos).toAnnounce(),
         !config.spec().keepsVolume());
   }
 

@@ -38,7 +38,7 @@ record InitialState(
             ? Optional.empty()
             : Optional.of(DataPoller.inspect(parts.data()));
     if (data.isPresent() && isTemplate(config, saved, data.get()) && parts.data().isUnused()) {
-      return again(config, parts);
+      return startFresh(config, parts);
     }
     NodeState named = named(config, saved, data);
     if (!named.equals(saved)) {
@@ -67,7 +67,8 @@ record InitialState(
    * Moves the data aside and starts as a new node. No client has written to the data, so nothing is
    * lost. After a crash in between, the next start detects the data again.
    */
-  private static InitialState again(EngineConfig config, EngineParts parts) throws E2dException {
+  private static InitialState startFresh(EngineConfig config, EngineParts parts)
+      throws E2dException {
     NodeState fresh = named(config, NodeState.NEW, Optional.empty());
     parts.store().save(fresh);
     Path aside = parts.data().moveAside("template");

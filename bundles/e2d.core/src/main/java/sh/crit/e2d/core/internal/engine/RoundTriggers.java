@@ -56,7 +56,7 @@ final class RoundTriggers implements AutoCloseable {
     try {
       round.run();
     } finally {
-      Loop.insist(nextTick);
+      Loop.retryWhileOutOfMemory(nextTick);
     }
   }
 

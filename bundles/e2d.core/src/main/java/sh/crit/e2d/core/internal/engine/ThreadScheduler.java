@@ -95,7 +95,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
             LOG::error,
             () -> result.set(perform(name, work)));
       } finally {
-        Loop.insist(answer);
+        Loop.retryWhileOutOfMemory(answer);
       }
     };
   }

@@ -223,11 +223,11 @@ public final class CurrentCluster {
   }
 
   public boolean answers(Member member) {
-    return tells(member, any -> true);
+    return statusMatches(member, any -> true);
   }
 
   /** Whether a member answers with a status that passes a test. */
-  boolean tells(Member member, Predicate<MemberStatus> test) {
+  boolean statusMatches(Member member, Predicate<MemberStatus> test) {
     try {
       return test.test(status(member));
     } catch (E2dException e) {
@@ -271,7 +271,7 @@ public final class CurrentCluster {
   /** The members that do not run this minor version, or do not answer. */
   public List<Member> without(String minor) {
     return reading.members().stream()
-        .filter(m -> !tells(m, status -> Lineage.line(status.version()).equals(minor)))
+        .filter(m -> !statusMatches(m, status -> Lineage.line(status.version()).equals(minor)))
         .toList();
   }
 

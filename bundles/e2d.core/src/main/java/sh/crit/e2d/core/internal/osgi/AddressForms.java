@@ -21,14 +21,14 @@ final class AddressForms {
   /** The address to which Debian resolves a machine's own name, even without a network. */
   private static final String OWN_NAME = "127.0.1.1";
 
-  private final Collection<HostPort> told;
+  private final Collection<HostPort> announced;
   private final Map<HostPort, HostPort> byResolved = new HashMap<>();
 
   /**
    * @param told the addresses of this node and of the nodes seen in gossip, as they announce them
    */
   AddressForms(Collection<HostPort> told) {
-    this.told = told;
+    this.announced = told;
     for (HostPort address : told) {
       resolved(address).ifPresent(resolved -> byResolved.putIfAbsent(resolved, address));
     }
@@ -52,7 +52,7 @@ final class AddressForms {
   }
 
   private HostPort of(HostPort found) {
-    if (told.contains(found)) {
+    if (announced.contains(found)) {
       return found;
     }
     return resolved(found)

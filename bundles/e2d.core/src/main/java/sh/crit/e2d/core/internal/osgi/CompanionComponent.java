@@ -77,7 +77,7 @@ public final class CompanionComponent {
 
   private volatile List<String> missingEtcd = List.of();
 
-  private final Loop looks = new Loop("cluster polling", Loop.BRIEF, LOG::error);
+  private final Loop polling = new Loop("cluster polling", Loop.BRIEF, LOG::error);
   private final Loop watch = new Loop("the task watchdog", Loop.BRIEF, LOG::error);
   private final Loop maintenance = new Loop("defragmentation", Loop.LASTING, LOG::error);
   private final CompanionService nodeService;
@@ -170,7 +170,7 @@ public final class CompanionComponent {
 
   @Activate
   void start(BundleContext context) {
-    looks.start("e2d-companion", Duration.ZERO, PAUSE, this::look);
+    polling.start("e2d-companion", Duration.ZERO, PAUSE, this::look);
     watch.start("e2d-loops", Loop.BRIEF, Duration.ofSeconds(15), Loop::interruptStuck);
     maintaining =
         maintenance.start(
@@ -207,7 +207,7 @@ public final class CompanionComponent {
   }
 
   private void look() {
-    nodeService.look();
+    nodeService.poll();
     NodeStatusView status = nodeService.nodeStatus();
     missingEtcd = missingEtcd(status.etcdVersion());
     String line =
@@ -225,7 +225,7 @@ public final class CompanionComponent {
     service.unregister();
     maintenance.close();
     maintaining.interrupt();
-    looks.close();
+    polling.close();
     watch.close();
   }
 }

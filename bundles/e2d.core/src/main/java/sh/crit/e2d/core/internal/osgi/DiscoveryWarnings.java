@@ -30,14 +30,14 @@ final class DiscoveryWarnings {
    * @param told the addresses that nodes announce, with this node's first
    */
   static List<String> of(
-      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> reachable) {
+      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> sightings) {
     String type = now.selection().type();
     ProviderBackoff backoff = now.backoff();
     return backoff
         .lasting(nanos)
         .map(time -> failing(type, time, backoff.failure()))
         .or(() -> nothingFound(now))
-        .or(() -> nobodyReachable(now, nanos, told, reachable))
+        .or(() -> nobodyReachable(now, nanos, told, sightings))
         .stream()
         .toList();
   }
@@ -65,7 +65,7 @@ final class DiscoveryWarnings {
    * each other at the old ones.
    */
   private static Optional<String> nobodyReachable(
-      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> reachable) {
+      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> sightings) {
     List<HostPort> own = told.stream().limit(1).toList();
     String others =
         now.found().orElse(List.of()).stream()
@@ -75,7 +75,7 @@ final class DiscoveryWarnings {
     long before = nanos - UNSEEN_NANOS;
     boolean alone =
         now.sinceNanos() - before < 0
-            && reachable.stream().allMatch(other -> other.lastSeenNanos() - before < 0);
+            && sightings.stream().allMatch(other -> other.lastSeenNanos() - before < 0);
     return alone && !own.isEmpty() && !others.isEmpty()
         ? Optional.of(
             "discovery: no node answers at "

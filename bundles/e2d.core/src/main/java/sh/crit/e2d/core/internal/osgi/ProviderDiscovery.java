@@ -48,8 +48,8 @@ final class ProviderDiscovery implements Discovery {
   private final DoubleSupplier chance;
   private final AtomicReference<ProviderState> current;
   private final Runnable news;
-  private final Supplier<List<HostPort>> told;
-  private final Supplier<List<PeerSighting>> reachable;
+  private final Supplier<List<HostPort>> announcedAddresses;
+  private final Supplier<List<PeerSighting>> sightings;
   private final ProviderPlatform platform;
   private Watching watching = () -> {};
 
@@ -97,19 +97,19 @@ final class ProviderDiscovery implements Discovery {
    * @param chance random, from 0 to 1, so that not all nodes ask again at once
    * @param news called from any thread when it is time to ask again; must return at once
    * @param told the addresses of this node and of the nodes seen in gossip, as they announce them
-   * @param reachable the sightings of other nodes
+   * @param sightings the sightings of other nodes
    */
   ProviderDiscovery(
       LongSupplier nanos,
       DoubleSupplier chance,
       Runnable news,
       Supplier<List<HostPort>> told,
-      Supplier<List<PeerSighting>> reachable) {
+      Supplier<List<PeerSighting>> sightings) {
     this.nanos = nanos;
     this.chance = chance;
     this.news = news;
-    this.told = told;
-    this.reachable = reachable;
+    this.announcedAddresses = told;
+    this.sightings = sightings;
     this.current = new AtomicReference<>(begin(new Selection(STATIC, Map.of(), 1)));
     this.platform = new ProviderPlatform(this::selected, nanos, chance, told);
   }
@@ -264,7 +264,7 @@ final class ProviderDiscovery implements Discovery {
       boolean overdue = nanos.getAsLong() - now.sinceNanos() >= REGISTRATION.toNanos();
       return overdue ? List.of(missing(type)) : List.of();
     }
-    return DiscoveryWarnings.of(now, nanos.getAsLong(), told.get(), reachable.get());
+    return DiscoveryWarnings.of(now, nanos.getAsLong(), announcedAddresses.get(), sightings.get());
   }
 
   private String missing(String type) {
@@ -289,6 +289,6 @@ final class ProviderDiscovery implements Discovery {
   }
 
   private List<HostPort> resolved(Answer answer) {
-    return new AddressForms(told.get()).of(answer.peers());
+    return new AddressForms(announcedAddresses.get()).of(answer.peers());
   }
 }

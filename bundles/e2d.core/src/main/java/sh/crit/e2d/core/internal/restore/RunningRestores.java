@@ -108,7 +108,7 @@ final class RunningRestores {
   }
 
   /** Logs the progress lines that are due. */
-  void tell() {
-    running.forEach(part -> part.progress().tell());
+  void logProgress() {
+    running.forEach(part -> part.progress().report());
   }
 }

@@ -277,7 +277,8 @@ final class SharedDatabase implements AutoCloseable {
     Optional<Ballot> own = seen.get().flatMap(s -> s.state().bootstrap().current());
     return asker.flatMap(node ->
         Stream.concat(own.stream(), node.founding().current().stream())
-            .filter(b -> names(b, new Ballot.InitialMember(node.name(), node.peerUrl()), backup))
+            .filter(
+                b -> restoresWith(b, new Ballot.InitialMember(node.name(), node.peerUrl()), backup))
             .max(Comparator.comparingLong(Ballot::number)));
   }
 
@@ -326,7 +327,7 @@ final class SharedDatabase implements AutoCloseable {
     if (seen.state()
         .bootstrap()
         .current()
-        .filter(b -> names(b, initialMember, backup))
+        .filter(b -> restoresWith(b, initialMember, backup))
         .isPresent()) {
       return cluster.stream()
           .allMatch(
@@ -339,11 +340,13 @@ final class SharedDatabase implements AutoCloseable {
         && asker
             .founding()
             .current()
-            .filter(b -> names(b, initialMember, backup) && !b.includes(seen.self().peerUrl()))
+            .filter(
+                b -> restoresWith(b, initialMember, backup) && !b.includes(seen.self().peerUrl()))
             .isPresent();
   }
 
-  private static boolean names(Ballot ballot, Ballot.InitialMember initialMember, String backup) {
+  private static boolean restoresWith(
+      Ballot ballot, Ballot.InitialMember initialMember, String backup) {
     return ballot.restores()
         && ballot.backup().equals(backup)
         && ballot.founders().contains(initialMember);

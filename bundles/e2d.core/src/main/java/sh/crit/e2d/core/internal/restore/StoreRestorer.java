@@ -163,7 +163,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   /** Logs the progress of a restore, even while it waits for etcd's tool or for the store. */
   public void logProgress() {
-    running.tell();
+    running.logProgress();
   }
 
   @Override
@@ -270,7 +270,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     // Skip the hash check, which was done while the database was written. Checking again would cost
     // as much as all the rest.
     restore.restore(
-        new EtcdRestore.Order(
+        new EtcdRestore.Request(
             database,
             false,
             directory.prepared(ballot),

@@ -387,9 +387,4 @@ public final class ClusterManagerService implements ClusterManager {
     return parts.process().state().lastExit().isPresent()
         && snapshots.get().filter(Snapshots::isScheduled).isPresent();
   }
-
-  @Override
-  public boolean isCompanion() {
-    return false;
-  }
 }

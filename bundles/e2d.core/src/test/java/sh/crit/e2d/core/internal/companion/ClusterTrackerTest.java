@@ -49,7 +49,7 @@ class ClusterTrackerTest {
     etcds.stop(1);
     assertReads(2);
     etcds.run(ID, 110, 2, 3, 4);
-    tracker.look();
+    tracker.poll();
     restart(1);
     assertReads(2, "set it to http://m2:2379, http://m3:2379, http://m4:2379");
     restart(4);
@@ -105,7 +105,7 @@ class ClusterTrackerTest {
     etcds.run(ID, revision, 1);
     assertReads(1, "not the one at " + url(2));
     etcds.stop(1);
-    assertEquals("", tracker.look().source());
+    assertEquals("", tracker.poll().source());
   }
 
   @Test
@@ -140,7 +140,7 @@ class ClusterTrackerTest {
     Files.delete(file());
     etcds.run(id, 1, 1);
     restart(1, 2);
-    assertEquals(NodeStatus.REFUSED, tracker.look().state());
+    assertEquals(NodeStatus.REFUSED, tracker.poll().state());
   }
 
   @ParameterizedTest
@@ -160,10 +160,10 @@ class ClusterTrackerTest {
     tracker = new ClusterTracker(etcds, List.of(BALANCER), file(), () -> now);
     for (long backend : List.of(1L, 2L)) {
       etcds.backend = backend;
-      tracker.look();
+      tracker.poll();
     }
     etcds.backend = 3;
-    ClusterView view = tracker.look();
+    ClusterView view = tracker.poll();
 
     assertEquals(url(1), view.source());
     assertEquals(
@@ -179,7 +179,7 @@ class ClusterTrackerTest {
   }
 
   private void assertReads(long member, String... warnings) {
-    ClusterView view = tracker.look();
+    ClusterView view = tracker.poll();
     assertEquals(NodeStatus.RUNNING, view.state(), view.reason());
     assertEquals(url(member), view.source());
     String all = Notice.messages(view.warnings()).toString();
@@ -188,7 +188,7 @@ class ClusterTrackerTest {
   }
 
   private void assertWaitsAt(long member) {
-    ClusterView view = tracker.look();
+    ClusterView view = tracker.poll();
     assertEquals(NodeStatus.DEGRADED, view.state());
     assertEquals(url(member), view.source());
     assertTrue(view.reason().contains("has started a new cluster"), view.reason());

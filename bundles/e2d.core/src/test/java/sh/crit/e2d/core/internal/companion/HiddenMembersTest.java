@@ -35,8 +35,8 @@ class HiddenMembersTest {
     ClusterTracker tracker =
         new ClusterTracker(
             etcds, List.of(configured), dir.resolve("members"), InstantSource.system());
-    tracker.look();
-    ClusterView view = tracker.look();
+    tracker.poll();
+    ClusterView view = tracker.poll();
     List<MemberView> asked =
         new MemberReport(etcds, new Stragglers(""), () -> 0)
             .of(view.current().orElseThrow(), any -> Optional.empty());

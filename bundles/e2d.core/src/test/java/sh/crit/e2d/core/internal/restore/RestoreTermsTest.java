@@ -210,7 +210,7 @@ class RestoreTermsTest {
     boolean starting;
     boolean unresponsive;
     boolean previousUsers;
-    Order order;
+    Request order;
 
     Node(int number) {
       initialMember = new Ballot.InitialMember("n" + number, "http://10.0.0." + number + ":2380");
@@ -326,7 +326,7 @@ class RestoreTermsTest {
     public void reject(String id, String reason) {}
 
     @Override
-    public void restore(Order given) {
+    public void restore(Request given) {
       order = given;
       try {
         Files.createDirectories(given.into().resolve("member"));

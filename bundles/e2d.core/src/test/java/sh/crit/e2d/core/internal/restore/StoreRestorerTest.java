@@ -61,7 +61,7 @@ class StoreRestorerTest {
   private final List<String> probed = new ArrayList<>();
   private final Map<String, Reply> replies = new HashMap<>();
   private final Map<String, Questions.Responder> answers = new HashMap<>();
-  private final List<EtcdRestore.Order> orders = new ArrayList<>();
+  private final List<EtcdRestore.Request> orders = new ArrayList<>();
   private final List<NodeInfo> reachable = new ArrayList<>();
   private int downloads;
   private boolean everything;
@@ -348,7 +348,7 @@ class StoreRestorerTest {
 
   private final class Tool implements EtcdRestoreStub {
     @Override
-    public void restore(Order operation) throws E2dException {
+    public void restore(Request operation) throws E2dException {
       orders.add(operation);
       if (refusal.isPresent()) {
         throw refusal.get();

@@ -139,7 +139,7 @@ final class CertificateKeeper {
     if (!ca.signed(there) && !trusted.test(ca.certificate())) {
       return view(leaf, there, ca, UNKNOWN_CA, now);
     }
-    Optional<String> flaw = leaf.flaw(there, ca, now);
+    Optional<String> flaw = leaf.reasonToReplace(there, ca, now);
     if (flaw.isEmpty()) {
       return view(leaf, there, ca, leaf.obstacle(), now);
     }

@@ -53,7 +53,7 @@ final class ClientRegister implements ClientCertificates {
   private final Path file;
   private final Path caCert;
   private final Optional<Path> caKey;
-  private final Supplier<List<CertificateView>> ofNode;
+  private final Supplier<List<CertificateView>> nodeCertificates;
   private final SharedList shared;
   private final Clock clock;
   private List<ClientRecord> records = List.of();
@@ -79,7 +79,7 @@ final class ClientRegister implements ClientCertificates {
     this.file = file;
     this.caCert = caCert;
     this.caKey = caKey;
-    this.ofNode = ofNode;
+    this.nodeCertificates = ofNode;
     this.shared = shared;
     this.clock = clock;
   }
@@ -105,7 +105,7 @@ final class ClientRegister implements ClientCertificates {
   @Override
   public synchronized List<ClientCertificateView> list(Consumer<String> notes) throws E2dException {
     update().ifPresent(notes);
-    return Stream.concat(views.stream(), kept().stream()).toList();
+    return Stream.concat(views.stream(), autoRenewed().stream()).toList();
   }
 
   @Override
@@ -126,7 +126,7 @@ final class ClientRegister implements ClientCertificates {
     }
     supersede(told, false);
     finish(failure, notes);
-    return Stream.concat(views.stream(), kept().stream())
+    return Stream.concat(views.stream(), autoRenewed().stream())
         .filter(each -> each.name().equals(told.name()) || each.id().equals(told.id()))
         .toList();
   }
@@ -142,7 +142,7 @@ final class ClientRegister implements ClientCertificates {
     if (named.isEmpty()) {
       throw refusal(
           ErrorCode.NOT_FOUND,
-          kept().stream().anyMatch(meant)
+          autoRenewed().stream().anyMatch(meant)
               ? "this node renews " + quoted + "; remove it from tls.clients instead"
               : "no certificate " + quoted + " is remembered; see e2d certs list");
     } else if (named.size() > 1) {
@@ -162,7 +162,7 @@ final class ClientRegister implements ClientCertificates {
 
   /** Does not wait a second time for an etcd that has just failed. */
   private void finish(Optional<String> failure, Consumer<String> notes) throws E2dException {
-    dropKept();
+    forgetAutoRenewed();
     failure.or(this::exchange).ifPresent(notes);
     publish();
   }
@@ -180,7 +180,7 @@ final class ClientRegister implements ClientCertificates {
     }
     records = ClientRecord.merge(records, saved);
     findFirstClient();
-    dropKept();
+    forgetAutoRenewed();
     Optional<String> failure = exchange();
     publish();
     return failure;
@@ -242,16 +242,16 @@ final class ClientRegister implements ClientCertificates {
    * Forgets the certificates that this node renews automatically, because the cluster's record of
    * their expiry would be wrong.
    */
-  private void dropKept() {
-    for (ClientCertificateView each : kept()) {
+  private void forgetAutoRenewed() {
+    for (ClientCertificateView each : autoRenewed()) {
       find(each.id())
           .filter(known -> !known.forgotten())
           .ifPresent(known -> supersede(known, true));
     }
   }
 
-  private List<ClientCertificateView> kept() {
-    return ofNode.get().stream()
+  private List<ClientCertificateView> autoRenewed() {
+    return nodeCertificates.get().stream()
         .filter(CertificateView::isForClient)
         .map(each ->
             new ClientCertificateView(

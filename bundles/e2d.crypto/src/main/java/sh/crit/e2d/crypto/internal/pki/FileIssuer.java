@@ -80,7 +80,7 @@ public final class FileIssuer implements CertificateIssuer {
       } catch (IOException | GeneralSecurityException e) {
         throw CertificatePair.unreadable(file, e);
       }
-      RenewedFile.rehearse(file);
+      RenewedFile.dryRun(file);
     }
     for (Signed each : all) {
       RenewedFile.replace(each.files().get(0), each.certificate());

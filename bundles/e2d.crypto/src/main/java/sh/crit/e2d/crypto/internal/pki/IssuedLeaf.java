@@ -79,12 +79,13 @@ record IssuedLeaf(
   }
 
   @Override
-  public Optional<String> flaw(X509Certificate certificate, CertificateAuthority ca, Instant now) {
-    return KeptCertificate.super.flaw(certificate, ca, now).or(() -> lack(certificate));
+  public Optional<String> reasonToReplace(
+      X509Certificate certificate, CertificateAuthority ca, Instant now) {
+    return KeptCertificate.super.reasonToReplace(certificate, ca, now).or(() -> lack(certificate));
   }
 
   private Optional<String> lack(X509Certificate certificate) {
-    Set<String> missing = exclusive ? everywhere() : normal(hosts);
+    Set<String> missing = exclusive ? allHosts() : normal(hosts);
     missing.removeAll(hostsOf(certificate));
     return missing.isEmpty() ? Optional.empty() : Optional.of("it lacks " + missing);
   }
@@ -100,7 +101,7 @@ record IssuedLeaf(
       throw NewFile.unusable(directory, "cannot be created: " + NewFile.reason(e), e);
     }
     KeyPair keys = CertificateInit.keys(KeyType.ECDSA);
-    X509Certificate made = ca.issue(leaf, keys.getPublic(), everywhere(), now, life);
+    X509Certificate made = ca.issue(leaf, keys.getPublic(), allHosts(), now, life);
     // The key is written last: a certificate without a key is replaced at the next start.
     NewFile.renewedCertificate(pair.certificate(), NewFile.encoded(made));
     NewFile.key(pair.key(), keys.getPrivate().getEncoded());
@@ -110,7 +111,7 @@ record IssuedLeaf(
   @Override
   public X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
       throws E2dException {
-    Set<String> names = exclusive ? everywhere() : normal(hosts);
+    Set<String> names = exclusive ? allHosts() : normal(hosts);
     if (!exclusive) {
       names.addAll(hostsOf(old));
     }
@@ -123,7 +124,7 @@ record IssuedLeaf(
    * Returns all addresses, also those only used for outgoing connections, because members compare a
    * client's address with its certificate.
    */
-  private Set<String> everywhere() {
+  private Set<String> allHosts() {
     Set<String> all = normal(OwnHosts.find());
     all.addAll(normal(hosts));
     return all;

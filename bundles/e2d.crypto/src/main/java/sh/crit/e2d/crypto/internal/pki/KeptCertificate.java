@@ -49,7 +49,8 @@ interface KeptCertificate {
   }
 
   /** Returns why a certificate must be replaced now; empty if it need not. */
-  default Optional<String> flaw(X509Certificate certificate, CertificateAuthority ca, Instant now) {
+  default Optional<String> reasonToReplace(
+      X509Certificate certificate, CertificateAuthority ca, Instant now) {
     if (!ca.signed(certificate)) {
       return Optional.of("it was issued by another CA");
     }

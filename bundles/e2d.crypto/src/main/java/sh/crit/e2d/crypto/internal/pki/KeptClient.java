@@ -135,7 +135,7 @@ final class KeptClient implements KeptCertificate {
       checkKey();
       List<Object> now = RenewedFile.circumstances(pair.certificate());
       if (!now.equals(rehearsed)) {
-        RenewedFile.rehearse(pair.certificate());
+        RenewedFile.dryRun(pair.certificate());
         rehearsed = now;
       }
       return "";

@@ -55,7 +55,7 @@ final class RenewedFile {
   }
 
   /** Fails as {@link #replace} would, but changes nothing. */
-  static void rehearse(Path file) throws E2dException {
+  static void dryRun(Path file) throws E2dException {
     try {
       Path real = file.toRealPath();
       Path draft = NewFile.draftOf(real);

@@ -249,7 +249,7 @@ public final class ChannelPool implements AutoCloseable {
   /** Renews the login if necessary, ahead of a call that cannot be retried after a login. */
   private void logIn(String url, Duration time) throws E2dException {
     if (userAt(url).isNamed()) {
-      new MemberCalls("etcd.login", url, this, Deadline.after(time)).showUser();
+      new MemberCalls("etcd.login", url, this, Deadline.after(time)).checkLogin();
     }
   }
 

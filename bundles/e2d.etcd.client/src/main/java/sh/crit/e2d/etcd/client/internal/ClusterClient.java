@@ -24,7 +24,7 @@ final class ClusterClient implements EtcdCluster {
 
   private final ClientUrlChooser urls = new ClientUrlChooser(this::status);
   private final ChannelPool channels;
-  private final AnyMember any;
+  private final AnyMember anyMember;
   private final LongSupplier quota;
   private final Optional<RootUser> root;
   private final PeerProbe peers;
@@ -40,7 +40,7 @@ final class ClusterClient implements EtcdCluster {
       PeerProbe peers) {
     this.peers = peers;
     this.channels = channels;
-    this.any = any;
+    this.anyMember = any;
     this.quota = quota;
     this.root = root;
   }
@@ -49,7 +49,7 @@ final class ClusterClient implements EtcdCluster {
   public ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException {
     Deadline end = Deadline.after(deadline);
     ClusterReading reading =
-        any.member("etcd.read", endpoints, deadline, true, ClusterClient::reading);
+        anyMember.member("etcd.read", endpoints, deadline, true, ClusterClient::reading);
     if (root.isPresent()) {
       root.get().protect(reading, channels);
     }
@@ -98,7 +98,7 @@ final class ClusterClient implements EtcdCluster {
   @Override
   public Member addLearner(List<String> endpoints, String peerUrl, Duration deadline)
       throws E2dException {
-    return any.member(
+    return anyMember.member(
         "etcd.member-add",
         endpoints,
         deadline,
@@ -109,7 +109,7 @@ final class ClusterClient implements EtcdCluster {
   @Override
   public void readdress(List<String> endpoints, long memberId, String peerUrl, Duration deadline)
       throws E2dException {
-    any.member(
+    anyMember.member(
         "etcd.member-update",
         endpoints,
         deadline,
@@ -121,7 +121,7 @@ final class ClusterClient implements EtcdCluster {
   public void promote(List<String> endpoints, long memberId, Duration deadline)
       throws E2dException {
     Deadline end = Deadline.after(deadline);
-    any.member(
+    anyMember.member(
         "etcd.member-promote",
         leaderOrAll(endpoints, deadline.dividedBy(2)),
         Duration.ofNanos(end.leftNanos()),
@@ -136,7 +136,7 @@ final class ClusterClient implements EtcdCluster {
   private List<String> leaderOrAll(List<String> endpoints, Duration deadline) {
     try {
       String leader =
-          any.member(
+          anyMember.member(
               "etcd.member-promote",
               endpoints,
               deadline,
@@ -159,7 +159,7 @@ final class ClusterClient implements EtcdCluster {
   @Override
   public void moveLeader(List<String> endpoints, long memberId, Duration deadline)
       throws E2dException {
-    any.member(
+    anyMember.member(
         "etcd.move-leader",
         endpoints,
         deadline,
@@ -186,7 +186,7 @@ final class ClusterClient implements EtcdCluster {
 
   @Override
   public void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException {
-    any.member(
+    anyMember.member(
         "etcd.alarm",
         endpoints,
         deadline,
@@ -235,7 +235,7 @@ final class ClusterClient implements EtcdCluster {
 
   @Override
   public void acceptWrites(List<String> endpoints, Duration deadline) throws E2dException {
-    any.member(
+    anyMember.member(
         "etcd.alarm",
         endpoints,
         deadline,
@@ -248,7 +248,7 @@ final class ClusterClient implements EtcdCluster {
 
   @Override
   public void remove(List<String> endpoints, long memberId, Duration deadline) throws E2dException {
-    any.member(
+    anyMember.member(
         "etcd.member-remove",
         endpoints,
         deadline,
@@ -262,7 +262,7 @@ final class ClusterClient implements EtcdCluster {
   @Override
   public void downgrade(List<String> endpoints, String version, Duration deadline)
       throws E2dException {
-    any.member(
+    anyMember.member(
         "etcd.downgrade",
         endpoints,
         deadline,

@@ -107,7 +107,7 @@ public final class EtcdErrors {
         code(status.getCode(), text, silence),
         operation,
         endpoint,
-        endpoint + ": " + words(status),
+        endpoint + ": " + describe(status),
         failure);
   }
 
@@ -220,7 +220,7 @@ public final class EtcdErrors {
     };
   }
 
-  private static String words(Status status) {
+  private static String describe(Status status) {
     String text = GrpcStatusText.of(status);
     return AUTHENTICATION.entrySet().stream()
         .filter(answer -> text.contains(answer.getKey()))

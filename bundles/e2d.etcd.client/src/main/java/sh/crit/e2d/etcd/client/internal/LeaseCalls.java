@@ -61,7 +61,7 @@ public final class LeaseCalls {
 
   private final String url;
   private final ChannelPool channels;
-  private final Duration each;
+  private final Duration callDeadline;
 
   /**
    * Does not connect yet.
@@ -71,7 +71,7 @@ public final class LeaseCalls {
   public LeaseCalls(String url, ChannelPool channels, Duration each) {
     this.url = url;
     this.channels = channels;
-    this.each = each;
+    this.callDeadline = each;
   }
 
   /** Returns the granted TTLs by lease ID, for the leases whose TTL is at most {@code longest}. */
@@ -100,7 +100,7 @@ public final class LeaseCalls {
   }
 
   /** Returns the leases that have not expired; empty if there are more than {@code most}. */
-  public Optional<List<LiveLease>> living(int most) throws E2dException {
+  public Optional<List<LiveLease>> liveLeases(int most) throws E2dException {
     List<Long> ids;
     try {
       ids = list(most * LISTED_BYTES + HEADER_BYTES);
@@ -164,7 +164,12 @@ public final class LeaseCalls {
       throws E2dException {
     try (StreamedCall call =
         StreamedCall.open(
-            OPERATION, url, channels, LeaseGrpc.getLeaseTimeToLiveMethod(), request, each)) {
+            OPERATION,
+            url,
+            channels,
+            LeaseGrpc.getLeaseTimeToLiveMethod(),
+            request,
+            callDeadline)) {
       for (int tag = call.nextTag(); tag != 0; tag = call.nextTag()) {
         if (WireFormat.getTagFieldNumber(tag)
             == io.etcd.jetcd.api.LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER) {
@@ -236,6 +241,6 @@ public final class LeaseCalls {
   }
 
   private <T> T call(Function<MemberClient, T> rpc) throws E2dException {
-    return channels.call(OPERATION, url, Deadline.after(each), ErrorCode.UNREACHABLE, rpc);
+    return channels.call(OPERATION, url, Deadline.after(callDeadline), ErrorCode.UNREACHABLE, rpc);
   }
 }

@@ -280,7 +280,7 @@ final class MemberCalls {
   }
 
   /** Makes a local read, for which every version of etcd checks the user. */
-  void showUser() throws E2dException {
+  void checkLogin() throws E2dException {
     GetOption local = GetOption.builder().withCountOnly(true).withSerializable(true).build();
     call(client -> client.getKVClient().get(NO_KEY, local));
   }

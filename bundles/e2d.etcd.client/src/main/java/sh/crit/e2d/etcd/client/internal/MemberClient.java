@@ -174,7 +174,7 @@ public final class MemberClient implements AutoCloseable {
     Deadline punctual = Deadline.after(time.plus(OWN_DELAY));
     CallOptions timed = CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS);
     try {
-      if (!tellsStatus(timed)) {
+      if (!returnsStatus(timed)) {
         askForWatch(timed);
       }
       return Reaction.ANSWER;
@@ -188,7 +188,7 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  private boolean tellsStatus(CallOptions timed) {
+  private boolean returnsStatus(CallOptions timed) {
     try {
       ClientCalls.blockingUnaryCall(
           connection, MaintenanceGrpc.getStatusMethod(), timed, StatusRequest.getDefaultInstance());

@@ -65,7 +65,7 @@ final class AsideRetention {
    *
    * @return whether space is still short while the remaining old data takes up some
    */
-  synchronized boolean giveWay(DiskReserve reserve, long needed) {
+  synchronized boolean evictForSpace(DiskReserve reserve, long needed) {
     try {
       long held = FileTree.size(aside);
       if (held == 0) {

@@ -70,14 +70,14 @@ final class AsideStore {
     retention.prune(target.getParent());
     // Free up space for the data that replaces it, which is about as large.
     long database = target.resolve(files.member().relativize(files.database())).toFile().length();
-    retention.giveWay(DiskReserve.of(files.home(), database), database + DiskReserve.NEW_LOG);
+    retention.evictForSpace(DiskReserve.of(files.home(), database), database + DiskReserve.NEW_LOG);
     return target;
   }
 
   /** See {@link sh.crit.e2d.internal.etcd.data.DataDirectory#freeUpSpace}. */
   Optional<String> freeUpSpace() {
     DiskReserve reserve = DiskReserve.of(files.home(), files.database().toFile().length());
-    if (retention.giveWay(reserve, 0)) {
+    if (retention.evictForSpace(reserve, 0)) {
       return Optional.of(
           DiskReserve.WARNING
               + "old data in %s uses disk space that etcd may need; delete what you no longer need there"

@@ -40,15 +40,15 @@ final class PublicationDecoder {
       if (wrapped.length == 0) {
         return Optional.empty();
       }
-      Optional<MembershipChange> bare = secondApi(fields);
-      return bare.isPresent() ? bare : secondApi(new MessageFields(wrapped));
+      Optional<MembershipChange> bare = decodeV2Request(fields);
+      return bare.isPresent() ? bare : decodeV2Request(new MessageFields(wrapped));
     } catch (MalformedMessageException e) {
       return Optional.empty();
     }
   }
 
   /** {@code Request{1: id, 2: method, 3: path, 4: value}}. */
-  private static Optional<MembershipChange> secondApi(MessageFields request)
+  private static Optional<MembershipChange> decodeV2Request(MessageFields request)
       throws MalformedMessageException {
     Matcher matcher = PATH.matcher(request.text(3));
     if (!matcher.matches()) {

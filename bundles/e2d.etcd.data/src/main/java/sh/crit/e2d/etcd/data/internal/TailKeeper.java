@@ -114,7 +114,7 @@ public final class TailKeeper {
     } else if (found.lastIndex() > Math.max(found.commit(), found.end().lastEntry())) {
       leave("its commit index is " + found.lastIndex() + ", but it does not contain that entry");
     } else if (found.lastIndex() > found.commit()) {
-      HardState wanted = found.end().state().decidedUpTo(lastWanted(found), found.lastTerm());
+      HardState wanted = found.end().state().committedUpTo(lastWanted(found), found.lastTerm());
       StateAppender appender = new StateAppender(found.end(), wanted);
       if (wanted.commit() == found.commit()) {
         LOG.info("no entry at the end of the log can be kept");

@@ -98,7 +98,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   }
 
   @Override
-  public void restore(Order operation) throws E2dException {
+  public void restore(Request operation) throws E2dException {
     leases.restore(operation);
   }
 

@@ -32,8 +32,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
 import sh.crit.e2d.internal.etcd.restore.DatabaseWriter.OldRevisions;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
@@ -66,7 +66,7 @@ final class LeaseExpiry {
   }
 
   /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#restore}. */
-  void restore(Order order) throws E2dException {
+  void restore(Request order) throws E2dException {
     if (!mayChangeLeases(order)) {
       restorer.restore(order);
     } else if (order.hashed() || !restoredByWriter(order)) {
@@ -76,7 +76,7 @@ final class LeaseExpiry {
   }
 
   /** Decides without reading the keys, so that most small clusters are not written twice. */
-  private static boolean mayChangeLeases(Order order) throws E2dException {
+  private static boolean mayChangeLeases(Request order) throws E2dException {
     if (order.age().compareTo(Duration.ZERO) <= 0 && order.leases().equals(KnownLeases.NONE)) {
       return false;
     }
@@ -96,17 +96,17 @@ final class LeaseExpiry {
     return changes.get() || !missing.isEmpty();
   }
 
-  private static Set<Long> alive(Order order) {
+  private static Set<Long> alive(Request order) {
     return order.leases().alive().stream()
         .map(KnownLeases.Lease::id)
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  private static long restoredTtl(Order order, long id, long ttl, long keys) {
+  private static long restoredTtl(Request order, long id, long ttl, long keys) {
     return order.leases().restoredTtl(id, ttl, keys, order.age().toSeconds());
   }
 
-  private static void log(Order order, long revoked) {
+  private static void log(Request order, long revoked) {
     if (revoked > 0) {
       LOGGER
           .atInfo()
@@ -118,7 +118,7 @@ final class LeaseExpiry {
   }
 
   /** Returns false if the writer does not support the database. */
-  private boolean restoredByWriter(Order order) throws E2dException {
+  private boolean restoredByWriter(Request order) throws E2dException {
     Path workDir = workDir(order);
     try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
       // Initial members may have different quotas, so the quota must not decide whether old
@@ -142,14 +142,14 @@ final class LeaseExpiry {
     }
   }
 
-  private static Path workDir(Order order) {
+  private static Path workDir(Request order) {
     Path into = order.into().toAbsolutePath().normalize();
     return into.resolveSibling(into.getFileName() + MARK);
   }
 
-  private void restoreFrom(Path database, Order order) throws E2dException {
+  private void restoreFrom(Path database, Request order) throws E2dException {
     restorer.restore(
-        new Order(
+        new Request(
             database,
             false,
             order.into(),
@@ -164,7 +164,7 @@ final class LeaseExpiry {
             order.login()));
   }
 
-  private void restoreByEtcd(Order order) throws E2dException {
+  private void restoreByEtcd(Request order) throws E2dException {
     NavigableMap<Long, Long> ttls = new TreeMap<>();
     read(order.database(), ttls::put);
     for (int attempt = 1; !restored(order, ttls, pace(attempt)); attempt++) {
@@ -191,7 +191,7 @@ final class LeaseExpiry {
   }
 
   /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
-  private boolean restored(Order order, NavigableMap<Long, Long> ttls, Pace pace)
+  private boolean restored(Request order, NavigableMap<Long, Long> ttls, Pace pace)
       throws E2dException {
     try (TemporaryEtcdHandle temporary =
         scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
@@ -215,7 +215,7 @@ final class LeaseExpiry {
    * remain. A lease counts as having keys unless its fingerprint matters.
    */
   private static Set<Long> change(
-      String endpoint, ChannelPool channels, Order order, NavigableMap<Long, Long> ttls)
+      String endpoint, ChannelPool channels, Request order, NavigableMap<Long, Long> ttls)
       throws E2dException {
     KnownLeases known = order.leases();
     LeaseCalls calls = new LeaseCalls(endpoint, channels, TemporaryEtcdHandle.NO_DEADLINE);
@@ -254,7 +254,8 @@ final class LeaseExpiry {
   }
 
   private static Optional<Set<Long>> changed(
-      String endpoint, Order order, NavigableMap<Long, Long> ttls, Pace pace) throws E2dException {
+      String endpoint, Request order, NavigableMap<Long, Long> ttls, Pace pace)
+      throws E2dException {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       return Optional.of(change(endpoint, channels, order, ttls));
     } catch (E2dException e) {

@@ -27,7 +27,7 @@ import sh.crit.e2d.etcd.internal.binary.PeerNames;
 import sh.crit.e2d.etcd.restore.internal.writer.RevisionRaiser;
 import sh.crit.e2d.etcd.restore.internal.writer.UserRecords;
 import sh.crit.e2d.internal.etcd.data.Lineage;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Creates member data with etcd's tool, either complete and durable or not at all. */
@@ -48,7 +48,7 @@ final class MemberRestorer {
   }
 
   /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#restore}. */
-  void restore(Order order) throws E2dException {
+  void restore(Request order) throws E2dException {
     Path into = order.into().toAbsolutePath().normalize();
     if (!running.add(into)) {
       throw refusal(into, "is already being created");
@@ -79,7 +79,7 @@ final class MemberRestorer {
    * Whether the revision is raised, which compacts all earlier ones. The target's parent must
    * exist.
    */
-  boolean bumps(Order order) throws E2dException, InterruptedException {
+  boolean bumps(Request order) throws E2dException, InterruptedException {
     Path directory = order.into().toAbsolutePath().normalize().getParent();
     return order.revision() > 0 || (order.bumpRevision() > 0 && toolBumps(directory));
   }
@@ -92,7 +92,8 @@ final class MemberRestorer {
     return RestoreTool.beside(etcd.locate()).bumps(directory);
   }
 
-  private void make(Order order, Path into) throws E2dException, IOException, InterruptedException {
+  private void make(Request order, Path into)
+      throws E2dException, IOException, InterruptedException {
     String dataVersion = ClusterVersion.of(order.database());
     EtcdBinary binary = etcd.locate(dataVersion);
     RestoreTool tool = RestoreTool.beside(binary);
@@ -138,7 +139,7 @@ final class MemberRestorer {
    * Without etcd's hash, the tool accepts every file that begins like a database. A truncated one
    * would only fail in the etcd that is started on it.
    */
-  private static void requireReadable(Order order) throws E2dException {
+  private static void requireReadable(Request order) throws E2dException {
     Path database = order.database();
     try {
       if (!Files.isRegularFile(database) || !Files.isReadable(database)) {
@@ -163,7 +164,7 @@ final class MemberRestorer {
     }
   }
 
-  private static boolean cleared(Order order, Path restored, String bucket)
+  private static boolean cleared(Request order, Path restored, String bucket)
       throws IOException, E2dException {
     try {
       return BucketEraser.empty(restored, bucket);
@@ -172,7 +173,7 @@ final class MemberRestorer {
     }
   }
 
-  private static void adapt(Order order, NodeFiles restored) throws IOException, E2dException {
+  private static void adapt(Request order, NodeFiles restored) throws IOException, E2dException {
     try {
       if (order.revision() > 0) {
         RevisionRaiser.raise(restored.database(), order.revision(), order.bumpRevision());
@@ -193,7 +194,7 @@ final class MemberRestorer {
    * Defragments the database: etcd compares the size of the file with its quota, and would raise
    * the alarm again at the first write.
    */
-  private void freeUpSpace(Order order, RestoreTool tool, Path data)
+  private void freeUpSpace(Request order, RestoreTool tool, Path data)
       throws E2dException, InterruptedException {
     boolean fits = space.at(data) > order.database().toFile().length() + FULL;
     boolean done = fits && tool.defragment(data).succeeded();
@@ -210,7 +211,7 @@ final class MemberRestorer {
   }
 
   /** A restore that filled the disk would stop the etcd that still uses it. */
-  private void requireSpace(Order order, Path into) throws E2dException, IOException {
+  private void requireSpace(Request order, Path into) throws E2dException, IOException {
     long needed = Files.size(order.database()) + DiskReserve.TO_BEGIN;
     long free = space.at(into.getParent());
     if (free < needed) {

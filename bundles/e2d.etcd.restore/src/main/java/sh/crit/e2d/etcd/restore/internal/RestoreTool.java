@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 
 /**
  * The binary that turns a database into member data: etcdutl, or etcdctl for etcd versions without
@@ -67,7 +67,7 @@ record RestoreTool(Path path) {
    * @param dataDir created by the tool
    * @param bump whether the order's revision bump is passed on
    */
-  ToolRun restore(Order order, Path dataDir, boolean bump)
+  ToolRun restore(Request order, Path dataDir, boolean bump)
       throws E2dException, InterruptedException {
     List<String> line = new ArrayList<>();
     line.add(path.toString());
@@ -97,7 +97,7 @@ record RestoreTool(Path path) {
   }
 
   /** An initial member may be listed with one URL for each address family. */
-  private static String ownPeerUrl(Order order) throws E2dException {
+  private static String ownPeerUrl(Request order) throws E2dException {
     String urls =
         order.initialMembers().stream()
             .filter(initialMember -> initialMember.name().equals(order.name()))

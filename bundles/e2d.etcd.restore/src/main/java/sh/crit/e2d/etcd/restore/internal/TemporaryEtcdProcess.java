@@ -147,7 +147,7 @@ final class TemporaryEtcdProcess {
   }
 
   /** Waits a moment, and returns whether etcd has exited. */
-  boolean endsSoon() throws InterruptedException {
+  boolean exitsWithinPoll() throws InterruptedException {
     return process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 

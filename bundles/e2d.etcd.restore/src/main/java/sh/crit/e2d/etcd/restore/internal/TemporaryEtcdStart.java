@@ -18,8 +18,8 @@ import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.EtcdExit;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 
 /** Creates a temporary etcd that serves a database. */
 final class TemporaryEtcdStart {
@@ -64,7 +64,7 @@ final class TemporaryEtcdStart {
     TemporaryFiles files = temporary.files();
     String peerUrl = "https://127.0.0.1:" + TemporaryEtcdProcess.freePort();
     restorer.restore(
-        Order.keepingLeases(
+        Request.keepingLeases(
             database,
             hashed,
             files.data(),
@@ -111,7 +111,7 @@ final class TemporaryEtcdStart {
     List<Ballot.InitialMember> voters =
         List.of(new Ballot.InitialMember(TemporaryEtcdProcess.NAME, peerUrl), ABSENT);
     restorer.restore(
-        Order.keepingLeases(
+        Request.keepingLeases(
             database, false, files.data(), TemporaryEtcdProcess.NAME, voters, token(), 0));
     long last;
     try {
@@ -128,7 +128,7 @@ final class TemporaryEtcdStart {
             Math.max(SMALLEST_QUOTA, 2 * Files.size(database)));
     temporary.attach(process);
     while (Backlog.appliedIndex(files.database()) < last) {
-      if (process.endsSoon()) {
+      if (process.exitsWithinPoll()) {
         EtcdExit exit = ExitDiagnosis.explain(files.log(), process.exitCode());
         throw failure(
             code(exit),

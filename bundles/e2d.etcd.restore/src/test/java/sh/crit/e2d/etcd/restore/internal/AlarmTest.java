@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** The backup of a full database is restored into one that accepts writes. */
@@ -64,7 +64,7 @@ class AlarmTest {
     Path prepared = dataDir.resolve("e2d/restore");
     List<Ballot.InitialMember> alone = List.of(new Ballot.InitialMember("a", member.peerUrl));
     try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
-      restorer.restore(Order.keepingLeases(snapshot, true, prepared, "a", alone, "fresh", 0));
+      restorer.restore(Request.keepingLeases(snapshot, true, prepared, "a", alone, "fresh", 0));
       restorer.adopt(prepared);
     }
     try {

@@ -26,7 +26,7 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
 import sh.crit.e2d.internal.etcd.data.Bytes;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases.Fate;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease;
@@ -107,7 +107,7 @@ class LeaseExpiryTest {
       try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
         boolean first = member.name.equals(names[0]);
         restorer.restore(
-            new Order(
+            new Request(
                 snapshot,
                 first,
                 prepared,

@@ -22,7 +22,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -71,7 +71,7 @@ class RefusedRestoreTest {
     return RestoreBench.restorer(dir.resolve("node"), etcdDirectory, path -> FreeSpace.UNKNOWN);
   }
 
-  private static E2dException assertRefused(ErrorCode code, EtcdRestorer restorer, Order order) {
+  private static E2dException assertRefused(ErrorCode code, EtcdRestorer restorer, Request order) {
     E2dException refusal = assertThrows(E2dException.class, () -> restorer.restore(order));
     assertEquals(code, refusal.code(), refusal.getMessage());
     assertEquals(1, refusal.getMessage().lines().count(), refusal.getMessage());
@@ -136,8 +136,8 @@ class RefusedRestoreTest {
 
   @Test
   void namesMistakes() throws Exception {
-    Order stranger =
-        Order.keepingLeases(
+    Request stranger =
+        Request.keepingLeases(
             snapshot,
             true,
             into(),

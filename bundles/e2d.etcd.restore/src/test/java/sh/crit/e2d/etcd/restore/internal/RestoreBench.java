@@ -12,7 +12,7 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -55,8 +55,8 @@ final class RestoreBench {
   }
 
   /** Returns an operation for one member that is never started. */
-  static Order order(Path database, boolean hashed, Path into) {
-    return Order.keepingLeases(
+  static Request order(Path database, boolean hashed, Path into) {
+    return Request.keepingLeases(
         database,
         hashed,
         into,
@@ -66,7 +66,7 @@ final class RestoreBench {
         0);
   }
 
-  static Order order(Path database, Path into) {
+  static Request order(Path database, Path into) {
     return order(database, true, into);
   }
 

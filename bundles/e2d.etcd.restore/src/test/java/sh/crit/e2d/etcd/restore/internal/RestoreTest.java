@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
@@ -71,7 +71,7 @@ class RestoreTest {
       Path prepared = dataDir.resolve("e2d/restore/prepared");
       try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
         restorer.restore(
-            Order.keepingLeases(
+            Request.keepingLeases(
                 snapshot, true, prepared, member.name, initialMembers, "fresh", bump));
         restorer.adopt(prepared);
       }
@@ -125,7 +125,7 @@ class RestoreTest {
         List.of(new Ballot.InitialMember(name, member.peerUrl));
     try (EtcdRestorer restorer = RestoreBench.restorer(dir.resolve("node"))) {
       restorer.restore(
-          new Order(
+          new Request(
               snapshot,
               true,
               member.dataDir,

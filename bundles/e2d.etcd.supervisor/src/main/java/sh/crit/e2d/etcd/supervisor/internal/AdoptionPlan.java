@@ -72,7 +72,7 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
       effects.add(
           "e2d takes no backup first, and does not check that all members run a patch release of %s that allows the upgrade"
               .formatted(old));
-      Lineage.doubt(etcdVersion).ifPresent(effects::add);
+      Lineage.knownProblem(etcdVersion).ifPresent(effects::add);
     }
     if (exceedsQuota()) {
       effects.add(

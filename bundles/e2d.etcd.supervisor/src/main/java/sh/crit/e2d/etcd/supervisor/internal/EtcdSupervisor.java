@@ -55,7 +55,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   private final ReadOnlyPort readOnly;
   private final RejectedClients rejected;
   private final StateListeners listeners = new StateListeners();
-  private final ReentrantLock order = new ReentrantLock();
+  private final ReentrantLock lifecycleLock = new ReentrantLock();
   private volatile EtcdProcessState state;
   private volatile ProcessMonitor monitor;
   private volatile boolean closed;
@@ -107,7 +107,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   @Override
   public void start(EtcdLaunch launch) throws E2dException {
     preparation.await();
-    order.lock();
+    lifecycleLock.lock();
     try {
       mustNotRun();
       EtcdBinary binary = starter.check(launch);
@@ -117,13 +117,13 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     } catch (IOException e) {
       throw unusable("etcd cannot be started in " + settings.files().home(), e);
     } finally {
-      order.unlock();
+      lifecycleLock.unlock();
     }
   }
 
   @Override
   public void stop(Duration timeout) throws E2dException {
-    order.lock();
+    lifecycleLock.lock();
     try {
       ProcessMonitor current = monitor;
       if (current == null || !state.running()) {
@@ -142,13 +142,13 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
       Thread.currentThread().interrupt();
       throw failed(monitor, "interrupted while waiting for etcd to exit");
     } finally {
-      order.unlock();
+      lifecycleLock.unlock();
     }
   }
 
   @Override
   public void abort() throws E2dException {
-    order.lock();
+    lifecycleLock.lock();
     try {
       ProcessMonitor current = monitor;
       if (current == null || !state.running()) {
@@ -168,13 +168,13 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
       Thread.currentThread().interrupt();
       throw failed(monitor, "interrupted while waiting for etcd to exit");
     } finally {
-      order.unlock();
+      lifecycleLock.unlock();
     }
   }
 
   @Override
   public void suspend(Duration time) throws E2dException {
-    order.lock();
+    lifecycleLock.lock();
     try {
       if (state.running() && !monitor.process().suspend(time)) {
         throw failed(monitor, "etcd could not be suspended");
@@ -183,7 +183,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
       Thread.currentThread().interrupt();
       throw failed(monitor, "interrupted while etcd is suspended");
     } finally {
-      order.unlock();
+      lifecycleLock.unlock();
     }
   }
 
@@ -344,7 +344,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
             logs,
             line -> rejected.logged(line.message(), line.fields()),
             startSpace::exhausted,
-            listeners::tell,
+            listeners::notifyListeners,
             restart::touch,
             exit -> ended(process.pid(), exit));
     binaryManager.runs(process.pid());
@@ -384,7 +384,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
         .addKeyValue("exitCode", exit.exitCode())
         .addKeyValue("detail", exit.detail())
         .log("etcd has exited");
-    listeners.tell();
+    listeners.notifyListeners();
   }
 
   private E2dException unusable(String message, IOException e) {

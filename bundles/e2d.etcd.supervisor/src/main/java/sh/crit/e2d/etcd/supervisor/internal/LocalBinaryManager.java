@@ -150,7 +150,7 @@ final class LocalBinaryManager implements BinaryManager {
         record = new LaunchRecord(before, binary, record.trust(), record.flags());
       }
       record.write(settings.files().etcdLaunch(), pid);
-      selector.endNeedlessOrder(binary);
+      selector.dropRedundantReplacement(binary);
     } catch (IOException | E2dException e) {
       LOGGER.debug("what etcd was started with cannot be recorded", e);
     }

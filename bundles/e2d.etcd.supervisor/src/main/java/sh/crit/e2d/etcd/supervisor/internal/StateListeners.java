@@ -28,7 +28,7 @@ final class StateListeners {
   }
 
   /** A failure of one listener does not prevent the calls of the others. */
-  void tell() {
+  void notifyListeners() {
     for (Listener listener : listeners) {
       try {
         listener.task.run();

@@ -102,7 +102,7 @@ public final class EtcdSelector {
    */
   public EtcdBinary next() throws E2dException {
     EtcdBinary wanted = wanted();
-    if (!Files.exists(files.member()) || isOrdered(wanted)) {
+    if (!Files.exists(files.member()) || isReplacement(wanted)) {
       return wanted;
     }
     return last(wanted).filter(l -> !l.version().isSameLine(wanted.version())).orElse(wanted);
@@ -154,7 +154,7 @@ public final class EtcdSelector {
         LaunchRecord.last(files.etcdLaunch())
             .map(record -> record.binary().version())
             .filter(version -> !version.isSameLine(next.version()));
-    if (last.isEmpty() || isOrdered(next)) {
+    if (last.isEmpty() || isReplacement(next)) {
       return next;
     }
     EtcdVersion before = last.get();
@@ -187,7 +187,7 @@ public final class EtcdSelector {
   }
 
   /** Whether an operation has chosen this binary, and its file has not changed since. */
-  private boolean isOrdered(EtcdBinary next) throws E2dException {
+  private boolean isReplacement(EtcdBinary next) throws E2dException {
     return replacement()
         .filter(r -> r.binary().equals(next.path()))
         .filter(r -> EtcdBinary.isUnchanged(r.binary(), r.identity()))
@@ -235,9 +235,9 @@ public final class EtcdSelector {
    * Deletes the replacement if its binary would be selected anyway. Otherwise it would outlast the
    * data, and this node would differ from the others after a restore.
    */
-  public void endNeedlessOrder(EtcdBinary started) throws E2dException, IOException {
+  public void dropRedundantReplacement(EtcdBinary started) throws E2dException, IOException {
     if (!configured.isConfigured()
-        && isOrdered(started)
+        && isReplacement(started)
         && configured.locate(started.version().text()).path().equals(started.path())) {
       Files.delete(files.etcdInstead());
     }

@@ -45,7 +45,7 @@ public final class FlagChoice {
   private final Map<EtcdBinary, String> failures = new ConcurrentHashMap<>();
 
   /** Whether even flags that have worked need a trial. */
-  private volatile boolean doubting;
+  private volatile boolean alwaysTrial;
 
   public FlagChoice(EtcdSettings settings) {
     this.settings = settings;
@@ -63,7 +63,7 @@ public final class FlagChoice {
     EtcdSettings settings = EtcdSettings.of(config, null);
     EtcdBinary own = new EtcdSelector(settings.files(), locator).next();
     FlagChoice choice = new FlagChoice(settings);
-    choice.doubting = true;
+    choice.alwaysTrial = true;
     choice.require(
         Lineage.isLaterLine(storageVersion, own.version().text())
             ? locator.locate(storageVersion)
@@ -115,7 +115,7 @@ public final class FlagChoice {
       return known.get();
     }
     WorkingFlags configured = new WorkingFlags(binary.identity(), settings.flags());
-    if (doubting || !WorkingFlags.of(settings.files()).equals(Optional.of(configured))) {
+    if (alwaysTrial || !WorkingFlags.of(settings.files()).equals(Optional.of(configured))) {
       return tryAgain(binary);
     }
     verdicts.put(binary, accepted());
@@ -214,7 +214,7 @@ public final class FlagChoice {
     } else if (known(was.binary()).equals(Optional.of(accepted()))) {
       failures.put(was.binary(), exit.detail());
     }
-    doubting = true;
+    alwaysTrial = true;
     verdicts.remove(was.binary());
   }
 

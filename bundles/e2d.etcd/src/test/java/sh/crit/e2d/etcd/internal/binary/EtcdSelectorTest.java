@@ -68,7 +68,7 @@ class EtcdSelectorTest {
 
   private void started(EtcdBinary binary) throws Exception {
     new LaunchRecord("", binary, List.of(), List.of()).write(files.etcdLaunch(), 1);
-    selector.endNeedlessOrder(binary);
+    selector.dropRedundantReplacement(binary);
   }
 
   @Test

@@ -213,7 +213,7 @@ public final class Lineage {
       return Optional.of(
           "the members run different versions; upgrade all to " + all.get(all.size() - 1).text());
     }
-    return doubt(lowest).or(() -> beforeNextLine(lowest));
+    return knownProblem(lowest).or(() -> beforeNextLine(lowest));
   }
 
   private static Optional<String> beforeNextLine(Version now) {
@@ -245,11 +245,11 @@ public final class Lineage {
   }
 
   /** Known problems of a version; empty if there are none. */
-  public static Optional<String> doubt(String next) {
-    return parse(next).flatMap(Lineage::doubt);
+  public static Optional<String> knownProblem(String next) {
+    return parse(next).flatMap(Lineage::knownProblem);
   }
 
-  private static Optional<String> doubt(Version next) {
+  private static Optional<String> knownProblem(Version next) {
     boolean early = next.line().equals("3.5");
     if (early && next.patch() < 6) {
       return Optional.of(

@@ -23,12 +23,12 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
  */
 public interface EtcdRestore {
   /** Creates the data; it is durable when this returns. */
-  void restore(Order order) throws E2dException;
+  void restore(Request order) throws E2dException;
 
   /**
    * Moves prepared data to this node's data directory in one step.
    *
-   * @param prepared the {@link Order#into} of a {@link #restore}
+   * @param prepared the {@link Request#into} of a {@link #restore}
    * @throws E2dException PRECONDITION_FAILED if there is member data here or no prepared data;
    *     STORAGE_UNUSABLE, then nothing has changed
    */
@@ -82,7 +82,7 @@ public interface EtcdRestore {
    * Makes prepared data start with at least the minor version that its cluster ran. A configured
    * binary takes precedence.
    *
-   * @param prepared the {@link Order#into} of a {@link #restore}
+   * @param prepared the {@link Request#into} of a {@link #restore}
    * @param version such as 3.6.18; empty if it is unknown
    */
   void keepVersion(Path prepared, String version) throws E2dException;
@@ -90,14 +90,14 @@ public interface EtcdRestore {
   /** Returns the user as which this node logs in to etcd with a password; empty if it has none. */
   String loginName();
 
-  /** Returns that user with a new hash of its password, for {@link Order#login}. */
+  /** Returns that user with a new hash of its password, for {@link Request#login}. */
   Optional<Bytes> login() throws E2dException;
 
   /**
    * Makes the next start in the mode {@link EtcdLaunch.Mode#RECOVER} raise revision, Raft index and
    * term before it serves clients, who may have seen higher ones.
    *
-   * @param login see {@link Order#login}
+   * @param login see {@link Request#login}
    */
   void prepareRecovery(LastSessions sessions, Optional<Bytes> login) throws E2dException;
 
@@ -133,7 +133,7 @@ public interface EtcdRestore {
    *     request with an old token only once it has reached the index in that token
    * @param login replaces the user of its name, if the database has authentication enabled
    */
-  record Order(
+  record Request(
       Path database,
       boolean hashed,
       Path into,
@@ -147,7 +147,7 @@ public interface EtcdRestore {
       long index,
       Optional<Bytes> login) {
     /** Returns a request that leaves all leases and users as they are. */
-    public static Order keepingLeases(
+    public static Request keepingLeases(
         Path database,
         boolean hashed,
         Path into,
@@ -155,7 +155,7 @@ public interface EtcdRestore {
         List<Ballot.InitialMember> initialMembers,
         String token,
         long bumpRevision) {
-      return new Order(
+      return new Request(
           database,
           hashed,
           into,
@@ -170,7 +170,7 @@ public interface EtcdRestore {
           Optional.empty());
     }
 
-    public Order {
+    public Request {
       initialMembers = List.copyOf(initialMembers);
       Objects.requireNonNull(age, "age");
       Objects.requireNonNull(leases, "leases");

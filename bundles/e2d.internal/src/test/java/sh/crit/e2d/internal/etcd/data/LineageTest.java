@@ -103,7 +103,7 @@ class LineageTest {
     "3.7.0,",
   })
   void doubtsVersionsThatDamageData(String version, String why) {
-    String doubt = Lineage.doubt(version).orElse("");
+    String doubt = Lineage.knownProblem(version).orElse("");
     assertTrue(why == null ? doubt.isEmpty() : doubt.contains(why), doubt);
   }
 

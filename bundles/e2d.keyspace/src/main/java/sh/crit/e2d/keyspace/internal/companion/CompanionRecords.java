@@ -43,7 +43,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private final Optional<DatabaseRecords> file;
   private final DatabaseFiles databases;
   private final CopyKeeper keeper;
-  private final Look cluster;
+  private final ClusterProbe cluster;
   private final InstantSource clock;
 
   /** The cluster's revision in the last turn, which a member's file has by now. */
@@ -60,7 +60,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private volatile Optional<String> copyProblem = Optional.empty();
 
   /** Queries the cluster's current state. */
-  interface Look {
+  interface ClusterProbe {
     Optional<CopyKeeper.Present> now();
   }
 
@@ -68,7 +68,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
       Optional<Path> database,
       DatabaseFiles databases,
       CopyKeeper keeper,
-      Look cluster,
+      ClusterProbe cluster,
       InstantSource clock) {
     this.file = database.map(databases::open);
     this.databases = databases;
@@ -116,7 +116,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
       problem = Optional.of(e.getMessage());
     }
     Optional<CopyKeeper.Present> now = cluster.now();
-    problem = problem.or(() -> now.flatMap(it -> foreign(member, it)));
+    problem = problem.or(() -> now.flatMap(it -> otherClusterProblem(member, it)));
     boolean lasting = problem.isPresent();
     if (!lasting && now.filter(it -> !it.endpoint().isEmpty()).isPresent()) {
       long reached = now.get().revision();
@@ -142,7 +142,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
    * Returns why the file seems to belong to another cluster. Such a file may happen to have the
    * right revision, but not the right members.
    */
-  private Optional<String> foreign(DatabaseRecords member, CopyKeeper.Present now) {
+  private Optional<String> otherClusterProblem(DatabaseRecords member, CopyKeeper.Present now) {
     if (now.endpoint().isEmpty()) {
       return Optional.empty();
     }
@@ -215,7 +215,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     // here too.
     if (readsFile
         && !compared
-        && cluster.now().flatMap(now -> foreign(file.orElseThrow(), now)).isPresent()) {
+        && cluster.now().flatMap(now -> otherClusterProblem(file.orElseThrow(), now)).isPresent()) {
       readsFile = false;
     }
     return source().extent();

@@ -28,9 +28,9 @@ final class RangeDeletions {
    * The batches seen in each directory. Path segments with digits are dropped from the key, because
    * batches are often numbered.
    */
-  private final Map<String, Habit> habits = new LinkedHashMap<>();
+  private final Map<String, BatchHistory> habits = new LinkedHashMap<>();
 
-  private record Habit(int batches, DeletedKeys firstKey) {}
+  private record BatchHistory(int batches, DeletedKeys firstKey) {}
 
   /** Revisions that belong together, and the keys that were created since the first of them. */
   private static final class Series {
@@ -94,10 +94,10 @@ final class RangeDeletions {
    */
   private int countBatch(String directory, DeletedKeys firstKey) {
     String shape = directory.replaceAll("[^/:\\d]*+\\d[^/:]*+", "");
-    Habit last = habits.remove(shape);
+    BatchHistory last = habits.remove(shape);
     boolean follows = last != null && !last.firstKey().prefix().equals(firstKey.prefix());
     int batches = follows ? Math.min(ROUTINE, last.batches() + 1) : 1;
-    habits.put(shape, new Habit(batches, firstKey));
+    habits.put(shape, new BatchHistory(batches, firstKey));
     if (habits.size() > MAX) {
       habits.remove(habits.keySet().iterator().next());
     }

@@ -28,7 +28,7 @@ public final class FollowerComponent {
   @Activate
   void activate() {
     RecordFollower follower = new RecordFollower(records, InstantSource.system());
-    thread = loop.start("e2d-records", FIRST, PAUSE, () -> follower.look(listeners));
+    thread = loop.start("e2d-records", FIRST, PAUSE, () -> follower.poll(listeners));
   }
 
   @Deactivate

@@ -33,7 +33,7 @@ public final class RecordFollower {
   }
 
   /** Does one round. The first one has no records. */
-  public void look(List<RecordListener> listeners) {
+  public void poll(List<RecordListener> listeners) {
     List<RecordListener> before = inStep;
     inStep = List.of();
     try {

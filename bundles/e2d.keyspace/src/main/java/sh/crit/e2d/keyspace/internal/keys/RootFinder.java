@@ -47,7 +47,7 @@ public final class RootFinder {
   private final Set<String> likely = new HashSet<>();
 
   /** How many values of each directory were read. One with a known root needs no more. */
-  private final Map<String, Integer> looks = new HashMap<>();
+  private final Map<String, Integer> valuesRead = new HashMap<>();
 
   /** Examines a key, and reads its value if that may reveal a new root. */
   public void take(Bytes key, DatabaseRecords.Value value) throws E2dException {
@@ -55,7 +55,7 @@ public final class RootFinder {
     String directory = text.substring(0, text.lastIndexOf('/') + 1);
     boolean system = text.endsWith(SYSTEM);
     if (!directory.startsWith("/")
-        || (!system && looks.getOrDefault(directory, 0) >= MAX_LOOKS)
+        || (!system && valuesRead.getOrDefault(directory, 0) >= MAX_LOOKS)
         || certain.size() + likely.size() >= MAX_ROOTS) {
       return;
     }
@@ -64,11 +64,11 @@ public final class RootFinder {
     Optional<String> named = byName(parts, content);
     Optional<String> root = named.or(() -> byResource(parts, content));
     root.ifPresent((named.isPresent() || system ? certain : likely)::add);
-    if (looks.size() == MAX_DIRECTORIES) {
-      looks.clear();
+    if (valuesRead.size() == MAX_DIRECTORIES) {
+      valuesRead.clear();
     }
     if (content.size() > 0) {
-      looks.merge(directory, root.isPresent() ? MAX_LOOKS : 1, Integer::sum);
+      valuesRead.merge(directory, root.isPresent() ? MAX_LOOKS : 1, Integer::sum);
     }
   }
 

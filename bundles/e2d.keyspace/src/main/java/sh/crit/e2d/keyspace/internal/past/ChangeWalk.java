@@ -65,22 +65,23 @@ final class ChangeWalk {
             .filter(after -> after > at)
             .reduce(end, Math::min);
     if (next == backups.size()) {
-      remains(recorded, COMPACTED);
+      readCompactedRemains(recorded, COMPACTED);
       return;
     }
     FullBackup backup = backups.get(next);
     long stop = Math.min(recorded, backup.revision());
     if (next > 0 && backups.get(next - 1).timeline() != backup.timeline()) {
-      remains(stop, "the cluster was restored or recovered, which may have undone earlier changes");
+      readCompactedRemains(
+          stop, "the cluster was restored or recovered, which may have undone earlier changes");
     } else if (!isAffordable(backups.subList(next, backups.size()), end)) {
-      remains(
+      readCompactedRemains(
           stop, "too many full backups would have to be read; specify an earlier end with --to");
     } else {
       Optional<DatabaseRecords> file = sources.unpack(backup);
       if (file.isPresent()) {
         read(file.get(), stop, COMPACTED);
       } else {
-        remains(stop, COMPACTED);
+        readCompactedRemains(stop, COMPACTED);
       }
     }
   }
@@ -100,7 +101,7 @@ final class ChangeWalk {
    * Passes on what the member's file still has of a gap. A compaction leaves the last change of
    * each key that still exists.
    */
-  private void remains(long upTo, String reason) throws E2dException {
+  private void readCompactedRemains(long upTo, String reason) throws E2dException {
     if (sources.follows()) {
       skip(upTo, reason);
     } else {

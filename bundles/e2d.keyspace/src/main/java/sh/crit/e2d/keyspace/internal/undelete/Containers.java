@@ -53,7 +53,7 @@ final class Containers {
       }
     }
     List<String> lines = new ArrayList<>();
-    missing.tell(
+    missing.addLine(
         lines,
         "the objects lack their namespace or definition, ",
         " that this command does not restore");

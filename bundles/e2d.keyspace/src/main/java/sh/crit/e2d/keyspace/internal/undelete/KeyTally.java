@@ -29,7 +29,7 @@ final class KeyTally {
   }
 
   /** Adds a line with the number between two texts, and the examples, unless there is no key. */
-  void tell(List<String> lines, String before, String after) {
+  void addLine(List<String> lines, String before, String after) {
     if (count > 0) {
       lines.add(
           before

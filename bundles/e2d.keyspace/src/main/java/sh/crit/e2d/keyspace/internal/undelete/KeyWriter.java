@@ -53,7 +53,7 @@ final class KeyWriter {
   private final BitSet withheld = new BitSet();
 
   private long batchBytes;
-  private long back;
+  private long restoredCount;
   private long lastLine = System.nanoTime() - BETWEEN_LINES.toNanos();
 
   KeyWriter(
@@ -77,25 +77,29 @@ final class KeyWriter {
       writeInWaves(portion, 1);
     }
     List<String> lines = new ArrayList<>();
-    refused.tell(
+    refused.addLine(
         lines,
         "etcd rejected ",
         ", too large for its max-request-bytes or changed at each attempt");
     if (!lines.isEmpty()) {
       throw new E2dException(ErrorCode.FAILED, Undeletion.OPERATION, "", lines.get(0));
     }
-    lines.add("restored " + HumanText.keys(back) + " as of revision " + survey.state().revision());
-    taken.tell(lines, "skipped ", " that other clients have created since the plan");
-    expired.tell(lines, "skipped ", " whose lease has expired since the plan");
+    lines.add(
+        "restored "
+            + HumanText.keys(restoredCount)
+            + " as of revision "
+            + survey.state().revision());
+    taken.addLine(lines, "skipped ", " that other clients have created since the plan");
+    expired.addLine(lines, "skipped ", " whose lease has expired since the plan");
     withheld()
-        .tell(
+        .addLine(
             lines,
             "skipped ",
             " that changes since the plan have made unsafe; a new plan with --at "
                 + survey.state().revision()
                 + " shows why");
     missing()
-        .tell(
+        .addLine(
             lines,
             "other clients have deleted ",
             " meanwhile, which a new plan with --at " + survey.state().revision() + " includes");
@@ -115,7 +119,7 @@ final class KeyWriter {
   private void writeInWaves(List<Write> writes, int slowness) throws E2dException {
     List<Write> written = new ArrayList<>();
     for (Families.Wave wave : Families.of(writes, survey.state())) {
-      LiveKeys.pause(back == 0 ? Duration.ZERO : wave.pause().multipliedBy(slowness));
+      LiveKeys.pause(restoredCount == 0 ? Duration.ZERO : wave.pause().multipliedBy(slowness));
       repair(written, wave);
       for (List<Write> family : wave.families()) {
         add(family);
@@ -134,7 +138,7 @@ final class KeyWriter {
       progress.accept("Kubernetes has garbage-collected some objects; writing them again");
       awaitQuiet();
       List<Write> collected = absent(written);
-      back -= collected.stream().filter(write -> !withheld.get(write.place())).count();
+      restoredCount -= collected.stream().filter(write -> !withheld.get(write.place())).count();
       writeInWaves(collected, 3 * i);
       LiveKeys.pause(next.pause());
     }
@@ -155,7 +159,7 @@ final class KeyWriter {
    */
   private void endDeletions(List<Write> portion) throws E2dException {
     boolean ended = false;
-    long before = back;
+    long before = restoredCount;
     for (Write write : portion) {
       if (write.replaces()
           && write.phase() == WriteOrder.Phase.FIRST
@@ -166,7 +170,7 @@ final class KeyWriter {
         ended = true;
       }
     }
-    back = before;
+    restoredCount = before;
     if (ended) {
       progress.accept("waiting until Kubernetes has stopped deleting");
       awaitQuiet();
@@ -183,7 +187,8 @@ final class KeyWriter {
 
   /** Describes the progress so far. */
   String share() {
-    return String.format(Locale.ROOT, "restored %,d of %s", back, HumanText.keys(survey.writes()));
+    return String.format(
+        Locale.ROOT, "restored %,d of %s", restoredCount, HumanText.keys(survey.writes()));
   }
 
   private KeyTally missing() throws E2dException {
@@ -213,7 +218,7 @@ final class KeyWriter {
     if (!batch.isEmpty()
         && (!live.fits(batch.size() + family.size(), batchBytes + bytes)
             || batch.get(0).phase() != family.get(0).phase())) {
-      LiveKeys.rest(flush());
+      LiveKeys.throttle(flush());
     }
     boolean hurries = live.fits(family.size() / 8, bytes / 8);
     for (Write write : family) {
@@ -221,7 +226,7 @@ final class KeyWriter {
           && !live.fits(batch.size() + 1, batchBytes + LiveKeys.bytes(write.key()))) {
         long begin = flush();
         if (!hurries) {
-          LiveKeys.rest(begin);
+          LiveKeys.throttle(begin);
         }
       }
       batch.add(write);
@@ -235,7 +240,7 @@ final class KeyWriter {
     write(batch);
     batch.clear();
     batchBytes = 0;
-    if (begin - lastLine >= BETWEEN_LINES.toNanos() && back < survey.writes()) {
+    if (begin - lastLine >= BETWEEN_LINES.toNanos() && restoredCount < survey.writes()) {
       lastLine = begin;
       progress.accept(share());
     }
@@ -252,7 +257,7 @@ final class KeyWriter {
       outcome = patientAttempt(open);
     }
     if (outcome == EtcdKeys.Outcome.WRITTEN) {
-      back += open.size();
+      restoredCount += open.size();
     } else if (open.size() == 1) {
       refused.add(open.get(0).key().name());
       guard.miss(open.get(0));
@@ -285,7 +290,7 @@ final class KeyWriter {
         live.modified(open.stream().map(write -> write.key().name()).toList()).iterator();
     // A file of replaced values has a key twice if an answer was lost, and the later one counts.
     Map<Bytes, EtcdKeys.Entry> entries = new LinkedHashMap<>();
-    Fate fate = guard.fate(live, entries);
+    DeletionPredictor fate = guard.fate(live, entries);
     for (Iterator<Write> each = open.iterator(); each.hasNext(); ) {
       entry(each.next(), modified.next() != 0, fate)
           .ifPresentOrElse(entry -> entries.put(entry.key(), entry), each::remove);
@@ -301,7 +306,7 @@ final class KeyWriter {
     return outcome;
   }
 
-  private Optional<EtcdKeys.Entry> entry(Write write, boolean exists, Fate fate)
+  private Optional<EtcdKeys.Entry> entry(Write write, boolean exists, DeletionPredictor fate)
       throws E2dException {
     KeyState.Key key = write.key();
     Bytes value = survey.state().value(key);
@@ -311,7 +316,7 @@ final class KeyWriter {
       expired.add(key.name());
     } else if (now.filter(it -> it.value().equals(value) && it.lease() == key.lease())
         .isPresent()) {
-      back++;
+      restoredCount++;
     } else if (now.isPresent() && !write.replaces()) {
       taken.add(key.name());
       guard.miss(write);

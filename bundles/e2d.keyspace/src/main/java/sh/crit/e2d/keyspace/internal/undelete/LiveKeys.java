@@ -79,7 +79,7 @@ final class LiveKeys {
    * Pauses for as long as the work since this time has taken, up to a limit, to leave etcd to its
    * clients.
    */
-  static void rest(long sinceNanos) throws E2dException {
+  static void throttle(long sinceNanos) throws E2dException {
     pause(Duration.ofNanos(Math.min(System.nanoTime() - sinceNanos, MAX_REST.toNanos())));
   }
 

@@ -61,11 +61,11 @@ final class Partners {
 
   List<String> lines() {
     List<String> lines = new ArrayList<>();
-    added.tell(
+    added.addLine(
         lines,
         "volumes and PVCs are restored together, so the plan includes ",
         " that you did not select");
-    erased.tell(lines, "Kubernetes has erased the data of ", ", whose PVCs will be Lost");
+    erased.addLine(lines, "Kubernetes has erased the data of ", ", whose PVCs will be Lost");
     return lines;
   }
 

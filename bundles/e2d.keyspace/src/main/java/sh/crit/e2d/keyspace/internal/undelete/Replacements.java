@@ -215,7 +215,7 @@ final class Replacements {
    * replacements were added. It does not help if the object is replaced too, because Kubernetes may
    * be faster than the undelete.
    */
-  void spare(ApiObject object, long modified, boolean replaced) throws E2dException {
+  void requireSurvives(ApiObject object, long modified, boolean replaced) throws E2dException {
     for (ObjectMeta.Owner owner : object.owners()) {
       Optional<Lost> one = among(lostByReference, owner, object);
       if (one.isPresent()) {
@@ -293,7 +293,7 @@ final class Replacements {
   }
 
   void tell(List<String> lines) {
-    controlled.tell(
+    controlled.addLine(
         lines,
         "controllers will act on the previous spec of ",
         ", and may replace the pods that run now");

@@ -27,10 +27,10 @@ final class ReturningKinds {
   }
 
   /** Refuses if an object that exists would be collected because of one of these kinds. */
-  void spare(ApiObject object, Fate later) throws E2dException {
+  void spare(ApiObject object, DeletionPredictor later) throws E2dException {
     for (ObjectMeta.Owner owner : object.owners()) {
       Bytes definition = definitions.get(List.of(object.id().root(), owner.group(), owner.kind()));
-      if (definition != null && later.of(object).equals(Optional.of(Doom.OWNERLESS))) {
+      if (definition != null && later.of(object).equals(Optional.of(DeletionRisk.OWNERLESS))) {
         throw Undeletion.refused(
             "with "
                 + KeyTally.name(definition)

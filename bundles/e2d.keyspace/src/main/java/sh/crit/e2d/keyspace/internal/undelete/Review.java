@@ -31,7 +31,7 @@ final class Review {
   private final Survey survey;
   private final Relations relations;
   private final Replacements replacements = new Replacements();
-  private final Failovers podAdoptions = new Failovers();
+  private final PodAdoptions podAdoptions = new PodAdoptions();
   private final ReturningKinds kinds = new ReturningKinds();
   private final Clashes clashes = new Clashes();
   private final Warnings warnings = new Warnings();
@@ -138,8 +138,9 @@ final class Review {
 
   private void spare(KeyState.Key key, ApiObject object, ObjectState present, ObjectState written)
       throws E2dException {
-    replacements.spare(object, key.modified(), written.state().find(key.name()).isPresent());
-    Failovers.spare(object, written);
+    replacements.requireSurvives(
+        object, key.modified(), written.state().find(key.name()).isPresent());
+    PodAdoptions.spare(object, written);
     if (Storage.isClaim(object.id())) {
       replacements.spareClaim(object, relations, present);
     }
@@ -151,8 +152,8 @@ final class Review {
           Optional<ApiObject> returning = written.at(key);
           return returning.isPresent() ? returning : present.at(key);
         };
-    Fate later = new Fate(after, present, relations);
-    Fate today = new Fate(present, present, relations);
+    DeletionPredictor later = new DeletionPredictor(after, present, relations);
+    DeletionPredictor today = new DeletionPredictor(present, present, relations);
     present.forEach((key, object) -> {
       spare(key, object, present, written);
       kinds.spare(object, later);
@@ -172,14 +173,19 @@ final class Review {
     }
   }
 
-  private void judge(int place, ApiObject object, Optional<ApiObject> now, Fate later, Fate today)
+  private void judge(
+      int place,
+      ApiObject object,
+      Optional<ApiObject> now,
+      DeletionPredictor later,
+      DeletionPredictor today)
       throws E2dException {
-    Optional<Doom> doom = later.of(object);
+    Optional<DeletionRisk> doom = later.of(object);
     if (doom.isPresent() && now.isPresent() && today.of(now.get()).isEmpty()) {
       throw Replacements.refused(
           now.get(), "with a version that " + doom.get().reason(), doom.get().choices());
     }
-    Optional<Doom> obstacle = obstacle(object, now, doom);
+    Optional<DeletionRisk> obstacle = obstacle(object, now, doom);
     if (obstacle.isPresent()) {
       leftOut.set(place);
       warnings.leaveOut(object, obstacle.get());
@@ -199,20 +205,21 @@ final class Review {
    * Returns why an object is not written. An object whose deletion would be harmless is written
    * anyway.
    */
-  private Optional<Doom> obstacle(ApiObject object, Optional<ApiObject> now, Optional<Doom> doom) {
+  private Optional<DeletionRisk> obstacle(
+      ApiObject object, Optional<ApiObject> now, Optional<DeletionRisk> doom) {
     if (doom.isPresent()) {
       return doom.filter(why ->
-          why == Doom.CONTAINED
-              || why == Doom.SURPLUS
+          why == DeletionRisk.CONTAINED
+              || why == DeletionRisk.SURPLUS
               || now.isPresent()
-              || Fate.hasConsequences(object));
+              || DeletionPredictor.hasConsequences(object));
     }
     if (!Storage.erases(object)) {
       return Optional.empty();
     }
     return now.filter(it -> !Storage.erases(it)).isPresent()
-        ? Optional.of(Doom.RETAINED)
-        : Optional.of(Doom.DISK_IN_USE).filter(any -> clashes.isTaken(object));
+        ? Optional.of(DeletionRisk.RETAINED)
+        : Optional.of(DeletionRisk.DISK_IN_USE).filter(any -> clashes.isTaken(object));
   }
 
   /** The indexes of the keys that must not be written. */

@@ -74,7 +74,7 @@ final class Survey {
       } while (next.isPresent() && live.fits(batch.size() + 1, size + LiveKeys.bytes(next.get())));
       long begin = System.nanoTime();
       List<Long> modified = live.modified(batch.stream().map(KeyState.Key::name).toList());
-      LiveKeys.rest(begin);
+      LiveKeys.throttle(begin);
       for (int i = 0; i < batch.size(); i++) {
         receiver.take(place++, batch.get(i), modified.get(i));
       }
@@ -204,11 +204,11 @@ final class Survey {
           .ifPresent(resource -> resources.merge(resource, 1L, Long::sum));
     });
     List<String> lines = new ArrayList<>();
-    overwritten.tell(
+    overwritten.addLine(
         lines, "overwrites ", ", and keeps the replaced values in a file on this node");
-    returning.tell(lines, "restores ", "");
+    returning.addLine(lines, "restores ", "");
     summary(resources).ifPresent(lines::add);
-    leased.tell(lines, "writes ", " with a lease that is still active");
+    leased.addLine(lines, "writes ", " with a lease that is still active");
     return lines;
   }
 
@@ -230,12 +230,12 @@ final class Survey {
   /** What is not written. */
   List<String> limits() {
     List<String> lines = new ArrayList<>();
-    changed.tell(
+    changed.addLine(
         lines,
         comparisons > MAX_COMPARISONS ? "leaves at least " : "leaves ",
         " with newer values, which --overwrite would revert");
-    terminating.tell(lines, "Kubernetes is still deleting ", "; repeat the command afterwards");
-    expired.tell(lines, "skips ", " whose lease has expired");
+    terminating.addLine(lines, "Kubernetes is still deleting ", "; repeat the command afterwards");
+    expired.addLine(lines, "skips ", " whose lease has expired");
     return lines;
   }
 }

@@ -75,7 +75,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
       Operation.Undelete typed, boolean confirming, Target target, Consumer<String> progress)
       throws E2dException {
     Request request = new Request(target.clusterId(), typed);
-    return alone(() -> {
+    return exclusively(() -> {
       LiveKeys live = new LiveKeys(etcd, target.endpoints());
       Optional<KeptPlan> seen = confirming ? kept(request) : Optional.empty();
       KeptPlan plan =
@@ -127,7 +127,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
         Stream.of(survey.effects(), plan.origin(), lacking, review.lines(), survey.limits(), last)
             .flatMap(List::stream)
             .toList(),
-        () -> alone(() -> run(plan, review, target, progress)));
+        () -> exclusively(() -> run(plan, review, target, progress)));
   }
 
   private static void requireSpace(KeptPlan plan, Target target) throws E2dException {
@@ -138,7 +138,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
     }
   }
 
-  private <T> T alone(StateChoice.Work<T> work) throws E2dException {
+  private <T> T exclusively(StateChoice.Work<T> work) throws E2dException {
     if (!turn.tryAcquire()) {
       throw Undeletion.refused(
           "another undelete is running on this node; try again when it has finished");

@@ -28,8 +28,8 @@ final class Warnings {
           "validatingadmissionpolicybindings",
           "validatingwebhookconfigurations");
 
-  private final Map<Doom, KeyTally> leftOut = new EnumMap<>(Doom.class);
-  private final Map<Doom, KeyTally> doomed = new EnumMap<>(Doom.class);
+  private final Map<DeletionRisk, KeyTally> leftOut = new EnumMap<>(DeletionRisk.class);
+  private final Map<DeletionRisk, KeyTally> doomed = new EnumMap<>(DeletionRisk.class);
   private final KeyTally rules = new KeyTally();
   private final KeyTally custom = new KeyTally();
   private final KeyTally jobs = new KeyTally();
@@ -37,12 +37,12 @@ final class Warnings {
   private final KeyTally hiddenAddresses = new KeyTally();
   private boolean claims;
 
-  void leaveOut(ApiObject object, Doom doom) {
+  void leaveOut(ApiObject object, DeletionRisk doom) {
     leftOut.computeIfAbsent(doom, any -> new KeyTally()).add(object.key());
   }
 
   /** Records an object that is written. */
-  void add(ApiObject object, Optional<Doom> doom) {
+  void add(ApiObject object, Optional<DeletionRisk> doom) {
     doom.ifPresent(why -> doomed.computeIfAbsent(why, any -> new KeyTally()).add(object.key()));
     if (RULES.contains(object.id().resource())) {
       rules.add(object.key());
@@ -74,13 +74,13 @@ final class Warnings {
 
   void tell(List<String> lines) {
     doomed.forEach((doom, keys) -> tell(lines, "writes ", keys, doom));
-    rules.tell(lines, "previous rules apply to other objects again, from ", "");
-    custom.tell(
+    rules.addLine(lines, "previous rules apply to other objects again, from ", "");
+    custom.addLine(
         lines,
         "operators will act on the previous content of ",
         ", and may change or remove what they manage");
-    jobs.tell(lines, "unfinished jobs run again, from ", "");
-    hiddenAddresses.tell(
+    jobs.addLine(lines, "unfinished jobs run again, from ", "");
+    hiddenAddresses.addLine(
         lines, "other objects may now use the encrypted addresses and ports of ", "");
     if (claims) {
       lines.add(
@@ -94,8 +94,8 @@ final class Warnings {
     }
   }
 
-  private static void tell(List<String> lines, String verb, KeyTally keys, Doom doom) {
-    keys.tell(lines, verb, " that " + doom.reason());
+  private static void tell(List<String> lines, String verb, KeyTally keys, DeletionRisk doom) {
+    keys.addLine(lines, verb, " that " + doom.reason());
     lines.add(lines.remove(lines.size() - 1) + "; " + doom.choices());
   }
 }

@@ -49,18 +49,18 @@ final class WriteGuard {
   }
 
   /** The fate of objects in the cluster, once the entries of a transaction so far are written. */
-  Fate fate(LiveKeys live, Map<Bytes, EtcdKeys.Entry> entries) {
+  DeletionPredictor fate(LiveKeys live, Map<Bytes, EtcdKeys.Entry> entries) {
     Lookup objects =
         key -> {
           Optional<EtcdKeys.Entry> entry =
               entries.containsKey(key) ? Optional.of(entries.get(key)) : live.get(key);
           return entry.flatMap(it -> object(key, it.value()));
         };
-    return new Fate(objects, objects, relations);
+    return new DeletionPredictor(objects, objects, relations);
   }
 
   /** Whether it is still safe to write a value in the place of the present one, if there is any. */
-  boolean allows(Write write, Bytes value, Optional<EtcdKeys.Entry> now, Fate fate)
+  boolean allows(Write write, Bytes value, Optional<EtcdKeys.Entry> now, DeletionPredictor fate)
       throws E2dException {
     Optional<ApiObject> object = object(write.key().name(), value).filter(it -> !it.isForeign());
     // A namespace is always allowed, because its controller keeps writing it until its deletion was
@@ -76,7 +76,7 @@ final class WriteGuard {
         return false;
       }
     }
-    return !(now.isPresent() || Fate.hasConsequences(object.get()))
+    return !(now.isPresent() || DeletionPredictor.hasConsequences(object.get()))
         || fate.of(object.get()).isEmpty();
   }
 

@@ -136,7 +136,7 @@ final class GrowthWarning {
               HumanText.size(Math.round(60 * most.get().growthBytesPerSecond())),
               HumanText.keys(Math.max(0, Math.round(60 * most.get().growthKeysPerSecond()))),
               HumanText.seconds(60 * Math.max(1, Math.round(seconds / 60))));
-      word(facts, most.get(), 0);
+      setWarning(facts, most.get(), 0);
     }
   }
 
@@ -164,7 +164,7 @@ final class GrowthWarning {
             HumanText.size(largest.liveBytes()),
             HumanText.keys(largest.keys()),
             HumanText.size(largest.oldBytes()));
-    word(
+    setWarning(
         facts + grown(counts.getFirst(), view).or(() -> written(view)).orElse(""),
         largest,
         space.inUse());
@@ -205,7 +205,7 @@ final class GrowthWarning {
                     HumanText.seconds(view.watchedSeconds())));
   }
 
-  private void word(String facts, Share subject, long inUse) {
+  private void setWarning(String facts, Share subject, long inUse) {
     String command = "e2d usage " + KeyText.quoted(subject.prefix().replaceFirst("^-", "\\\\x2d"));
     line = Optional.of(KeyUsage.WARNING + facts + "; see " + KeyNames.quote(command));
     wordedAt = clock.instant();

@@ -62,7 +62,7 @@ final class UsageService implements KeyUsage {
       Extent extent,
       Instant time,
       long leases,
-      Optional<WritePace.Mark> mark,
+      Optional<WritePace.Sample> mark,
       long endNanos,
       long tookNanos) {}
 
@@ -118,7 +118,8 @@ final class UsageService implements KeyUsage {
   private UsageView renew(String prefix, long now, long debt) throws E2dException {
     try {
       Extent extent = records.extent();
-      return answer(prefix, extent, earlier(prefix).filter(each -> holds(each, extent, now)));
+      return answer(
+          prefix, extent, earlier(prefix).filter(each -> isStillValid(each, extent, now)));
     } finally {
       paidNanos = now + debt + (nanos.getAsLong() - now) * SECONDS_PER_SECOND_OF_READING;
     }
@@ -135,13 +136,13 @@ final class UsageService implements KeyUsage {
     return found.stream().max(Comparator.comparingLong(each -> each.scan.endNanos));
   }
 
-  private boolean holds(Counted counted, Extent extent, long now) {
+  private boolean isStillValid(Counted counted, Extent extent, long now) {
     Scan scan = counted.scan;
     long age = now - scan.endNanos;
     if (extent.equals(scan.extent) || age < Math.max(COUNT_LASTS, REUSE * scan.tookNanos)) {
       return true;
     }
-    Optional<WritePace.Mark> mark = pace.latest();
+    Optional<WritePace.Sample> mark = pace.latest();
     KeyGroup total = counted.count.total();
     return age < QUIET_COUNT_LASTS
         && extent.revision() >= scan.extent.revision()
@@ -179,7 +180,7 @@ final class UsageService implements KeyUsage {
   private Counted scan(String prefix, Extent extent, RecentWrites writes) throws E2dException {
     long begin = nanos.getAsLong();
     Instant time = clock.instant();
-    Optional<WritePace.Mark> mark = pace.latest();
+    Optional<WritePace.Sample> mark = pace.latest();
     AtomicLong leases = new AtomicLong();
     records.leases(id -> leases.incrementAndGet());
     KeyCount count =

@@ -19,14 +19,14 @@ final class WritePace implements RecordListener {
 
   private final LongSupplier nanos;
   private final KeyGroup written = new KeyGroup("");
-  private volatile List<Mark> marks = List.of();
+  private volatile List<Sample> marks = List.of();
   private long begunNanos;
 
   /** One poll of the database file, with the sums of all records that were followed until then. */
-  record Mark(long nanos, long revision, long records, long bytes, long newKeys) {}
+  record Sample(long nanos, long revision, long records, long bytes, long newKeys) {}
 
   /** The time between two polls. */
-  record Period(Mark from, Mark to) {
+  record Period(Sample from, Sample to) {
     double seconds() {
       return (to.nanos - from.nanos) / 1e9;
     }
@@ -57,21 +57,21 @@ final class WritePace implements RecordListener {
 
   @Override
   public void end(Round round) {
-    List<Mark> next = new ArrayList<>(round.continuous() ? marks : List.of());
-    next.add(new Mark(begunNanos, round.last(), written.records, written.bytes, written.newKeys));
+    List<Sample> next = new ArrayList<>(round.continuous() ? marks : List.of());
+    next.add(new Sample(begunNanos, round.last(), written.records, written.bytes, written.newKeys));
     while (next.size() > 2 && begunNanos - next.get(1).nanos >= WINDOW.toNanos()) {
       next.remove(0);
     }
     marks = next;
   }
 
-  Optional<Mark> latest() {
+  Optional<Sample> latest() {
     return current().stream().reduce((earlier, later) -> later);
   }
 
   /** Returns the last period of this length, or as much of it as is known and not compacted. */
   Optional<Period> last(Duration length, long compacted) {
-    List<Mark> kept = current().stream().filter(mark -> mark.revision >= compacted).toList();
+    List<Sample> kept = current().stream().filter(mark -> mark.revision >= compacted).toList();
     return kept.size() < 2
         ? Optional.empty()
         : Optional.of(
@@ -85,7 +85,7 @@ final class WritePace implements RecordListener {
     return periods(current(), length);
   }
 
-  private static List<Period> periods(List<Mark> marks, Duration length) {
+  private static List<Period> periods(List<Sample> marks, Duration length) {
     List<Period> periods = new ArrayList<>();
     int to = marks.size() - 1;
     for (int from = to - 1; from >= 0; from--) {
@@ -100,8 +100,8 @@ final class WritePace implements RecordListener {
   /**
    * Returns no marks if the follower is stalled, because its marks say nothing about the present.
    */
-  private List<Mark> current() {
-    List<Mark> all = marks;
+  private List<Sample> current() {
+    List<Sample> all = marks;
     boolean stale =
         all.isEmpty() || nanos.getAsLong() - all.get(all.size() - 1).nanos > WINDOW.toNanos();
     return stale ? List.of() : all;

@@ -65,7 +65,7 @@ class DeletionMonitorTest {
         .ignoreExceptions()
         .until(() -> records.extent().revision() == revision);
     now = now.plusSeconds(60);
-    follower.look(List.of(watch));
+    follower.poll(List.of(watch));
   }
 
   private void fill(String prefix, int lease) {

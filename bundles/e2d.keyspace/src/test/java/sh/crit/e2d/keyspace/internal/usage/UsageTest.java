@@ -81,7 +81,7 @@ class UsageTest {
         .ignoreExceptions()
         .until(() -> records.extent().revision() == revision && records.extent().settled());
     nanos += Duration.ofSeconds(seconds).toNanos();
-    follower.look(List.of(pace));
+    follower.poll(List.of(pace));
   }
 
   private void put(int count, int size, IntFunction<String> key) {

@@ -15,7 +15,7 @@ public record ClientTimeouts(Duration taken, Duration answered) {
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
   /** For an operation, which may take e2d up to two minutes, or for a slow store. */
-  public static final ClientTimeouts ORDER =
+  public static final ClientTimeouts OPERATION =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofMinutes(3));
 
   /** For work with much data, which reports its progress. */

@@ -151,7 +151,7 @@ public final class ControlClient {
       throws IOException {
     while (true) {
       Frame frame = connection.receive();
-      connection.taken(time);
+      connection.restartTimeout(time);
       switch (frame.kind()) {
         case Frame.OUTPUT -> copy(frame, out);
         case Frame.ERROR -> copy(frame, err);

@@ -36,7 +36,7 @@ final class ControlConnection implements AutoCloseable {
   private final ChannelTimeout watch;
   private final DataInputStream in;
   private final DataOutputStream out;
-  private boolean taken;
+  private boolean accepted;
 
   private ControlConnection(NodeFiles files, SocketChannel channel, ChannelTimeout watch) {
     this.files = files;
@@ -68,7 +68,7 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * Connects. e2d then has until {@link #taken} to accept the request.
+   * Connects. e2d then has until {@link #restartTimeout} to accept the request.
    *
    * @throws E2dException NOT_RUNNING if there is no e2d process, UNREACHABLE if there is one that
    *     does not listen (yet)
@@ -118,8 +118,8 @@ final class ControlConnection implements AutoCloseable {
    * Must be called for each part of the answer. Sets the timeout for the next part; zero means no
    * limit.
    */
-  void taken(Duration timeout) {
-    taken = true;
+  void restartTimeout(Duration timeout) {
+    accepted = true;
     if (timeout.isZero()) {
       watch.end();
     } else {
@@ -130,7 +130,7 @@ final class ControlConnection implements AutoCloseable {
   /** Converts a failure of this connection. */
   E2dException failed(IOException e) throws E2dException {
     if (watch.expired()) {
-      return SocketDiagnosis.unresponsive(files, taken, e);
+      return SocketDiagnosis.unresponsive(files, accepted, e);
     }
     String message =
         e instanceof EOFException

@@ -106,7 +106,7 @@ public final class ShellClient {
   private int show(ControlConnection connection, OutputStream screen) throws IOException {
     while (true) {
       Frame frame = connection.receive();
-      connection.taken(Duration.ZERO);
+      connection.restartTimeout(Duration.ZERO);
       if (frame.kind() == Frame.EXIT) {
         return frame.numbers(1).getInt();
       } else if (frame.kind() == Frame.EDIT) {

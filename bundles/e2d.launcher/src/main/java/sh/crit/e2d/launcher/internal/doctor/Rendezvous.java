@@ -60,14 +60,14 @@ public final class Rendezvous {
   public List<Finding> run(List<HostPort> peers, Duration wait) throws InterruptedException {
     long deadline = System.nanoTime() + wait.toNanos();
     List<Finding> findings = new ArrayList<>();
-    try (StandIn standIn = new StandIn(self)) {
+    try (DoctorListener standIn = new DoctorListener(self)) {
       if (!wait.isZero()) {
         findings.addAll(
             standIn.listen(List.of(network.peer(), network.client(), network.gossip())));
       }
-      List<Visit.Report> reports = visit(peers, deadline);
+      List<PeerCheck.Report> reports = visit(peers, deadline);
       reports.forEach(report -> findings.addAll(report.findings()));
-      findings.addAll(waysBack(standIn, reports, deadline));
+      findings.addAll(returnPaths(standIn, reports, deadline));
       if (reports.size() + 1 < size) {
         findings.add(
             new Finding(
@@ -82,20 +82,20 @@ public final class Rendezvous {
     return findings;
   }
 
-  private List<Visit.Report> visit(List<HostPort> peers, long deadline)
+  private List<PeerCheck.Report> visit(List<HostPort> peers, long deadline)
       throws InterruptedException {
-    List<FutureTask<Visit.Report>> visits =
+    List<FutureTask<PeerCheck.Report>> visits =
         peers.stream()
             .distinct()
             .filter(peer -> !isOwn(peer))
             .map(peer ->
                 new FutureTask<>(
-                    () -> new Visit(self, timers, presumedPorts(peer)).until(deadline)))
+                    () -> new PeerCheck(self, timers, presumedPorts(peer)).until(deadline)))
             .toList();
     visits.forEach(visit -> DaemonThreads.named("e2d-doctor").newThread(visit).start());
-    List<Visit.Report> reports = new ArrayList<>();
+    List<PeerCheck.Report> reports = new ArrayList<>();
     try {
-      for (FutureTask<Visit.Report> visit : visits) {
+      for (FutureTask<PeerCheck.Report> visit : visits) {
         reports.add(visit.get());
       }
     } catch (ExecutionException e) {
@@ -124,7 +124,8 @@ public final class Rendezvous {
         : Map.of(Port.GOSSIP, gossip);
   }
 
-  private List<Finding> waysBack(StandIn standIn, List<Visit.Report> reports, long deadline)
+  private List<Finding> returnPaths(
+      DoctorListener standIn, List<PeerCheck.Report> reports, long deadline)
       throws InterruptedException {
     Map<String, Greeting> others = new HashMap<>();
     reports.forEach(report -> report.met().ifPresent(other -> others.put(other.run(), other)));
@@ -138,11 +139,11 @@ public final class Rendezvous {
     }
     return others.values().stream()
         .sorted(Comparator.comparing(Greeting::name))
-        .map(this::wayBack)
+        .map(this::returnPath)
         .toList();
   }
 
-  private Finding wayBack(Greeting other) {
+  private Finding returnPath(Greeting other) {
     String remedy = "see what e2d doctor says on " + other.name();
     if (other.verdict().isEmpty()) {
       return new Finding(

@@ -147,7 +147,7 @@ public final class EtcdFirst {
       Optional<String> doubt =
           record.isEmpty()
               ? Optional.of("its record is damaged")
-              : doubt(record.get(), files, configuration, namesOnly);
+              : reasonNotToStart(record.get(), files, configuration, namesOnly);
       if (doubt.isEmpty()) {
         run(record.get().commandLine(), files, head);
       } else {
@@ -176,7 +176,7 @@ public final class EtcdFirst {
     }
   }
 
-  private Optional<String> doubt(
+  private Optional<String> reasonNotToStart(
       RestartRecord record,
       NodeFiles files,
       byte[] configuration,

@@ -33,7 +33,7 @@ public final class LaunchLogging {
   private LaunchLogging() {}
 
   /** Holds the objects that only a running node needs, so that CLI commands do not load them. */
-  private static final class OfE2d {
+  private static final class NodeLogState {
     static final LogQueues QUEUES = new LogQueues(BLOCKED, LaunchLogging::logGap);
     static final LogMemory MEMORY = new LogMemory();
     static final EndedThreads THREADS = new EndedThreads();
@@ -42,7 +42,7 @@ public final class LaunchLogging {
       Runtime.getRuntime().addShutdownHook(new Thread(LaunchLogging::flush, "e2d-log-end"));
     }
 
-    private OfE2d() {}
+    private NodeLogState() {}
   }
 
   private static void logGap(long lines) {
@@ -55,7 +55,7 @@ public final class LaunchLogging {
    * the new standard error.
    */
   public static PrintStream queueStandardStreams() {
-    LogQueues queues = OfE2d.QUEUES;
+    LogQueues queues = NodeLogState.QUEUES;
     System.setOut(queues.printer(new FileOutputStream(FileDescriptor.out), "standard output"));
     System.setErr(queues.printer(new FileOutputStream(FileDescriptor.err), "standard error"));
     return System.err;
@@ -66,16 +66,16 @@ public final class LaunchLogging {
    */
   static List<Notice> notices() {
     return Notice.concat(
-        WarningCode.LOG_BLOCKED.all(OfE2d.QUEUES.warnings()),
-        WarningCode.TASK_FAILED.all(OfE2d.THREADS.warnings()));
+        WarningCode.LOG_BLOCKED.all(NodeLogState.QUEUES.warnings()),
+        WarningCode.TASK_FAILED.all(NodeLogState.THREADS.warnings()));
   }
 
   static RecentLog recent() {
-    return OfE2d.MEMORY;
+    return NodeLogState.MEMORY;
   }
 
   static NodeLog control() {
-    return new LogbackLog((LoggerContext) LoggerFactory.getILoggerFactory(), OfE2d.MEMORY);
+    return new LogbackLog((LoggerContext) LoggerFactory.getILoggerFactory(), NodeLogState.MEMORY);
   }
 
   /** Flushes the log, and halts the process without running its shutdown hooks. */
@@ -88,7 +88,7 @@ public final class LaunchLogging {
   }
 
   private static void flush() {
-    OfE2d.QUEUES.flush(LAST_LINES);
+    NodeLogState.QUEUES.flush(LAST_LINES);
   }
 
   /**
@@ -123,17 +123,17 @@ public final class LaunchLogging {
   public static void e2d(InstallLayout layout, Path directory) throws E2dException {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
-    LogbackSetup setup = new LogbackSetup(context, OfE2d.QUEUES);
+    LogbackSetup setup = new LogbackSetup(context, NodeLogState.QUEUES);
     if (Files.isRegularFile(layout.loggingSetup())) {
       ownSetup(context, layout.loggingSetup(), directory);
       setup.queueAppenders();
     } else {
       setup.apply(directory);
     }
-    setup.copyTo(OfE2d.MEMORY);
+    setup.copyTo(NodeLogState.MEMORY);
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    Thread.setDefaultUncaughtExceptionHandler(OfE2d.THREADS);
+    Thread.setDefaultUncaughtExceptionHandler(NodeLogState.THREADS);
     // Whoever has started the process looks for the cause of a failed start on standard error.
     Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> e.printStackTrace());
   }

@@ -122,7 +122,7 @@ public record Readiness(
    * The state as shown to users. It avoids "degraded" without a quorum, because users take that to
    * mean that clients can still write.
    */
-  private String word() {
+  private String displayState() {
     return degraded()
         ? assessment().condition().toLowerCase(Locale.ROOT)
         : state.replace("founding", "bootstrapping");
@@ -219,7 +219,7 @@ public record Readiness(
     String detail = waitingFor.isEmpty() ? reason : "waiting for " + waitingFor.get(0) + code;
     return waits() && !waitingFor.isEmpty()
         ? detail
-        : word() + (detail.isEmpty() ? "" : ": " + detail);
+        : displayState() + (detail.isEmpty() ? "" : ": " + detail);
   }
 
   /**
@@ -245,7 +245,7 @@ public record Readiness(
   /** One line for the operator, and one more for each awaited condition. */
   String text() {
     StringBuilder text =
-        new StringBuilder(node.isEmpty() ? "the node" : node).append(" is ").append(word());
+        new StringBuilder(node.isEmpty() ? "the node" : node).append(" is ").append(displayState());
     if (!reason.isEmpty()) {
       text.append(": ").append(reason);
     }

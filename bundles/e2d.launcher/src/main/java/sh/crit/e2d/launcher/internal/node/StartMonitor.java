@@ -98,7 +98,7 @@ final class StartMonitor {
   /** Called when e2d does not answer. */
   boolean isUnresponsiveTooLong(String what, long now) {
     if (longer(SLOW, begin, now)) {
-      tell(what, now);
+      reportProgress(what, now);
     }
     return longer(TIMEOUT, answeredAt, now);
   }
@@ -124,7 +124,7 @@ final class StartMonitor {
     if (status.restores() || status.readsBackups()) {
       livedAt = now;
       timedSince = now;
-      tell(status.line(), now);
+      reportProgress(status.line(), now);
       return false;
     }
     if (status.unanswered() || status.lagsBehindQuorum()) {
@@ -144,7 +144,7 @@ final class StartMonitor {
           status.degraded()
               && progressedAt.isPresent()
               && !longer(ALIVE, progressedAt.getAsLong(), now);
-      tell(loads ? "starting: etcd is loading its data" : status.line(), now);
+      reportProgress(loads ? "starting: etcd is loading its data" : status.line(), now);
     }
     return over;
   }
@@ -173,7 +173,7 @@ final class StartMonitor {
     }
   }
 
-  private void tell(String line, long now) {
+  private void reportProgress(String line, long now) {
     if (!line.equals(said) && longer(SILENCE, saidAt, now) && longer(SILENCE, begin, now)) {
       said = line;
       saidAt = now;

@@ -139,7 +139,7 @@ final class WritingParts {
     made.measureBacklogIn(settings.database());
     made.discardWhile(() -> majority.isContradicted() || store.history.isUnknown());
     made.onLoss(what -> {
-      known.status().happened(what);
+      known.status().reportIncident(what);
       queue.request(BackupCause.CHANGES_BROKEN);
     });
     made.onRollback(store.history::reportRollback);

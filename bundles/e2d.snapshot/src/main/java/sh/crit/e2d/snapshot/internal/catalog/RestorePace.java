@@ -35,7 +35,7 @@ public record RestorePace(
    * A measurement shorter than this is mostly noise, and says little about the speed of longer
    * work.
    */
-  private static final double TELLING_MILLIS = 1000;
+  private static final double SIGNIFICANT_MILLIS = 1000;
 
   public RestorePace {
     time = Instant.parse(time).truncatedTo(ChronoUnit.SECONDS).toString();
@@ -115,7 +115,7 @@ public record RestorePace(
     if (usualNow <= usualThen) {
       return (double) measured / Math.max(1, usualThen);
     }
-    double beyond = (measured + TELLING_MILLIS) / (usualThen + TELLING_MILLIS);
+    double beyond = (measured + SIGNIFICANT_MILLIS) / (usualThen + SIGNIFICANT_MILLIS);
     return (measured + beyond * (usualNow - usualThen)) / usualNow;
   }
 }

@@ -88,7 +88,7 @@ final class GzipSink extends FinishingOutputStream {
       hand(current);
     }
     while (!underWay.isEmpty()) {
-      idle.add(handOn());
+      idle.add(writeOldestBlock());
     }
     writeEnd(to, checksum, total);
   }
@@ -141,7 +141,7 @@ final class GzipSink extends FinishingOutputStream {
 
   private DeflateBlock take() throws IOException {
     while (!underWay.isEmpty() && underWay.peek().isDone()) {
-      idle.add(handOn());
+      idle.add(writeOldestBlock());
     }
     if (!idle.isEmpty()) {
       return idle.remove();
@@ -151,11 +151,11 @@ final class GzipSink extends FinishingOutputStream {
       blocks.add(block);
       return block;
     }
-    return handOn();
+    return writeOldestBlock();
   }
 
   /** Waits for the oldest block and writes its result. */
-  private DeflateBlock handOn() throws IOException {
+  private DeflateBlock writeOldestBlock() throws IOException {
     try {
       DeflateBlock block = underWay.remove().get();
       block.writeResult(to);

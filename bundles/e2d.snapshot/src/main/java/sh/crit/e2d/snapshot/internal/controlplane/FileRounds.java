@@ -116,6 +116,6 @@ final class FileRounds {
       LOG.warn("control plane files are not saved: {}", problem);
     }
     state = line;
-    status.tried(BackupStatus.Topic.FILES, problem);
+    status.recordResult(BackupStatus.Topic.FILES, problem);
   }
 }

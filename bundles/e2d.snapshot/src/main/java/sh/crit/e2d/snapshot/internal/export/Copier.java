@@ -71,7 +71,7 @@ public record Copier(
       throws E2dException {
     requireWhole(id);
     if (id.isEmpty()) {
-      latest.tell(progress);
+      latest.flushAndReportGap(progress);
     }
     Listing listing = from.confirmedListing();
     Entry wanted = from.find(listing, id);

@@ -255,9 +255,10 @@ public record StateExporter(
     }
   }
 
-  private static EtcdRestore.Order order(Terms terms, Path fetched, NodeFiles data, String token) {
+  private static EtcdRestore.Request order(
+      Terms terms, Path fetched, NodeFiles data, String token) {
     Ballot.InitialMember alone = Unpacker.ALONE;
-    return new EtcdRestore.Order(
+    return new EtcdRestore.Request(
         fetched,
         false,
         data.dataDir(),

@@ -169,7 +169,7 @@ public final class Unpacker {
       progress.begin(Phase.CREATING, 0);
       // The hash was checked while the file was written.
       restore.restore(
-          EtcdRestore.Order.keepingLeases(
+          EtcdRestore.Request.keepingLeases(
               database, false, target, ALONE.name(), List.of(ALONE), "unpacked-" + unique, 0));
       BackupView backup = Views.withProblem(Views.of(catalog.store(), base.read(report)), warning);
       return point.replays() ? Views.upTo(point.revision(), backup) : backup;

@@ -105,7 +105,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
         .forEach(lease -> keys.merge(lease.id(), lease, LeaseFates::latestKeys));
     List<KnownLeases.Lease> known =
         record.leases().stream()
-            .filter(lease -> tellsOfTheState(record, lease))
+            .filter(lease -> appliesToState(record, lease))
             .map(lease ->
                 known(
                     lease,
@@ -124,7 +124,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
    * a different lease with the same ID. A lease whose deadline had passed by then was renewed
    * unobserved, and if recording had stopped, any other lease may have been too.
    */
-  private boolean tellsOfTheState(LeaseRecord record, Lease lease) {
+  private boolean appliesToState(LeaseRecord record, Lease lease) {
     long current =
         record.last().millis()
             + LeaseRecorder.CONFIRMED.toMillis()

@@ -107,7 +107,7 @@ public final class LeaseRecorder {
   public synchronized Duration turn() throws E2dException {
     if (pollsLeft-- <= 0 || wanted) {
       pollsLeft = 0;
-      return look();
+      return poll();
     }
     MemberStatus status = member.status();
     if (status.revision() != keysRevision && stored.isPresent() && isOfTerm(status)) {
@@ -119,7 +119,7 @@ public final class LeaseRecorder {
     return POLL_INTERVAL;
   }
 
-  private Duration look() throws E2dException {
+  private Duration poll() throws E2dException {
     boolean forced = wanted;
     Optional<List<LiveLease>> living =
         etcd.leases(member.endpoint(), LeaseRecord.MAX_LEASES, DEADLINE);
@@ -134,7 +134,8 @@ public final class LeaseRecorder {
     if (hasGoneBack(status)) {
       return WHILE_BEHIND;
     }
-    LeaseRecord seen = tracker.look(living.get(), new Moment(status.revision(), clock.millis()));
+    LeaseRecord seen =
+        tracker.recordPoll(living.get(), new Moment(status.revision(), clock.millis()));
     if (status.revision() != unrenewedRevision) {
       seen = withUnrenewedKeys(seen);
       unrenewedRevision = status.revision();

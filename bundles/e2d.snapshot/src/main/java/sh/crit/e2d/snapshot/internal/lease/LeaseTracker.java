@@ -83,7 +83,7 @@ final class LeaseTracker {
    *
    * @param now the moment, read after the leases
    */
-  LeaseRecord look(List<LiveLease> living, Moment now) {
+  LeaseRecord recordPoll(List<LiveLease> living, Moment now) {
     Map<Long, Tracked> next = new HashMap<>();
     living.forEach(lease -> next.put(lease.id(), alive(lease, tracked.remove(lease.id()), now)));
     tracked.values().stream()

@@ -94,7 +94,7 @@ final class BackupNeed {
             whole.get().bytes(),
             base.databaseBytes().orElse(0),
             listing.entries().stream().filter(base::sameTimeline).noneMatch(this::isRecent),
-            whole.get().leads() && hasLostMember(base)));
+            whole.get().hasChunks() && hasLostMember(base)));
   }
 
   private Optional<BackupCause> defect(Listing listing, Last last, Origin now) {

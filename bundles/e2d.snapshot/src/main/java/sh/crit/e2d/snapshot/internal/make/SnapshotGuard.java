@@ -144,7 +144,7 @@ public final class SnapshotGuard {
   boolean tendSpool() {
     if (snapshot.isSpooled()) {
       if (snapshot.held() > 0 && space.spare().getAsLong() <= 0) {
-        giveWay("the disk of " + space.directory() + " is filling up; free some space");
+        abortSnapshot("the disk of " + space.directory() + " is filling up; free some space");
       }
       return snapshot.held() > 0;
     }
@@ -170,7 +170,7 @@ public final class SnapshotGuard {
       LOG.warn("etcd is waiting for the slow store{}", remedy());
     }
     if (outstanding > 0) {
-      harm().filter(any -> snapshot.outstanding() > 0).ifPresent(this::giveWay);
+      harm().filter(any -> snapshot.outstanding() > 0).ifPresent(this::abortSnapshot);
     }
     return snapshot.outstanding() > 0;
   }
@@ -185,7 +185,7 @@ public final class SnapshotGuard {
     try {
       MemberStatus member = status.run();
       if (fillsQuota(member) && snapshot.outstanding() > 0) {
-        giveWay(
+        abortSnapshot(
             QUOTA,
             "its database has grown by half of the space that its quota had left;"
                 + " raise quota-backend-bytes if this recurs");
@@ -236,15 +236,15 @@ public final class SnapshotGuard {
         .formatted(HumanText.size(outstanding + space.forStore()), space.directory());
   }
 
-  private void giveWay(String harm) {
-    giveWay("etcd", harm);
+  private void abortSnapshot(String harm) {
+    abortSnapshot("etcd", harm);
   }
 
   /**
    * Aborts the snapshot and logs why, because the backup's own thread may hang in the store and
    * report it only later.
    */
-  private void giveWay(String subject, String harm) {
+  private void abortSnapshot(String subject, String harm) {
     String reason = "the backup was aborted to protect etcd, because " + harm;
     snapshot.abort(subject, reason);
     LOG.warn("{}", reason);

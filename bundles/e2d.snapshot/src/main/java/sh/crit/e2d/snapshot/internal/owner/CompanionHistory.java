@@ -213,7 +213,7 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   private Set<Evidence> compare(Listing listing, Entry head, Origin now) throws E2dException {
-    if (!goesOn(head.origin(), now) || lineage(head, now) == OwnMember.Lineage.OTHER) {
+    if (!isContinuation(head.origin(), now) || lineage(head, now) == OwnMember.Lineage.OTHER) {
       return Set.of(Evidence.CONTRADICTS_STORE);
     }
     if (hasDivergedFrom(head)) {
@@ -228,7 +228,7 @@ public final class CompanionHistory implements HistoryWitness {
         .divergedHead()
         .filter(e -> head.sameCluster(e) && !known().continued().equals(timeline(head)))
         .map(Entry::origin)
-        .filter(last -> last.revision() > head.origin().revision() && goesOn(last, now))
+        .filter(last -> last.revision() > head.origin().revision() && isContinuation(last, now))
         .map(any -> Set.of(Evidence.OWN_DIVERGED_BACKUP))
         .orElse(Set.of());
   }
@@ -246,7 +246,7 @@ public final class CompanionHistory implements HistoryWitness {
    * Whether a state can be a continuation of an earlier one. A restore starts a new raft log, and
    * each revision needs a log entry.
    */
-  static boolean goesOn(Origin last, Origin now) {
+  static boolean isContinuation(Origin last, Origin now) {
     long revisions = now.revision() - last.revision();
     long entries = now.index() - last.index();
     return now.term() >= last.term()

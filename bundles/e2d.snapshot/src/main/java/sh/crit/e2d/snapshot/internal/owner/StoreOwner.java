@@ -159,7 +159,7 @@ public final class StoreOwner implements StoreOwnership {
       last = standing;
       history.reportStanding(listing, me, last);
       bookmark.update(catalog, me, last.verdict(), ledger.last());
-      tell(catalog, listing, before, me);
+      updateStatus(catalog, listing, before, me);
       boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
       if (newcomer && decided && (before.asked() || last.asked())) {
         onChange.run();
@@ -185,7 +185,7 @@ public final class StoreOwner implements StoreOwnership {
     return listing.head().filter(head -> head.origin().party().isSame(party)).isPresent();
   }
 
-  private void tell(Catalog catalog, Listing listing, StoreStanding before, Claimant me)
+  private void updateStatus(Catalog catalog, Listing listing, StoreStanding before, Claimant me)
       throws E2dException {
     if (last.verdict() == Verdict.OWNER && before.verdict() != Verdict.OWNER && before.asked()) {
       String what =
@@ -194,16 +194,16 @@ public final class StoreOwner implements StoreOwnership {
       if (me.role() == Role.DOWN) {
         known
             .status()
-            .happened(
+            .reportIncident(
                 what + ", which had replaced it; the writes to that cluster are missing here");
       }
     }
     if (last.verdict() != Verdict.ASKING) {
-      known.status().tried(Topic.OWNERSHIP, problem(catalog, listing, me));
+      known.status().recordResult(Topic.OWNERSHIP, problem(catalog, listing, me));
     } else if (before.verdict() != Verdict.ASKING || me.role() != Role.SERVING) {
       askingSince = timing.elapsed();
     } else if (timing.elapsed().minus(askingSince).compareTo(TIME_TO_ANSWER.multipliedBy(4)) > 0) {
-      known.status().tried(Topic.OWNERSHIP, problems.undecided(last));
+      known.status().recordResult(Topic.OWNERSHIP, problems.undecided(last));
     }
   }
 

@@ -78,7 +78,7 @@ public record LatestWrites(
   }
 
   /** Flushes, and reports if the newest state in the store lacks writes of this cluster. */
-  public void tell(Consumer<String> progress) throws E2dException {
+  public void flushAndReportGap(Consumer<String> progress) throws E2dException {
     Optional<MemberStatus> now = acknowledged();
     if (now.isPresent()) {
       flush();

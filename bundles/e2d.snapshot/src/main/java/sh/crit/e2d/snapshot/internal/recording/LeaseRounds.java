@@ -77,12 +77,12 @@ public final class LeaseRounds implements AutoCloseable {
     try {
       Duration pause = leads.getAsBoolean() ? recorder.turn() : PAUSE;
       failures = 0;
-      status.tried(Topic.LEASES, "");
+      status.recordResult(Topic.LEASES, "");
       return pause;
     } catch (E2dException e) {
       LOG.debug("{} has failed", NAME, e);
       if (++failures >= FAILURE_THRESHOLD) {
-        status.tried(Topic.LEASES, e.getMessage());
+        status.recordResult(Topic.LEASES, e.getMessage());
       }
       return PAUSE;
     }

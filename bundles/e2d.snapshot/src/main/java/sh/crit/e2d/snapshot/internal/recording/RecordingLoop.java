@@ -50,7 +50,7 @@ public final class RecordingLoop implements AutoCloseable {
 
   public void start() {
     loop.repeatOn(
-        timing::after, recorder.shortly(), () -> watchdog.watch(this::turn), AFTER_MISTAKE);
+        timing::after, recorder.shortPause(), () -> watchdog.watch(this::turn), AFTER_MISTAKE);
     handover.repeatOn(timing::after, POLL_INTERVAL, this::handOver, POLL_INTERVAL);
   }
 

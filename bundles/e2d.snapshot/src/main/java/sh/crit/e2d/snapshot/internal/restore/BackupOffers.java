@@ -137,7 +137,7 @@ public final class BackupOffers implements Backups {
   }
 
   private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
-    known.used().demand(catalog.store(), listing);
+    known.used().requireNotLost(catalog.store(), listing);
     // Remember the store as used even if this node cannot use the backup, for example without its
     // key, so that its loss is noticed.
     if (listing.entries().isEmpty()
@@ -307,7 +307,7 @@ public final class BackupOffers implements Backups {
       return fetched;
     } catch (E2dException e) {
       boolean ofChanges = !StateReader.isOfObject(e, base);
-      throw mayLast(e, to) ? chooser.blocked(catalog, listing, point, e, ofChanges) : e;
+      throw mayLast(e, to) ? chooser.withSkipAdvice(catalog, listing, point, e, ofChanges) : e;
     }
   }
 
@@ -324,7 +324,7 @@ public final class BackupOffers implements Backups {
 
   private void warn(String warning) {
     LOG.warn("{}", warning);
-    known.status().happened(warning);
+    known.status().reportIncident(warning);
   }
 
   @Override

@@ -98,7 +98,7 @@ final class CopyOffers implements Backups {
     }
   }
 
-  private Backups of(String id) throws E2dException {
+  private Backups offersFor(String id) throws E2dException {
     return stores.provides(id) ? source : own;
   }
 
@@ -152,47 +152,47 @@ final class CopyOffers implements Backups {
 
   @Override
   public Fetched fetch(String id, Path to) throws E2dException {
-    return reading(() -> of(id).fetch(id, to));
+    return reading(() -> offersFor(id).fetch(id, to));
   }
 
   @Override
   public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
-    return reading(() -> of(id).fetch(id, to, progress));
+    return reading(() -> offersFor(id).fetch(id, to, progress));
   }
 
   @Override
   public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
-    return reading(() -> of(id).fetchWithFirstTtls(id, to, progress));
+    return reading(() -> offersFor(id).fetchWithFirstTtls(id, to, progress));
   }
 
   @Override
   public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
-    return reading(() -> of(id).basis(id, now, rewinds));
+    return reading(() -> offersFor(id).basis(id, now, rewinds));
   }
 
   @Override
   public boolean hasPreviousUsers(String id) throws E2dException {
-    return of(id).hasPreviousUsers(id);
+    return offersFor(id).hasPreviousUsers(id);
   }
 
   @Override
   public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
-    return of(id).lastEtcd(id);
+    return offersFor(id).lastEtcd(id);
   }
 
   @Override
   public void probe(String id, Path to) throws E2dException {
-    of(id).probe(id, to);
+    offersFor(id).probe(id, to);
   }
 
   @Override
   public long bytes(String id) throws E2dException {
-    return of(id).bytes(id);
+    return offersFor(id).bytes(id);
   }
 
   @Override
   public void reject(String id, String reason) throws E2dException {
-    of(id).reject(id, reason);
+    offersFor(id).reject(id, reason);
     kept = Optional.empty();
   }
 }

@@ -84,7 +84,9 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
       // replay uses.
       String cause =
           (failure.getCause() instanceof E2dException inner ? inner : failure).getMessage();
-      known.status().happened(test + " failed: " + failure.getMessage() + "; " + remedy, cause);
+      known
+          .status()
+          .reportIncident(test + " failed: " + failure.getMessage() + "; " + remedy, cause);
     } catch (E2dException e) {
       remedy = "no new backup could be taken: " + e.getMessage();
     }

@@ -170,7 +170,7 @@ final class StateChooser {
       return Optional.of(usable(points.at(catalog, listing, base.get(), wanted)));
     } catch (E2dException e) {
       Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.SNAPSHOT_DAMAGED);
-      known.status().happened("the chosen state cannot be restored: " + e.getMessage());
+      known.status().reportIncident("the chosen state cannot be restored: " + e.getMessage());
       choice.forgetAnswer();
       return Optional.empty();
     }
@@ -185,7 +185,7 @@ final class StateChooser {
             .filter(id -> id.compareTo(offered.id()) > 0);
     if (gone.isPresent()) {
       String lost = "backup %s was the newest, but is gone; the earlier backup %s is used";
-      known.status().happened(lost.formatted(gone.get(), offered.id()));
+      known.status().reportIncident(lost.formatted(gone.get(), offered.id()));
     }
   }
 
@@ -193,7 +193,7 @@ final class StateChooser {
     Optional<E2dException> broken = furthest.chain().broken();
     if (broken.isPresent()) {
       String lost = "changes after revision %d cannot be restored: %s";
-      known.status().happened(lost.formatted(furthest.revision(), broken.get().getMessage()));
+      known.status().reportIncident(lost.formatted(furthest.revision(), broken.get().getMessage()));
     }
   }
 
@@ -256,7 +256,9 @@ final class StateChooser {
     Optional<Choice> asked = choice.current();
     choice.answer(state);
     if (unapplied.choose(state)) {
-      known.status().happened("the operator chose %s, without the later writes".formatted(state));
+      known
+          .status()
+          .reportIncident("the operator chose %s, without the later writes".formatted(state));
     } else if (asked
         .filter(q -> PointId.parse(q.newest().id()).id().equals(state.id()))
         .isEmpty()) {
@@ -314,7 +316,7 @@ final class StateChooser {
    *
    * @param ofChanges whether the backup itself was read
    */
-  E2dException blocked(
+  E2dException withSkipAdvice(
       Catalog catalog, Listing listing, Point state, E2dException why, boolean ofChanges) {
     Optional<Offer> newest = offered.filter(last -> last.id().equals(state.id()));
     Optional<Point> instead =

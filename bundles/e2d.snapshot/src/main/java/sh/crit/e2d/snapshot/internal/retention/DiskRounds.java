@@ -86,7 +86,7 @@ public final class DiskRounds implements AutoCloseable {
       try {
         shorten.run();
       } catch (E2dException e) {
-        status.tried(Topic.PRUNING, e.getMessage());
+        status.recordResult(Topic.PRUNING, e.getMessage());
       }
     }
     if (now.disk().balance() > now.next() && folder.get().takeRefusal()) {
@@ -107,7 +107,7 @@ public final class DiskRounds implements AutoCloseable {
       LOG.warn("{}{}", DiskReserve.WARNING, now);
     }
     warning = now;
-    status.tried(Topic.DISK, now);
+    status.recordResult(Topic.DISK, now);
   }
 
   private Optional<StoreBudget> budget(StoreFolder folder) {
@@ -133,7 +133,8 @@ public final class DiskRounds implements AutoCloseable {
     StoreBudget now = budget.get();
     Optional<StoreBudget.Deletion> due = now.deletion();
     boolean deleted =
-        due.isPresent() && pruner.giveWay(catalog, due.get().wanted(), due.get().least());
+        due.isPresent()
+            && pruner.deleteForEtcdSpace(catalog, due.get().wanted(), due.get().least());
     folder.get().noteShortest(due.isPresent() && !deleted);
     if (deleted) {
       folder.get().changed();

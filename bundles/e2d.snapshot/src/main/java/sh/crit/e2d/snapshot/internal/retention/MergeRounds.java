@@ -58,7 +58,7 @@ public final class MergeRounds implements Schedule.Work {
   private void planned(Optional<Instant> next) {
     if (next.isEmpty()) {
 
-      known.status().tried(Topic.MERGING, "");
+      known.status().recordResult(Topic.MERGING, "");
     }
   }
 
@@ -71,9 +71,9 @@ public final class MergeRounds implements Schedule.Work {
     long cluster = member.status().clusterId();
     try (Catalog catalog = known.open()) {
       settledAt = merger.run(catalog, cluster) ? revision : -1;
-      known.status().tried(Topic.MERGING, merger.problem().orElse(""));
+      known.status().recordResult(Topic.MERGING, merger.problem().orElse(""));
     } catch (E2dException e) {
-      known.status().tried(Topic.MERGING, e.getMessage());
+      known.status().recordResult(Topic.MERGING, e.getMessage());
       throw e;
     }
   }

@@ -156,7 +156,7 @@ public final class Pruner {
    * @param least nothing is deleted unless this many bytes can be freed
    * @return whether any backup was deleted
    */
-  boolean giveWay(Catalog catalog, long wanted, long least) throws E2dException {
+  boolean deleteForEtcdSpace(Catalog catalog, long wanted, long least) throws E2dException {
     RetentionScope scope = new RetentionScope(catalog.listing());
     Listing listing = scope.own();
     List<Entry> victims = new ArrayList<>();

@@ -81,7 +81,7 @@ final class BackupLock {
     Consumer<String> lines =
         line -> {
           words = since + " (" + line + ")";
-          watchdog.reachable(Duration.ZERO);
+          watchdog.recordProgress(Duration.ZERO);
           progress.accept(line);
         };
     try (Catalog catalog = watchdog.open()) {

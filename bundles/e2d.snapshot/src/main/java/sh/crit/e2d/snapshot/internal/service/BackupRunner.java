@@ -86,17 +86,17 @@ public final class BackupRunner {
     BackupMaker.Made result = makeWithSpace(catalog, before, cause, progress);
     if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
       // The cluster was restored again, so the earlier incident about older data is outdated.
-      status.over(BackupMaker.OLDER_DATA);
+      status.clearIncidents(BackupMaker.OLDER_DATA);
     }
     for (String incident : List.of(lost.orElse(""), result.incident())) {
       if (!incident.isEmpty()) {
         LOG.warn("{}", incident);
         progress.accept(incident);
-        status.happened(incident);
+        status.reportIncident(incident);
       }
     }
     status.confirmed(result.storedUntil().orElse(begin));
-    status.tried(Topic.PUBLISHING, result.unpublished());
+    status.recordResult(Topic.PUBLISHING, result.unpublished());
     if (prunes && result.fresh()) {
       pruneAfterwards(catalog);
     }
@@ -122,7 +122,7 @@ public final class BackupRunner {
       } catch (E2dException e) {
         if (SnapshotGuard.isAboutQuota(e)) {
           // Report an incident, because the next attempt may succeed before an alert has fired.
-          status.happened(e.getMessage());
+          status.reportIncident(e.getMessage());
         }
         if (Failures.isReserved(e) && disk.shorten(catalog)) {
           progress.accept("deleting old backups to free space for etcd, then retrying");
@@ -151,7 +151,7 @@ public final class BackupRunner {
           full);
     }
     LOG.warn("{}; deleted: {}", EARLY, deleted);
-    status.happened(EARLY);
+    status.reportIncident(EARLY);
   }
 
   /** Shortens the history to free space for etcd, when no backup is in progress. */
@@ -162,7 +162,7 @@ public final class BackupRunner {
           boolean shortened = disk.shorten(catalog);
           if (shortened) {
             // Publish again, because the copy of the newest backup may only fit after this.
-            status.tried(Topic.PUBLISHING, maker.publish(catalog, false, lines));
+            status.recordResult(Topic.PUBLISHING, maker.publish(catalog, false, lines));
           }
           return shortened;
         });
@@ -172,10 +172,10 @@ public final class BackupRunner {
   private void pruneAfterwards(Catalog catalog) {
     try {
       pruner.run(catalog, false);
-      status.tried(Topic.PRUNING, "");
+      status.recordResult(Topic.PRUNING, "");
     } catch (E2dException e) {
       LOG.warn("old backups are not deleted: {}", e.getMessage());
-      status.tried(Topic.PRUNING, e.getMessage());
+      status.recordResult(Topic.PRUNING, e.getMessage());
     }
   }
 

@@ -39,9 +39,9 @@ public final class FolderCheck implements AutoCloseable {
     }
     try (Store store = stores.open(url)) {
       store.find(store.newest());
-      status.tried(BackupStatus.Topic.FOLDER, "");
+      status.recordResult(BackupStatus.Topic.FOLDER, "");
     } catch (E2dException e) {
-      status.tried(BackupStatus.Topic.FOLDER, e.getMessage());
+      status.recordResult(BackupStatus.Topic.FOLDER, e.getMessage());
     }
   }
 

@@ -72,7 +72,7 @@ public final class FollowerBackups {
     // A member without a quorum may belong to a cluster that has been replaced.
     ready = member.catchUp();
     if (!ready || !isLate(listing)) {
-      status.tried(Topic.FOLLOWER, "");
+      status.recordResult(Topic.FOLLOWER, "");
     } else if (again) {
       Duration begin = timing.elapsed();
       BackupView made = scheduler.stepIn(BackupCause.LEADER_LATE);
@@ -83,9 +83,9 @@ public final class FollowerBackups {
   }
 
   /** Leaves the next turn to the leader's node, which may not have been able to work either. */
-  void rest() {
+  void skipTurn() {
     ready = false;
-    status.tried(Topic.FOLLOWER, "");
+    status.recordResult(Topic.FOLLOWER, "");
   }
 
   private boolean isLate(Listing listing) throws E2dException {

@@ -89,7 +89,7 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
   }
 
   /** Reports if a command has used the backup of a cluster other than the running one. */
-  BackupView told(BackupView backup, Consumer<String> progress) {
+  BackupView reportIfOtherCluster(BackupView backup, Consumer<String> progress) {
     running()
         .map(HexId::format)
         .filter(own -> !backup.clusterId().isEmpty() && !backup.clusterId().equals(own))

@@ -182,7 +182,7 @@ public final class SnapshotService implements Snapshots {
   public TestRestore testRestore(String id, Consumer<String> progress) throws E2dException {
     requireOwn(id, Wanted.STATE);
     TestRestore passed = test(id, progress);
-    tools.others().told(passed.backup(), progress);
+    tools.others().reportIfOtherCluster(passed.backup(), progress);
     return passed;
   }
 
@@ -223,7 +223,9 @@ public final class SnapshotService implements Snapshots {
   public BackupView copy(String id, String to, Consumer<String> progress) throws E2dException {
     requireOwn(id, Wanted.BACKUP);
     try (Catalog catalog = known.open()) {
-      return tools.others().told(tools.copier().copy(catalog, id, to, progress), progress);
+      return tools
+          .others()
+          .reportIfOtherCluster(tools.copier().copy(catalog, id, to, progress), progress);
     } catch (E2dException e) {
       damage.rereadAfter(e);
       throw e;
@@ -237,7 +239,7 @@ public final class SnapshotService implements Snapshots {
     if (at != null) {
       tools.copier().latest().flush();
     } else if (id.isEmpty()) {
-      tools.copier().latest().tell(progress);
+      tools.copier().latest().flushAndReportGap(progress);
     }
     try (Catalog catalog = (id.isEmpty() ? known : storeOf(id)).open()) {
       Listing listing = catalog.confirmedListing();
@@ -248,7 +250,7 @@ public final class SnapshotService implements Snapshots {
       RestoreMeter meter =
           new RestoreMeter(id, to.toString(), lines, () -> clock.elapsed().toNanos());
       BackupView unpacked = tools.unpacker().unpack(catalog, listing, id, at, to, meter);
-      return tools.others().told(warned(unpacked), progress);
+      return tools.others().reportIfOtherCluster(warned(unpacked), progress);
     } catch (E2dException e) {
       damage.rereadAfter(e);
       throw e;

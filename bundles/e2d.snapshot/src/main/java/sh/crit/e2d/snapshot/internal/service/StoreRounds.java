@@ -94,7 +94,7 @@ public record StoreRounds(
     try {
       listing = survey.refresh();
     } catch (E2dException e) {
-      follower.rest();
+      follower.skipTurn();
       throw e;
     }
     if (settings.interval().isZero()) {
@@ -104,7 +104,7 @@ public record StoreRounds(
       follower.backUpIfLate(listing);
       return;
     }
-    follower.rest();
+    follower.skipTurn();
     EtcdCluster.MemberStatus now = member.status();
     if (listing.verifiedOf(now.clusterId()).isEmpty()) {
       scheduler.asLeader(BackupCause.FIRST_BACKUP);

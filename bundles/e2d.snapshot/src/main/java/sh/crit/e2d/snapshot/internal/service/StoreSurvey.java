@@ -36,7 +36,7 @@ public record StoreSurvey(
     try (Catalog catalog = known.open()) {
       Listing listing = catalog.listing();
       Optional<BackupView> foreign = foreign(catalog, listing);
-      tell(catalog, listing, foreign);
+      updateStatus(catalog, listing, foreign);
       return Stream.concat(
               foreign.stream(),
               listing.entries().stream()
@@ -50,14 +50,14 @@ public record StoreSurvey(
     try (Catalog catalog = known.open()) {
       return refresh(catalog);
     } catch (E2dException e) {
-      known.status().tried(Topic.READING, e.getMessage());
+      known.status().recordResult(Topic.READING, e.getMessage());
       throw e;
     }
   }
 
   public Listing refresh(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
-    tell(catalog, listing, foreign(catalog, listing));
+    updateStatus(catalog, listing, foreign(catalog, listing));
     return listing;
   }
 
@@ -80,7 +80,7 @@ public record StoreSurvey(
             : Views.ofFile(catalog.store(), described));
   }
 
-  private void tell(Catalog catalog, Listing listing, Optional<BackupView> foreign) {
+  private void updateStatus(Catalog catalog, Listing listing, Optional<BackupView> foreign) {
     BackupStatus status = known.status();
     Instant now = known.clock().instant();
     List<String> problems = new ArrayList<>(listing.broken());
@@ -101,10 +101,10 @@ public record StoreSurvey(
       listing.shared(now).ifPresent(text -> problems.add(known.url() + text));
       others.warning(catalog, listing).ifPresent(problems::add);
     }
-    status.doubted(
+    status.recordDoubts(
         WrongData.problem(listing, marker, now).orElse(""),
         listing.best().filter(Entry::hasSuspectChanges).isPresent());
-    status.looked(
+    status.recordListing(
         listing
             .best()
             .map(entry -> Views.of(catalog.store(), entry))

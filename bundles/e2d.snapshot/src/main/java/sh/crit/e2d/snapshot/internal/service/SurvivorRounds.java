@@ -80,7 +80,7 @@ public final class SurvivorRounds implements AutoCloseable {
       since = now;
       due = now.plus(ELECTION_TIMEOUT);
       failures = 0;
-      status.tried(BackupStatus.Topic.SURVIVOR, "");
+      status.recordResult(BackupStatus.Topic.SURVIVOR, "");
     } else if (now.compareTo(due) >= 0) {
       store(answer == Answer.NO_LEADER || now.minus(since).compareTo(SILENCE) >= 0);
     }

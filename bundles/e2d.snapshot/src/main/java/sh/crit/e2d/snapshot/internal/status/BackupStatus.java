@@ -62,12 +62,12 @@ public final class BackupStatus {
    *
    * @param provenTime when the newest verified backup was made
    */
-  public synchronized void looked(
+  public synchronized void recordListing(
       BackupView standing, Optional<Instant> provenTime, List<String> brokenOnes) {
     newest = standing;
     proven = provenTime;
     broken = List.copyOf(brokenOnes);
-    tried(Topic.READING, "");
+    recordResult(Topic.READING, "");
   }
 
   /** Work that can fail independently, and the beginning of its warning. */
@@ -106,7 +106,7 @@ public final class BackupStatus {
    *
    * @param problem why the last attempt failed, or empty
    */
-  public synchronized void tried(Topic topic, String problem) {
+  public synchronized void recordResult(Topic topic, String problem) {
     problems.put(topic, problem);
   }
 
@@ -151,24 +151,24 @@ public final class BackupStatus {
    * @param wrongData one line about the cluster or its best backup; or empty
    * @param changes whether the changes after that backup may be wrong
    */
-  public synchronized void doubted(String wrongData, boolean changes) {
-    tried(Topic.WRONG_DATA, wrongData);
+  public synchronized void recordDoubts(String wrongData, boolean changes) {
+    recordResult(Topic.WRONG_DATA, wrongData);
     suspectChanges = changes;
   }
 
   /** Reports an incident for a day. */
-  public synchronized void happened(String what) {
+  public synchronized void reportIncident(String what) {
     incidents.put(what, clock.instant());
   }
 
   /** Reports an incident, replacing earlier ones that mention the same cause. */
-  public synchronized void happened(String what, String cause) {
-    over(cause);
-    happened(what);
+  public synchronized void reportIncident(String what, String cause) {
+    clearIncidents(cause);
+    reportIncident(what);
   }
 
   /** Clears the incidents that mention a cause. */
-  public synchronized void over(String cause) {
+  public synchronized void clearIncidents(String cause) {
     incidents.keySet().removeIf(earlier -> earlier.contains(cause));
   }
 
@@ -179,7 +179,7 @@ public final class BackupStatus {
    */
   public synchronized void recorded(String how, String problem) {
     reach = how;
-    tried(Topic.CHANGES, problem);
+    recordResult(Topic.CHANGES, problem);
   }
 
   /**
@@ -198,7 +198,8 @@ public final class BackupStatus {
   public synchronized void next(Optional<Instant> time) {
     nextTime = time;
     if (time.isEmpty()) {
-      List.of(Topic.BACKUP, Topic.PRUNING, Topic.PUBLISHING).forEach(topic -> tried(topic, ""));
+      List.of(Topic.BACKUP, Topic.PRUNING, Topic.PUBLISHING)
+          .forEach(topic -> recordResult(topic, ""));
     }
   }
 
@@ -322,10 +323,10 @@ public final class BackupStatus {
   public <T> T reported(Topic topic, Failures.Attempt<T> work) throws E2dException {
     try {
       T result = work.run();
-      tried(topic, "");
+      recordResult(topic, "");
       return result;
     } catch (E2dException e) {
-      tried(topic, e.getMessage());
+      recordResult(topic, e.getMessage());
       throw e;
     }
   }

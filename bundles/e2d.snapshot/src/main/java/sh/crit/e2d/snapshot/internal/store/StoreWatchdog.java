@@ -15,7 +15,7 @@ public final class StoreWatchdog {
   private final Timing timing;
   private Optional<Thread> thread = Optional.empty();
   private boolean interrupted;
-  private volatile Duration reachable = Duration.ZERO;
+  private volatile Duration lastProgress = Duration.ZERO;
 
   public StoreWatchdog(KnownStore known, Timing timing) {
     this.known = known;
@@ -24,7 +24,7 @@ public final class StoreWatchdog {
 
   /** Opens the store, whose answers and transferred bytes then count as progress. */
   public Catalog open() throws E2dException {
-    return known.open(this::reachable);
+    return known.open(this::recordProgress);
   }
 
   /**
@@ -32,8 +32,8 @@ public final class StoreWatchdog {
    *
    * @param silence how much longer than usual the next progress may take
    */
-  public void reachable(Duration silence) {
-    reachable = timing.elapsed().plus(silence);
+  public void recordProgress(Duration silence) {
+    lastProgress = timing.elapsed().plus(silence);
   }
 
   public interface Work<T, E extends Exception> {
@@ -41,7 +41,7 @@ public final class StoreWatchdog {
   }
 
   public <T, E extends Exception> T watch(Work<T, E> work) throws E {
-    reachable(Duration.ZERO);
+    recordProgress(Duration.ZERO);
     synchronized (this) {
       thread = Optional.of(Thread.currentThread());
     }
@@ -68,7 +68,7 @@ public final class StoreWatchdog {
 
   /** Whether work is running, and has made no progress for that long. */
   public synchronized boolean isUnresponsive(Duration time) {
-    return thread.isPresent() && timing.elapsed().minus(reachable).compareTo(time) > 0;
+    return thread.isPresent() && timing.elapsed().minus(lastProgress).compareTo(time) > 0;
   }
 
   public synchronized void interruptIfUnresponsive(Duration time) {

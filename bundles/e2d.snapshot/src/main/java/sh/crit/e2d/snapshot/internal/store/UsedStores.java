@@ -63,7 +63,7 @@ public final class UsedStores {
   }
 
   /** Refuses a store that has become empty, even if this node does not remember it. */
-  public void demand(Store store, Listing listing) throws E2dException {
+  public void requireNotLost(Store store, Listing listing) throws E2dException {
     Optional<String> lost = detectLoss(listing);
     if (lost.isEmpty() && listing.nothing() && store.wasUsed()) {
       lost = lost();

@@ -240,7 +240,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesSt
 
   /** As etcd's tool does it: under another name until it is whole. */
   @Override
-  public void restore(Order order) throws E2dException {
+  public void restore(Request order) throws E2dException {
     step("the tool begins");
     try {
       Path member = order.into().resolveSibling("half").resolve("member");

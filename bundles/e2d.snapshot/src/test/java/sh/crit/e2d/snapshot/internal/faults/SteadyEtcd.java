@@ -213,7 +213,7 @@ final class SteadyEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesS
   }
 
   @Override
-  public void restore(EtcdRestore.Order order) {
+  public void restore(EtcdRestore.Request order) {
     throw new AssertionError("no data directory is made");
   }
 

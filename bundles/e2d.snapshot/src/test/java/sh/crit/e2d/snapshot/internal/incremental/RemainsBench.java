@@ -180,7 +180,7 @@ final class RemainsBench implements AutoCloseable {
     boolean hashed = node(member("reader")).offers().fetch(offer().id(), file).hashed();
     restorer(member("reader"))
         .restore(
-            EtcdRestore.Order.keepingLeases(
+            EtcdRestore.Request.keepingLeases(
                 file,
                 hashed,
                 etcd.dataDir,

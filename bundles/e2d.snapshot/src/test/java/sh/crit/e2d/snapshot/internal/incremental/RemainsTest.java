@@ -320,7 +320,7 @@ class RemainsTest {
     bench
         .restorer(previous)
         .restore(
-            EtcdRestore.Order.keepingLeases(
+            EtcdRestore.Request.keepingLeases(
                 database,
                 false,
                 initialMember.dataDir,

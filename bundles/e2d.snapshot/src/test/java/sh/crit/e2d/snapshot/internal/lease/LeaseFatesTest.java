@@ -58,7 +58,8 @@ class LeaseFatesTest {
       });
       etcd.values().removeIf(lease -> lease.deadline().getEpochSecond() <= now);
       if (now % 10 == 0) {
-        records.add(tracker.look(List.copyOf(etcd.values()), new Moment(revision, now * 1000)));
+        records.add(
+            tracker.recordPoll(List.copyOf(etcd.values()), new Moment(revision, now * 1000)));
       }
     }
   }

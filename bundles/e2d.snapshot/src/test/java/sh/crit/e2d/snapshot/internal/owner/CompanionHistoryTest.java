@@ -131,7 +131,7 @@ class CompanionHistoryTest {
       String what, long revision, long term, long index, boolean goesOn) {
     assertEquals(
         goesOn,
-        CompanionHistory.goesOn(origin(1000, 2, 5000), origin(revision, term, index)),
+        CompanionHistory.isContinuation(origin(1000, 2, 5000), origin(revision, term, index)),
         what);
   }
 

@@ -176,7 +176,7 @@ class RealBackupTest {
         assertEquals(Files.size(database), fetched.bytes());
         assertEquals(form.family() == BackupFormat.Family.OWN, fetched.hashed());
         parts.restore(
-            EtcdRestore.Order.keepingLeases(
+            EtcdRestore.Request.keepingLeases(
                 database,
                 fetched.hashed(),
                 dir.resolve(name + "-data"),

@@ -219,7 +219,7 @@ class VerbsTest {
     }
     assertTrue(Files.exists(other), "of an unpacking to another directory");
 
-    EtcdRestore.Order order = bench.restore.orders.get(0);
+    EtcdRestore.Request order = bench.restore.orders.get(0);
     assertEquals(to, order.into());
     assertEquals("default", order.name());
     assertEquals("http://localhost:2380", order.initialMembers().get(0).peerUrl());

@@ -37,8 +37,8 @@ class FirstBackupTest {
     String made = Instant.EPOCH.toString();
     BackupView first =
         new BackupView("1", "", made, 1, 1, 1, "", "", "", "", "", "", "", "", "", "", false);
-    status.looked(first, Optional.empty(), List.of());
-    status.tried(BackupStatus.Topic.BACKUP, "no space");
+    status.recordListing(first, Optional.empty(), List.of());
+    status.recordResult(BackupStatus.Topic.BACKUP, "no space");
 
     assertEquals(
         List.of("the last backup failed: no space; the newest is less than a minute old"),

@@ -158,7 +158,7 @@ public final class CtlEtcd implements AutoCloseable {
   }
 
   /** Creates a data directory with etcd's own tool. */
-  public static void restore(EtcdRestore.Order order, Path log) throws Exception {
+  public static void restore(EtcdRestore.Request order, Path log) throws Exception {
     List<String> line =
         new ArrayList<>(
             List.of(

@@ -13,7 +13,7 @@ import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
 
 /** Records its calls and the restored bytes. */
 public final class FakeRestore implements EtcdRestoreStub {
-  public final List<Order> orders = new ArrayList<>();
+  public final List<Request> orders = new ArrayList<>();
   public final List<byte[]> databases = new ArrayList<>();
   public boolean fails;
   public int running;
@@ -22,7 +22,7 @@ public final class FakeRestore implements EtcdRestoreStub {
   public boolean writesDatabase;
 
   @Override
-  public void restore(Order order) throws E2dException {
+  public void restore(Request order) throws E2dException {
     look(order.database());
     orders.add(order);
     try {

@@ -66,7 +66,7 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
   }
 
   @Override
-  public void restore(Order order) throws E2dException {
+  public void restore(Request order) throws E2dException {
     try {
       CtlEtcd.restore(order, dir.resolve("etcdutl.log"));
     } catch (Exception e) {
@@ -81,7 +81,7 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
 
   @Override
   public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException {
-    restore(Order.keepingLeases(database, hashed, workDir, "default", ALONE, "scratch", 0));
+    restore(Request.keepingLeases(database, hashed, workDir, "default", ALONE, "scratch", 0));
     try {
       temporary = new CtlEtcd(workDir, dir, false);
     } catch (IOException e) {

@@ -76,7 +76,7 @@ public final class FailoverOperation {
     if (record.isPresent()) {
       requireFree(record.get(), state, force);
     }
-    listen();
+    checkPrimaryAlive();
     if (!force && !doubts.isEmpty()) {
       throw StandbyParts.refused(doubts.get(0) + "; " + FORCE + " shows what would be lost");
     }
@@ -123,14 +123,15 @@ public final class FailoverOperation {
   }
 
   /** Checks whether the primary is alive. A forced failover does not wait for its answer. */
-  private void listen() {
+  private void checkPrimaryAlive() {
     try {
       boolean asks = !force && doubts.isEmpty();
-      lives = asks ? new PrimaryQuestion(parts, lag, role).isAnswered() : lag.watch().lives();
+      lives =
+          asks ? new PrimaryQuestion(parts, lag, role).isAnswered() : lag.primaryMonitor().lives();
     } catch (E2dException e) {
       doubts.add("it is not known whether the primary is running: " + e.getMessage());
     }
-    heartbeat = lag.watch().last();
+    heartbeat = lag.primaryMonitor().last();
     if (lives && heartbeat.deltaMillis() == 0) {
       doubts.add("the primary stores no changes between its backups");
     } else if (lives && !force && doubts.isEmpty() && lag.isStuck()) {
@@ -144,9 +145,10 @@ public final class FailoverOperation {
     outdatedUsers = role.users().outdated();
     Optional.ofNullable(role.divergence()).ifPresent(found -> doubts.add(found.what()));
     try {
-      StandbyParts first = force && lag.watch().isBlind() ? parts.within(FAILING_STORE) : parts;
+      StandbyParts first =
+          force && lag.primaryMonitor().hasStoreFailed() ? parts.within(FAILING_STORE) : parts;
       record = Optional.of(first.store().read(role.source()).record());
-      lag.hear(parts.store().heartbeat(role.source(), role.history().clusterId()));
+      lag.recordHeartbeat(parts.store().heartbeat(role.source(), role.history().clusterId()));
       applier = Optional.of(new ChangeApplier(parts, role));
       if (doubts.isEmpty()) {
         applier.get().divergence(state, role).ifPresent(found -> doubts.add(found.what()));
@@ -156,7 +158,7 @@ public final class FailoverOperation {
     } catch (E2dException e) {
       doubts.add(e.getMessage());
       if (applier.isEmpty()) {
-        lag.watch().storeFailed();
+        lag.primaryMonitor().storeFailed();
       }
     }
   }

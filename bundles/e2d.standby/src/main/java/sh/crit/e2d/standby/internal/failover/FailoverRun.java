@@ -175,7 +175,7 @@ final class FailoverRun implements PreparedOperation.Action {
         if (more) {
           node.pause(RETRY_MILLIS);
         } else {
-          leave(e.getMessage());
+          skipUnappliedChanges(e.getMessage());
         }
       }
     }
@@ -207,10 +207,10 @@ final class FailoverRun implements PreparedOperation.Action {
       changes.requireComplete();
       return false;
     }
-    return now.position().revision() < last || plan.heartbeat().equals(lag.watch().last());
+    return now.position().revision() < last || plan.heartbeat().equals(lag.primaryMonitor().last());
   }
 
-  private void leave(String why) throws E2dException {
+  private void skipUnappliedChanges(String why) throws E2dException {
     String what = "not all changes in " + role.source() + " can be applied: " + why;
     if (!plan.force()) {
       throw StandbyParts.refused(what + "; " + FailoverOperation.FORCE + " proceeds without them");

@@ -52,8 +52,8 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
       }
       parts.node().pause(LOOK_MILLIS * LOOKS_PER_READ);
       lag.observe(parts.state(), role, Optional.empty());
-      lag.hear(parts.store().heartbeat(role.source(), role.history().clusterId()));
-      if (lag.watch().silence().compareTo(UNRESPONSIVE) > 0) {
+      lag.recordHeartbeat(parts.store().heartbeat(role.source(), role.history().clusterId()));
+      if (lag.primaryMonitor().silence().compareTo(UNRESPONSIVE) > 0) {
         throw StandbyParts.refused(
             "the primary no longer sends heartbeats, and "
                 + hindrance()
@@ -65,13 +65,13 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
   /** Waits until the nodes have decided on a request, and throws if they have withdrawn it. */
   void await(long id) throws E2dException {
     long begun = parts.node().nanos();
-    Duration timeout = lag.watch().last().timeout(DECIDED);
+    Duration timeout = lag.primaryMonitor().last().timeout(DECIDED);
     boolean stopped = false;
     for (int look = 1;
         !parts.node().isOver(begun, timeout) && parts.memory().get().standby();
         look++) {
       parts.node().pause(LOOK_MILLIS);
-      stopped |= lag.watch().last().fence() == id;
+      stopped |= lag.primaryMonitor().last().fence() == id;
       if (look % LOOKS_PER_READ == 0 && isWithdrawn(id)) {
         String unresponsive =
             "the primary did not hand over; if it is down, run e2d takeover again for a new plan";
@@ -123,7 +123,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
       State state = parts.state();
       long position = state.position().revision();
       boolean stored = new ChangeApplier(parts, role).next(state, role, true).isPresent();
-      return stored || position >= lag.watch().last().revision()
+      return stored || position >= lag.primaryMonitor().last().revision()
           ? blocked().orElse("this standby has not applied the primary's changes in time")
           : "the primary has not stored its changes after revision %d; see e2d status there"
               .formatted(position);

@@ -47,7 +47,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
    * @throws E2dException if that cannot be determined
    */
   boolean isAnswered() throws E2dException {
-    PrimaryMonitor watch = lag.watch();
+    PrimaryMonitor watch = lag.primaryMonitor();
     if (watch.lives()) {
       return true;
     }
@@ -101,7 +101,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
       Heartbeat read = parts.store().heartbeat(role.source());
       question.unanswered(begun, parts.node().nanos());
       boolean own = read.isOf(role.history().clusterId());
-      lag.hear(own ? read : Heartbeat.NONE);
+      lag.recordHeartbeat(own ? read : Heartbeat.NONE);
       if (!read.equals(before) && read.exists()) {
         if (own) {
           return true;

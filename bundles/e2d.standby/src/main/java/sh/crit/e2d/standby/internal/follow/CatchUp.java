@@ -17,7 +17,7 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
 /**
  * Lets a standby that is far behind restore its primary's newest state, if that is clearly quicker
  * than applying the changes. A restore interrupts the standby's readers, so in case of doubt the
- * changes are applied. One thread at a time, except for {@link #rest}.
+ * changes are applied. One thread at a time, except for {@link #startCooldown}.
  *
  * <p>There is no restore after an unplanned failover was confirmed, while a member is missing or
  * paused, or while a node lacks disk space. A planned failover that is still waiting for the
@@ -91,7 +91,7 @@ public final class CatchUp {
   }
 
   /** Starts the cooldown, during which no restore is attempted. */
-  public void rest() {
+  public void startCooldown() {
     restNanos = node.nanos();
   }
 
@@ -111,7 +111,7 @@ public final class CatchUp {
       return;
     }
     MemberStatus own = node.status();
-    long behind = lag.watch().last().revision() - revision;
+    long behind = lag.primaryMonitor().last().revision() - revision;
     double guess = own.dbSize() / BYTES_PER_SECOND + behind / REVISIONS_PER_SECOND;
     if (!saves(WORTH_PREPARING, behind * pace, guess)) {
       return;
@@ -145,11 +145,11 @@ public final class CatchUp {
       if (revision <= periodRevision || !node.isOver(periodNanos, PERIOD)) {
         return 0;
       }
-      boolean reachable = !periodHeartbeat.equals(lag.watch().last());
+      boolean reachable = !periodHeartbeat.equals(lag.primaryMonitor().last());
       lastPace = reachable ? secondsSince(periodNanos) / (revision - periodRevision) : 0;
     }
     periodRevision = revision;
-    periodHeartbeat = lag.watch().last();
+    periodHeartbeat = lag.primaryMonitor().last();
     periodNanos = node.nanos();
     return Math.min(before, lastPace);
   }
@@ -201,7 +201,7 @@ public final class CatchUp {
     try {
       restore.action().run();
     } finally {
-      rest();
+      startCooldown();
     }
   }
 

@@ -71,7 +71,7 @@ public final class PrimaryMonitor {
   }
 
   /** Whether the last read of the store failed. */
-  public synchronized boolean isBlind() {
+  public synchronized boolean hasStoreFailed() {
     return blind;
   }
 

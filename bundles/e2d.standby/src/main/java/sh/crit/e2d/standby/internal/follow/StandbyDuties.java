@@ -82,7 +82,7 @@ public final class StandbyDuties {
   private long position;
   private long applied;
   private long movedNanos;
-  private long levelNanos;
+  private long lastProgressNanos;
   private long lookedNanos;
   private long searchedNanos;
   private long usersNanos;
@@ -176,12 +176,12 @@ public final class StandbyDuties {
     if (state.position().revision() != position) {
       position = state.position().revision();
       movedNanos = node.nanos();
-      levelNanos = movedNanos;
+      lastProgressNanos = movedNanos;
       triedBackup = position > triedRevision ? "" : triedBackup;
       failure = Optional.empty();
       failures = 0;
     } else if (!isBehind()) {
-      levelNanos = node.nanos();
+      lastProgressNanos = node.nanos();
     }
     lag.observe(state, role, read.map(StandbyStore.Read::record));
     parts.restores().observe(role);
@@ -197,7 +197,8 @@ public final class StandbyDuties {
    */
   private boolean isStalled() {
     Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
-    return node.isOver(levelNanos, STALLED) && (request != 0 || node.isOver(levelNanos, between));
+    return node.isOver(lastProgressNanos, STALLED)
+        && (request != 0 || node.isOver(lastProgressNanos, between));
   }
 
   private void readPrimaryStore(State state, ClusterRole role) throws E2dException {
@@ -206,12 +207,12 @@ public final class StandbyDuties {
       read = Optional.of(parts.store().read(role.source()));
       heartbeat = parts.store().heartbeat(role.source(), role.history().clusterId());
     } catch (E2dException e) {
-      lag.watch().storeFailed();
+      lag.primaryMonitor().storeFailed();
       // A failure of the whole store does not count against the changes.
       failures = 0;
       throw e;
     }
-    lag.hear(heartbeat);
+    lag.recordHeartbeat(heartbeat);
     lookedNanos = node.nanos();
     Succession record = read.get().record();
     long open =
@@ -290,7 +291,7 @@ public final class StandbyDuties {
       applied = gap ? applied : -1;
       failureNanos = failures == 0 ? node.nanos() : failureNanos;
       // A copy of the primary may back up to its store for a while.
-      boolean harmless = gap && !isBehind() && lag.watch().silence().compareTo(GAP) < 0;
+      boolean harmless = gap && !isBehind() && lag.primaryMonitor().silence().compareTo(GAP) < 0;
       failure = harmless ? Optional.empty() : Optional.of(e);
       failures = harmless ? 0 : failures + 1;
       return false;

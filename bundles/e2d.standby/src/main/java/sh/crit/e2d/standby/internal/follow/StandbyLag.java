@@ -47,7 +47,7 @@ public final class StandbyLag {
   private final StandbyNode node;
   private Optional<ClusterRole> role = Optional.empty();
   private EtcdStandby.Position position = EtcdStandby.Position.NONE;
-  private PrimaryMonitor watch;
+  private PrimaryMonitor primaryMonitor;
   private Succession record = Succession.NONE;
 
   /** Heartbeats with revisions that are not applied yet, oldest first. */
@@ -67,7 +67,7 @@ public final class StandbyLag {
 
   StandbyLag(StandbyNode node) {
     this.node = node;
-    this.watch = new PrimaryMonitor(node);
+    this.primaryMonitor = new PrimaryMonitor(node);
   }
 
   public synchronized void observe(State state, ClusterRole now, Optional<Succession> read) {
@@ -80,7 +80,7 @@ public final class StandbyLag {
       begunNanos = node.nanos();
       record = Succession.NONE;
       position = EtcdStandby.Position.NONE;
-      watch = new PrimaryMonitor(node);
+      primaryMonitor = new PrimaryMonitor(node);
     }
     role = Optional.of(now);
     if (state.position().revision() > position.revision()) {
@@ -104,12 +104,12 @@ public final class StandbyLag {
   }
 
   /** Records a heartbeat that was just read. */
-  public synchronized void hear(Heartbeat last) {
+  public synchronized void recordHeartbeat(Heartbeat last) {
     levelNanos = isBehind() ? levelNanos : node.nanos();
-    if (!last.equals(watch.last()) && last.exists() && ahead.size() < MAX_AHEAD) {
+    if (!last.equals(primaryMonitor.last()) && last.exists() && ahead.size() < MAX_AHEAD) {
       ahead.add(last);
     }
-    watch.see(last);
+    primaryMonitor.see(last);
     prove();
   }
 
@@ -119,26 +119,27 @@ public final class StandbyLag {
     }
   }
 
-  public synchronized PrimaryMonitor watch() {
-    return watch;
+  public synchronized PrimaryMonitor primaryMonitor() {
+    return primaryMonitor;
   }
 
   private boolean isBehind() {
-    return watch.last().revision() > position.revision();
+    return primaryMonitor.last().revision() > position.revision();
   }
 
   /**
    * Whether the primary is alive, and this standby can apply the changes that it lacks in a moment.
    */
   public synchronized boolean isNear() {
-    Heartbeat last = watch.last();
+    Heartbeat last = primaryMonitor.last();
     boolean few = Math.abs(last.millis() - proven) <= NEAR.toMillis() + last.deltaMillis();
-    return watch.silence().compareTo(NEAR) < 0 && (!isBehind() || (few && blocked.isEmpty()));
+    return primaryMonitor.silence().compareTo(NEAR) < 0
+        && (!isBehind() || (few && blocked.isEmpty()));
   }
 
   /** Whether this standby is behind, and has applied nothing for too long. */
   public synchronized boolean isStuck() {
-    Duration timeout = watch.last().timeout(blocked.isPresent() ? PASSING : STUCK);
+    Duration timeout = primaryMonitor.last().timeout(blocked.isPresent() ? PASSING : STUCK);
     return isBehind() && node.nanos() - levelNanos >= timeout.toNanos();
   }
 
@@ -160,7 +161,7 @@ public final class StandbyLag {
 
   /** Returns how long ago the given time was, by the primary's clock. */
   public synchronized Duration age(Complete complete) {
-    return Duration.ofMillis(watch.primaryMillis() - complete.time().toEpochMilli());
+    return Duration.ofMillis(primaryMonitor.primaryMillis() - complete.time().toEpochMilli());
   }
 
   /** Records why the last iteration failed; empty if it did not. */
@@ -183,7 +184,7 @@ public final class StandbyLag {
 
   private boolean isFailing() {
     return !failure.isEmpty()
-        && node.nanos() - failingNanos >= watch.last().timeout(PASSING).toNanos();
+        && node.nanos() - failingNanos >= primaryMonitor.last().timeout(PASSING).toNanos();
   }
 
   /** Records why this node cannot apply the next changes; empty if it can, or does not try. */
@@ -197,16 +198,17 @@ public final class StandbyLag {
   }
 
   private long revisions() {
-    return Math.max(0, watch.last().revision() - position.revision());
+    return Math.max(0, primaryMonitor.last().revision() - position.revision());
   }
 
   /** Returns how long neither a heartbeat nor a change has come from the primary. */
   private Duration silence() {
-    return Duration.ofNanos(Math.min(watch.silence().toNanos(), node.nanos() - movedNanos));
+    return Duration.ofNanos(
+        Math.min(primaryMonitor.silence().toNanos(), node.nanos() - movedNanos));
   }
 
   private long millis() {
-    long age = watch.primaryMillis() - Math.max(proven, position.millis());
+    long age = primaryMonitor.primaryMillis() - Math.max(proven, position.millis());
     return Math.max(age, silence().toMillis());
   }
 
@@ -214,7 +216,7 @@ public final class StandbyLag {
   public synchronized String behind() {
 
     String count =
-        watch.last().exists()
+        primaryMonitor.last().exists()
             ? HumanText.count(revisions(), "revision")
             : "an unknown number of revisions";
     return String.format(Locale.ROOT, "%s and %.1f s", count, millis() / 1e3);
@@ -271,7 +273,7 @@ public final class StandbyLag {
     if (preparing) {
       return "this standby is far behind, and is preparing to catch up by a restore";
     }
-    Heartbeat heartbeat = watch.last();
+    Heartbeat heartbeat = primaryMonitor.last();
     boolean far = behind.compareTo(heartbeat.timeout(TOO_FAR)) > 0;
     if (isFailing() || (far && !failure.isEmpty())) {
       return "this standby may miss changes: " + failure;
@@ -285,7 +287,7 @@ public final class StandbyLag {
           + "; e2d takeover shows what would be lost";
     }
     if (far && node.nanos() - begunNanos > NOTICED.toNanos()) {
-      return watch.silence().compareTo(NOTICED) < 0
+      return primaryMonitor.silence().compareTo(NOTICED) < 0
           ? "this standby is more than a minute behind, although its primary is running"
           : "this standby is more than a minute behind, and its primary sends no heartbeat";
     }

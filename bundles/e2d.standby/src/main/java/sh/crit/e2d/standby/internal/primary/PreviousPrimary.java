@@ -67,7 +67,7 @@ final class PreviousPrimary {
   }
 
   /** Checks and updates the previous primary's store, if that is due. */
-  void tell(State state, ClusterRole role, boolean woken) {
+  void notifyOfFailover(State state, ClusterRole role, boolean woken) {
     long age = parts.node().now().toEpochMilli() - role.takeover().millis();
     boolean recent = Math.abs(age) < RECENT.toMillis();
     Duration pause = recent || !problem.isEmpty() ? OFTEN : SELDOM;
@@ -78,7 +78,7 @@ final class PreviousPrimary {
     }
     try {
       Duration limit = problem.isEmpty() ? LIMIT : parts.store().limit();
-      tell(state, role, parts.store().within(limit), recent);
+      notifyOfFailover(state, role, parts.store().within(limit), recent);
       problem = "";
     } catch (E2dException e) {
       LOG.debug("the store of the former primary cannot be used", e);
@@ -91,7 +91,7 @@ final class PreviousPrimary {
     lookedNanos = parts.node().nanos();
   }
 
-  private void tell(State state, ClusterRole role, StandbyStore store, boolean recent)
+  private void notifyOfFailover(State state, ClusterRole role, StandbyStore store, boolean recent)
       throws E2dException {
     ClusterRole.Failover failover = role.takeover();
     StandbyStore.Read read = store.read(role.source());

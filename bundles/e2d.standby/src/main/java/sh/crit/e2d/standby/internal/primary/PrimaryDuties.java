@@ -103,7 +103,7 @@ public final class PrimaryDuties {
       return Duration.ZERO;
     }
     if (role.isPresent() && state.leads()) {
-      previous.tell(state, role.get(), woken);
+      previous.notifyOfFailover(state, role.get(), woken);
     }
     if (read.isPresent() && state.leads()) {
       write(state, read.get());

@@ -105,7 +105,7 @@ public final class StandbyMemory {
   }
 
   /** Records that the cluster's role is unknown, so that etcd stays read-only until it is known. */
-  public synchronized void doubt() throws E2dException {
+  public synchronized void markRoleUnknown() throws E2dException {
     set(new Content(true, false, 0, null, get().seen()));
   }
 

@@ -18,23 +18,23 @@ final class ComparisonListeners {
   private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(10);
 
   /** What each listener already knows. */
-  private final Map<Listener, List<Contradiction>> told = new ConcurrentHashMap<>();
+  private final Map<Listener, List<Contradiction>> notified = new ConcurrentHashMap<>();
 
   void add(Listener listener) {
-    told.put(listener, List.of());
+    notified.put(listener, List.of());
   }
 
   void remove(Listener listener) {
-    told.remove(listener);
+    notified.remove(listener);
   }
 
   void reportsChanged() {
-    told.keySet().forEach(Listener::reported);
+    notified.keySet().forEach(Listener::reported);
   }
 
   /** Notifies all listeners of one member, and waits until they have marked its backups. */
   void tellAll(Contradiction member) {
-    told.keySet().forEach(listener -> tell(listener, member));
+    notified.keySet().forEach(listener -> tell(listener, member));
   }
 
   /**
@@ -42,8 +42,8 @@ final class ComparisonListeners {
    * it has marked the backups.
    */
   void tellNew(List<Contradiction> present) {
-    told.forEach((listener, known) -> {
-      told.replace(listener, present);
+    notified.forEach((listener, known) -> {
+      notified.replace(listener, present);
       present.stream().filter(each -> !known.contains(each)).forEach(each -> tell(listener, each));
     });
   }

@@ -222,7 +222,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     Set<Long> agreeing = Set.of();
     try {
       resolveDispute();
-      keepUp();
+      updateOriginAndRecheck();
       if (pid != 0 && (asked != null || schedule.isDue())) {
         agreeing = scan(pid);
       }
@@ -281,7 +281,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   private DatabaseScan scanWith(Witnesses witnesses) {
-    return new DatabaseScan(witnesses, peers(), questions, this::keepUp);
+    return new DatabaseScan(witnesses, peers(), questions, this::updateOriginAndRecheck);
   }
 
   /** In a dispute without a majority, the members that the operator has removed count as wrong. */
@@ -300,7 +300,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
    * Does the work that cannot wait for the end of a long scan. It also runs between the slices of a
    * scan.
    */
-  private void keepUp() {
+  private void updateOriginAndRecheck() {
     if (parts.pid().getAsLong() != 0) {
       origin.follow();
       schedule.awaitsVote(origin.mayBeCopy());

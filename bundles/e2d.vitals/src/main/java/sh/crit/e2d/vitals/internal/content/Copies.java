@@ -50,12 +50,13 @@ final class Copies implements AutoCloseable {
     }
     List<Member> originals =
         version.stream()
-            .filter(member -> member.id() == ownId ? !origin.mayBeCopy() : denies(member, peers))
+            .filter(member ->
+                member.id() == ownId ? !origin.mayBeCopy() : confirmsNotCopy(member, peers))
             .toList();
     return originals.isEmpty() ? version.subList(0, 1) : originals;
   }
 
-  private boolean denies(Member member, List<NodeInfo> peers) {
+  private boolean confirmsNotCopy(Member member, List<NodeInfo> peers) {
     return peers.stream()
         .filter(node -> member.isAt(node.peerUrl()))
         .anyMatch(node -> questions.ask(node, TOPIC, "", TIMEOUT).join().equals(NO));

@@ -72,7 +72,8 @@ public final class LinkMonitor implements AutoCloseable {
     }
     forgetOutdated();
     Map<Map<Port, HostPort>, LinkHistory> next = new LinkedHashMap<>();
-    for (OtherNode node : waits() ? OtherNode.all(gossip) : OtherNode.reachable(gossip)) {
+    for (OtherNode node :
+        isWaitingForCluster() ? OtherNode.all(gossip) : OtherNode.reachable(gossip)) {
       LinkHistory history = histories.getOrDefault(node.ports(), new LinkHistory(node));
       next.put(node.ports(), history);
 
@@ -99,7 +100,7 @@ public final class LinkMonitor implements AutoCloseable {
 
   /** The addresses that this node cannot reach, while it waits for other nodes. Returns at once. */
   public List<String> warnings() {
-    if (!waits()) {
+    if (!isWaitingForCluster()) {
       return List.of();
     }
     forgetOutdated();
@@ -111,7 +112,7 @@ public final class LinkMonitor implements AutoCloseable {
     histories.values().forEach(history -> history.forgetIfOutdated(sightings));
   }
 
-  private boolean waits() {
+  private boolean isWaitingForCluster() {
     NodeStatus status = gossip.published().map(NodeInfo::status).orElse(NodeStatus.RUNNING);
     return status != NodeStatus.RUNNING && status != NodeStatus.STOPPING;
   }

@@ -78,7 +78,8 @@ final class ProgressMeter {
     if (watch.isEmpty()) {
       unresponsiveSince = clock.getAsLong();
     }
-    progress = watch.isPresent() && status.isEmpty() ? listen(watch.get()) : ask(watch, others);
+    progress =
+        watch.isPresent() && status.isEmpty() ? probeReaction(watch.get()) : ask(watch, others);
     measuredAt = clock.getAsLong();
   }
 
@@ -86,7 +87,7 @@ final class ProgressMeter {
     Optional<MemberStatus> before = status;
     status = asker.status();
     if (status.isEmpty()) {
-      return listen(watch.orElseGet(this::watch));
+      return probeReaction(watch.orElseGet(this::watch));
     }
     MemberStatus now = status.get();
     index = now.index();
@@ -105,7 +106,7 @@ final class ProgressMeter {
     return new IdleDetector(handle, snapshots, clock.getAsLong());
   }
 
-  private Progress listen(IdleDetector watch) {
+  private Progress probeReaction(IdleDetector watch) {
     ProcessInfo process = ProcessInfo.of(handle);
     Reaction reaction = fileLimit > 0 ? asker.lastingReaction() : asker.reaction();
     served |= reaction == Reaction.ANSWER || reaction == Reaction.STUCK;

@@ -264,8 +264,8 @@ public final class Alerter {
     delivery.atNanos = now;
     delivery.running = true;
     Optional<Alert> ended = delivery.ended;
-    calls.execute(
-        () -> Loop.insist(() -> finish(delivery, deliver(receiver, what.alert(), ended))));
+    calls.execute(() ->
+        Loop.retryWhileOutOfMemory(() -> finish(delivery, deliver(receiver, what.alert(), ended))));
   }
 
   private synchronized void finish(Delivery delivery, DeliveryView result) {

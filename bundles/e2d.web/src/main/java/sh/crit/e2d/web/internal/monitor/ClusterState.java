@@ -259,7 +259,7 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
             .toList();
     return new ClusterState(
         all.status.withHealthProblems(healthProblems),
-        all.nodes.stream().map(node -> node.self() ? node : node.withoutWords()).toList(),
+        all.nodes.stream().map(node -> node.self() ? node : node.withoutPeerText()).toList(),
         all.term);
   }
 

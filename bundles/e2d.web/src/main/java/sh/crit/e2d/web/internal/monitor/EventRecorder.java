@@ -32,13 +32,13 @@ final class EventRecorder {
   private List<String> ailing = List.of();
 
   /** Healings before this time are not new. This applies only to the first poll. */
-  private long toldUntil;
+  private long reportedUntil;
 
   /**
    * @param shared gets the events that only this node knows of
    */
   EventRecorder(TimelineStore timeline, Consumer<TimelineEvent> shared, long now) {
-    this.toldUntil = now - OVERLAP_MILLIS;
+    this.reportedUntil = now - OVERLAP_MILLIS;
     this.timeline = timeline;
     this.shared = shared;
   }
@@ -103,7 +103,8 @@ final class EventRecorder {
     List<ExplanationView> healed =
         Stream.of(HealingCause.values())
             .flatMap(healing -> healing.lastIn(decisions).stream())
-            .filter(step -> millis(step.time()) >= toldUntil && !known.contains(event(step, node)))
+            .filter(
+                step -> millis(step.time()) >= reportedUntil && !known.contains(event(step, node)))
             .toList();
     List<TimelineEvent> all =
         Stream.concat(
@@ -113,7 +114,7 @@ final class EventRecorder {
             .toList();
     all.stream().filter(event -> !known.contains(event)).forEach(shared.andThen(timeline::add));
     known = Set.copyOf(all);
-    toldUntil = 0;
+    reportedUntil = 0;
     return healed;
   }
 

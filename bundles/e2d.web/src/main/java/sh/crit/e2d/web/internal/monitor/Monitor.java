@@ -91,7 +91,7 @@ public final class Monitor implements AutoCloseable {
           new SynchronousQueue<>(),
           DaemonThreads.named("e2d-monitor-call"),
           new ThreadPoolExecutor.DiscardPolicy());
-  private final Executor calls = task -> Loop.insist(() -> pool.execute(task));
+  private final Executor calls = task -> Loop.retryWhileOutOfMemory(() -> pool.execute(task));
   private final Loop loop =
       new Loop("the monitor for the page and the alerts", Loop.BRIEF, LOG::error);
   private final Thread thread =
@@ -107,7 +107,7 @@ public final class Monitor implements AutoCloseable {
   private final EventRecorder events;
   private final SentAlerts sent;
   private final Alerter alerter;
-  private final AnnouncedEnds ends = new AnnouncedEnds();
+  private final TerminationNotices ends = new TerminationNotices();
   private final Optional<DeletionAlerts> deletionAlerts;
 
   /** For each topic of alerts, its cause and when that began. */

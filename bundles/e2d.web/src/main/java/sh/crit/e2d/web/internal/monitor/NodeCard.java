@@ -57,7 +57,7 @@ record NodeCard(
   }
 
   /** Returns a copy in which each text is replaced by a hint to run e2d status on the node. */
-  NodeCard withoutWords() {
+  NodeCard withoutPeerText() {
     String pointer = "e2d status on " + name + " has the details";
     return new NodeCard(
         name, clientUrl, role, self, heard, state, pointer, paused, etcd, report.with(pointer));

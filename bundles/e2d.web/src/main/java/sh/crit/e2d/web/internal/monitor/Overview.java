@@ -145,7 +145,7 @@ record Overview(
     static String dueUpgrade(List<String> versions) {
       boolean onlyBeforeNextMinor =
           versions.stream().distinct().count() == 1
-              && Lineage.doubt(versions.get(0)).isEmpty()
+              && Lineage.knownProblem(versions.get(0)).isEmpty()
               && Lineage.advice(versions.get(0), "3.6.0").isPresent();
       return onlyBeforeNextMinor ? "" : Lineage.due(versions).orElse("");
     }

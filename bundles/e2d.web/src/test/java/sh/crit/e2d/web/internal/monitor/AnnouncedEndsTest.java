@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.cluster.MachineInfo.Tenure;
 
 class AnnouncedEndsTest {
   private final SampleCluster cluster = new SampleCluster();
-  private final AnnouncedEnds ends = new AnnouncedEnds();
+  private final TerminationNotices ends = new TerminationNotices();
 
   private boolean isHeldBack(int minute) {
     return ends.explain(

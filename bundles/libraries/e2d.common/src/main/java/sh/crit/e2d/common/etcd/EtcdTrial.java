@@ -69,7 +69,8 @@ public final class EtcdTrial {
    * An etcd that fails late, while it is already starting to serve, may crash with this panic
    * before it has logged the reason.
    */
-  private static final Optional<String> UNTOLD = Optional.of("send on closed channel");
+  private static final Optional<String> PANIC_WITHOUT_REASON =
+      Optional.of("send on closed channel");
 
   private static final int ATTEMPTS = 10;
 
@@ -129,7 +130,9 @@ public final class EtcdTrial {
     }
     for (Start start : List.<Start>of(this::withoutData, this::withData)) {
       Optional<String> complaint = start.complaint(binary, flags);
-      for (int attempt = 1; attempt < ATTEMPTS && complaint.equals(UNTOLD); attempt++) {
+      for (int attempt = 1;
+          attempt < ATTEMPTS && complaint.equals(PANIC_WITHOUT_REASON);
+          attempt++) {
         complaint = start.complaint(binary, flags);
       }
       if (complaint.isPresent()) {

@@ -32,12 +32,12 @@ public final class ArgumentChecks {
    * @throws E2dbException BAD_QUERY if it is null
    */
   public static long end(Duration wait, String subject) {
-    Duration asked = asked(wait, subject, "the time to wait");
+    Duration asked = notNullInQuery(wait, subject, "the time to wait");
     return System.nanoTime() + (asked.compareTo(CENTURY) < 0 ? asked : CENTURY).toNanos();
   }
 
   /** Like {@link #notNull}, but throws BAD_QUERY. */
-  public static <T> T asked(T value, String subject, String what) {
+  public static <T> T notNullInQuery(T value, String subject, String what) {
     return notNull(value, Reason.BAD_QUERY, subject, what);
   }
 }

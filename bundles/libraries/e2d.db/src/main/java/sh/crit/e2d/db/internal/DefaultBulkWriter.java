@@ -98,12 +98,12 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
   public long deleteAll(Query<T> query) {
     running.mustBeOutside("BulkWriter");
     TableQuery<T> all =
-        ((TableQuery<T>) ArgumentChecks.asked(query, table.model().typeName(), "a query"))
+        ((TableQuery<T>) ArgumentChecks.notNullInQuery(query, table.model().typeName(), "a query"))
             .on(table, scope);
     BoundFilter condition = all.condition();
     flush();
     long before = written;
-    long left = all.most();
+    long left = all.maxRows();
     long found = PAGE;
     while (found == PAGE && left > 0) {
       List<ByteString> keys = keys(all.limit(Math.min(PAGE, left)));

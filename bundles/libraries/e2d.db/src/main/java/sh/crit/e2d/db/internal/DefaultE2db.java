@@ -52,20 +52,22 @@ public final class DefaultE2db implements E2db {
 
   private final Scope standalone;
   private final CurrentTransaction running = new CurrentTransaction();
-  private final TableAdmin whole;
+  private final TableAdmin tableAdmin;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private DefaultE2db(E2dbConfig config, Clock clock) {
     this.config = config;
     this.layout =
-        config.passing() ? Layout.passing(config.namespace()) : Layout.lasting(config.namespace());
+        config.passing()
+            ? Layout.ephemeral(config.namespace())
+            : Layout.persistent(config.namespace());
     this.etcd = new Etcd(config);
     this.schemas = new Schemas(etcd, layout);
     this.transactions = new Transactions(etcd, layout, config, this::refresh);
     this.maintenance = new TableMaintenance(etcd, schemas, transactions, config.operationLimit());
     this.background = new BackgroundMaintenance(etcd, maintenance);
     this.opener = new TableOpener(schemas, maintenance, background);
-    this.whole = new TableAdmin(maintenance, running, config.operationLimit());
+    this.tableAdmin = new TableAdmin(maintenance, running, config.operationLimit());
     this.locks = new LockService(etcd, layout);
     this.expiry = new Expiry(etcd, transactions, clock);
     this.calls = new DirectCalls(etcd, config, transactions, this::refresh, schemas);
@@ -107,7 +109,7 @@ public final class DefaultE2db implements E2db {
     if (model.expires().isPresent()) {
       expiry.begin(table);
     }
-    return new TableView<>(table, type, new Joining(), whole);
+    return new TableView<>(table, type, new Joining(), tableAdmin);
   }
 
   private void refresh(OpenTable table) {
@@ -126,13 +128,13 @@ public final class DefaultE2db implements E2db {
 
   @Override
   public Documents documents(String table) {
-    ArgumentChecks.asked(table, "E2db.documents", "the name of a table");
+    ArgumentChecks.notNullInQuery(table, "E2db.documents", "the name of a table");
     return new StoredTable(table, schemas, layout, etcd, config, running);
   }
 
   @Override
   public <R, X extends Exception> R transact(Transaction.Work<R, X> work) throws X {
-    ArgumentChecks.asked(work, "E2db.transact", "the work");
+    ArgumentChecks.notNullInQuery(work, "E2db.transact", "the work");
     SharedTransaction around = running.now();
     return around == null
         ? calls.write(Kind.TRANSACTION, attempt -> begin(attempt, work))
@@ -168,7 +170,8 @@ public final class DefaultE2db implements E2db {
   @Override
   public boolean drop(String table) {
     running.mustBeOutside("E2db.drop");
-    return maintenance.drop(ArgumentChecks.asked(table, "E2db.drop", "the name of a table"));
+    return maintenance.drop(
+        ArgumentChecks.notNullInQuery(table, "E2db.drop", "the name of a table"));
   }
 
   private <T> TableView<T> view(String method, E2dbTable<T> table) {

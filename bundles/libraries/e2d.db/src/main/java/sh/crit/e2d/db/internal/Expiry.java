@@ -129,7 +129,7 @@ final class Expiry {
       // failure may be temporary, such as a full database, so the next round tries again.
       String problem = e.toString();
       if (e instanceof E2dbException failure
-          && (QUIET.contains(failure.reason()) || BackgroundMaintenance.isPassing(failure))) {
+          && (QUIET.contains(failure.reason()) || BackgroundMaintenance.isTemporary(failure))) {
         LOGGER.debug("rows of table {} are deleted later", table.name(), e);
       } else if (!problem.equals(problems.put(table.name(), problem))) {
         LOGGER.warn(

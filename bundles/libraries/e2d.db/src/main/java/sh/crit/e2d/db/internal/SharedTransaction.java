@@ -80,7 +80,7 @@ final class SharedTransaction implements Scope, Transaction {
 
   @Override
   public void holding(HeldLock lock) {
-    ArgumentChecks.asked(lock, "Transaction.holding", "an acquired lock");
+    ArgumentChecks.notNullInQuery(lock, "Transaction.holding", "an acquired lock");
     E2dbException lost = HeldTicket.lost(lock.name());
     if (!lock.isHeld()) {
       throw lost;

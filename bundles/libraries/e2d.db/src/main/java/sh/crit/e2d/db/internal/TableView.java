@@ -45,7 +45,7 @@ final class TableView<T> implements E2dbTable<T> {
    */
   static <T> TableView<T> of(String method, E2dbTable<T> table, Scope home) {
     TableView<T> view =
-        (TableView<T>) ArgumentChecks.asked(table, method, "a table of this database");
+        (TableView<T>) ArgumentChecks.notNullInQuery(table, method, "a table of this database");
     if (!view.scope.home().equals(home)) {
       throw new E2dbException(
           Reason.BAD_QUERY,
@@ -88,7 +88,8 @@ final class TableView<T> implements E2dbTable<T> {
 
   @Override
   public T update(Object key, UnaryOperator<T> change) {
-    ArgumentChecks.asked(change, table.model().typeName(), "a function that changes the row");
+    ArgumentChecks.notNullInQuery(
+        change, table.model().typeName(), "a function that changes the row");
     ByteString at =
         key instanceof List<?> values
             ? table.model().keyOf(values.toArray())
@@ -218,7 +219,7 @@ final class TableView<T> implements E2dbTable<T> {
     Scope apart = apart("a cache cannot be part of a transaction");
     String all = "a filter; cache() without one keeps all rows";
     return new TableCache<>(
-        table, apart, ArgumentChecks.asked(filter, table.model().typeName(), all));
+        table, apart, ArgumentChecks.notNullInQuery(filter, table.model().typeName(), all));
   }
 
   @Override

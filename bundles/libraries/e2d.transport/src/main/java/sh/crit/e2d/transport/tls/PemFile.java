@@ -228,7 +228,7 @@ public final class PemFile {
   public Optional<String> keyForGo() throws GeneralSecurityException {
     byte[] pkcs8 = pkcs8Keys(1).get(0);
     Block block = blocks.stream().filter(Block::isPrivateKey).findFirst().orElseThrow();
-    boolean whole = PrivateKeys.namesItsCurve(block.label(), block.bytes());
+    boolean whole = PrivateKeys.includesCurve(block.label(), block.bytes());
     return whole && GoPem.reads(content, blocks)
         ? Optional.empty()
         : Optional.of(block("PRIVATE KEY", pkcs8));

@@ -83,7 +83,7 @@ public final class PrivateKeys {
   }
 
   /** Whether a key is complete as it is, so that {@link #pkcs8} need not add a missing curve. */
-  static boolean namesItsCurve(String label, byte[] der) {
+  static boolean includesCurve(String label, byte[] der) {
     if (!label.equals("EC PRIVATE KEY")) {
       return true;
     }

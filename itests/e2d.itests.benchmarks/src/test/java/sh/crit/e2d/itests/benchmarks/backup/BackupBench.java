@@ -189,7 +189,7 @@ final class BackupBench {
     try (EtcdRestorer restorer =
         new EtcdRestorer(properties(BundleContext.class), properties(EtcdConfig.class))) {
       restorer.restore(
-          EtcdRestore.Order.keepingLeases(database, false, data, "default", alone, "bench", 0));
+          EtcdRestore.Request.keepingLeases(database, false, data, "default", alone, "bench", 0));
     }
   }
 

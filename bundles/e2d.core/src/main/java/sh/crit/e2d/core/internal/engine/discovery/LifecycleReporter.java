@@ -24,7 +24,7 @@ final class LifecycleReporter {
   private static final Duration OTHERWISE = Duration.ofMinutes(1);
 
   private final FactPoller<Boolean> awaited;
-  private Readiness told = Readiness.BUSY;
+  private Readiness reported = Readiness.BUSY;
   private MachineNotice notice = MachineNotice.NONE;
   private String problem = "";
 
@@ -35,8 +35,8 @@ final class LifecycleReporter {
   void poll(Platform platform, EngineState at) {
     PlatformReport report = at.seen().peers().platform();
     Readiness now = readiness(at.decision());
-    if (now != told || report.notice() != notice) {
-      told = now;
+    if (now != reported || report.notice() != notice) {
+      reported = now;
       notice = report.notice();
       awaited.refresh();
     }

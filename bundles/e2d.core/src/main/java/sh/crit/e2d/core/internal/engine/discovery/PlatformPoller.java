@@ -80,16 +80,16 @@ public final class PlatformPoller {
     this.lookups = new MachineLookups(scheduler, pace, onNews);
   }
 
-  private boolean tells() {
+  private boolean listsMachines() {
     return platform.isPresent() && machines.fact().value().filter(Optional::isEmpty).isEmpty();
   }
 
   public Duration waitingInterval() {
-    return tells() ? platform.orElseThrow().waitingInterval() : Duration.ZERO;
+    return listsMachines() ? platform.orElseThrow().waitingInterval() : Duration.ZERO;
   }
 
   public boolean isStale() {
-    return tells() && (machines.isStale() || lookups.isStale());
+    return listsMachines() && (machines.isStale() || lookups.isStale());
   }
 
   /**
@@ -108,7 +108,7 @@ public final class PlatformPoller {
   }
 
   public PlatformReport report() {
-    if (!tells()) {
+    if (!listsMachines()) {
       return PlatformReport.NONE;
     }
     Fact<Optional<List<CloudMachine>>> fact = machines.fact();
@@ -198,7 +198,7 @@ public final class PlatformPoller {
     refreshForNews(owners);
     Optional<String> ownId = own.filter(any -> shutdown.isPresent()).map(CloudMachine::id);
     pollMachines(
-        settled || !tells(),
+        settled || !listsMachines(),
         () -> {
           Set<String> ids =
               new TreeSet<>(new Placements(config.spec(), at.seen(), at.atNanos()).inDoubt());
@@ -207,14 +207,14 @@ public final class PlatformPoller {
           ids.addAll(recordedUnderOtherIds(at.seen()));
           return platform.get().machines(ids);
         });
-    if (tells()) {
+    if (listsMachines()) {
       notices.poll(NOTICE_INTERVAL, platform.get()::notice);
       lookups.poll(platform.get()::state);
       if (machines.fact().value().isPresent() || own.isPresent()) {
         lifecycle.poll(platform.get(), at);
       }
     }
-    shutdown.filter(any -> mayStop(at)).ifPresent(done -> done.complete(goes()));
+    shutdown.filter(any -> mayStop(at)).ifPresent(done -> done.complete(isTerminating()));
   }
 
   /**
@@ -271,7 +271,7 @@ public final class PlatformPoller {
 
   /** Begins {@link Engine#depart}. */
   public void shutDown(CompletableFuture<Boolean> done) {
-    if (!tells()) {
+    if (!listsMachines()) {
       done.complete(false);
       return;
     }
@@ -282,20 +282,20 @@ public final class PlatformPoller {
     scheduler.after(
         LAST_QUESTION,
         () -> {
-          if (!goes()) {
+          if (!isTerminating()) {
             done.complete(false);
           }
         });
-    scheduler.after(LAST_CHANCE, () -> done.complete(goes()));
+    scheduler.after(LAST_CHANCE, () -> done.complete(isTerminating()));
   }
 
-  private boolean goes() {
+  private boolean isTerminating() {
     return report().notice() != MachineNotice.NONE;
   }
 
   private boolean mayStop(EngineState at) {
     Turnover turnover = at.decision().memory().turnover();
-    return goes()
+    return isTerminating()
         ? turnover.holds(Turnover.Condition.RELEASED)
             || turnover.holds(Turnover.Condition.ALL_GO)
             || at.seen().state().stance() == Stance.PAUSED

@@ -63,14 +63,14 @@ final class ClusterPoller {
       Duration interval,
       boolean running,
       Optional<DataDescriptor> data,
-      List<PeerSighting> reachable) {
+      List<PeerSighting> sightings) {
     fact().value().ifPresent(lastVoter::settleIfAlone);
     List<Member> members = members();
     boolean serves = fact().value().filter(c -> c.endpoint().equals(clientUrl)).isPresent();
     hasServed = running && (hasServed || serves);
     boolean wasLate = running && fact().problem().equals(clientUrl + ": no answer in time");
     boolean reconnects = wasLate || (hasServed && !serves);
-    if (!knowsMember && !Endpoints.of(running, clientUrl, members, data, reachable).isEmpty()) {
+    if (!knowsMember && !Endpoints.of(running, clientUrl, members, data, sightings).isEmpty()) {
       // The earlier readings had no member to ask, so read again without waiting for the interval.
       knowsMember = true;
       watch.refresh();
@@ -81,7 +81,7 @@ final class ClusterPoller {
             Endpoints.withOwn(
                 readAfter(
                     members,
-                    Endpoints.of(running, clientUrl, members, data, reachable),
+                    Endpoints.of(running, clientUrl, members, data, sightings),
                     reconnects),
                 running,
                 data,

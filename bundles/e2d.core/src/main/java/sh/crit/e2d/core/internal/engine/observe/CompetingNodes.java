@@ -30,9 +30,9 @@ public final class CompetingNodes {
    * @param peerUrl this node's peer URL
    * @return one line with what to do; empty if there is no such node
    */
-  public static Optional<String> inTheWay(
+  public static Optional<String> findBlocker(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
-    return others(peerUrl, present).flatMap(p -> inTheWay(own, p).stream()).findFirst();
+    return others(peerUrl, present).flatMap(p -> findBlocker(own, p).stream()).findFirst();
   }
 
   /**
@@ -45,7 +45,7 @@ public final class CompetingNodes {
    */
   public static Optional<String> fresher(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
-    return inTheWay(own, peerUrl, present)
+    return findBlocker(own, peerUrl, present)
         .or(() -> others(peerUrl, present).flatMap(p -> fresher(own, p).stream()).findFirst());
   }
 
@@ -58,7 +58,7 @@ public final class CompetingNodes {
     return present.stream().filter(p -> !p.peerUrl().equals(peerUrl));
   }
 
-  private static Optional<String> inTheWay(DataDescriptor own, NodeInfo peer) {
+  private static Optional<String> findBlocker(DataDescriptor own, NodeInfo peer) {
     DataDescriptor data = peer.data();
     if (data.state() == DataDescriptor.State.UNKNOWN) {
       return Optional.of(

@@ -77,14 +77,14 @@ public final class Endpoints {
       String ownUrl,
       List<Member> members,
       Optional<DataDescriptor> data,
-      List<PeerSighting> reachable) {
+      List<PeerSighting> sightings) {
     Set<String> found = new LinkedHashSet<>();
     if (running) {
       found.add(ownUrl);
     }
     long lately =
-        reachable.stream().mapToLong(PeerSighting::lastSeenNanos).max().orElse(0) - LATELY_NANOS;
-    reachable.stream()
+        sightings.stream().mapToLong(PeerSighting::lastSeenNanos).max().orElse(0) - LATELY_NANOS;
+    sightings.stream()
         .filter(s -> s.lastSeenNanos() >= lately)
         .map(PeerSighting::info)
         .filter(NodeInfo::etcdRunning)
@@ -93,7 +93,7 @@ public final class Endpoints {
         .forEach(found::add);
     members.forEach(m -> found.addAll(m.clientUrls()));
     data.ifPresent(d -> d.members().forEach(m -> found.addAll(m.clientUrls())));
-    reachable.stream()
+    sightings.stream()
         .filter(s -> members.isEmpty() && s.info().etcdRunning())
         .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos).reversed())
         .map(s -> s.info().clientUrl())

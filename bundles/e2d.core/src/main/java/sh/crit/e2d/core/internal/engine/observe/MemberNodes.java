@@ -93,7 +93,7 @@ public final class MemberNodes {
   }
 
   /** Returns the first non-empty value of this field that another member announces. */
-  public Optional<String> told(Function<OwnerInfo, String> what) {
+  public Optional<String> firstAnnounced(Function<OwnerInfo, String> what) {
     return others()
         .flatMap(node -> node.owner().stream())
         .map(what)
@@ -121,7 +121,7 @@ public final class MemberNodes {
   }
 
   /** The IDs of the other clusters whose data the reachable nodes have. */
-  public Stream<Long> strangers() {
+  public Stream<Long> otherClusterIds() {
     return present()
         .map(NodeInfo::data)
         .filter(data -> data.isIntact() && data.clusterId() != cluster)

@@ -137,10 +137,6 @@ public final class Observer {
     process = refusals.judge(now, data.answeredNanos());
   }
 
-  EtcdProcessState process() {
-    return process;
-  }
-
   public Fact<DataDescriptor> data() {
     return data.fact();
   }
@@ -194,7 +190,7 @@ public final class Observer {
             state,
             new Observation.Peers(
                 discovered.fact(),
-                process.running() ? offers.believed(reachable, state, config) : reachable,
+                process.running() ? offers.verifiedSightings(reachable, state, config) : reachable,
                 heartbeat.heartbeats(),
                 successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
                 platform.report()),

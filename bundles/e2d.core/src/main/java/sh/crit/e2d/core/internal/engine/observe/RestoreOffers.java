@@ -68,12 +68,13 @@ public final class RestoreOffers {
    * Returns the peers' announcements, without the restore operations that this node's running etcd
    * has not confirmed.
    */
-  List<PeerSighting> believed(List<PeerSighting> reachable, NodeState state, EngineConfig config) {
+  List<PeerSighting> verifiedSightings(
+      List<PeerSighting> sightings, NodeState state, EngineConfig config) {
     if (parts.gossip().state().secured()) {
-      return reachable;
+      return sightings;
     }
     List<InPlaceRestoreRecord> offers =
-        reachable.stream()
+        sightings.stream()
             .flatMap(peer -> peer.info().rewind().stream())
             .filter(
                 offer -> !offer.decided() && state.inPlaceRestore().filter(offer::isSame).isEmpty())
@@ -81,7 +82,7 @@ public final class RestoreOffers {
     if (offers.isEmpty()) {
       confirmed.reset(Fact.Unknown.failed("no restore was requested", "gossip", 0));
       warned = false;
-      return reachable;
+      return sightings;
     }
     confirmed.poll(INTERVAL, () -> confirm(offers, config));
     List<InPlaceRestoreRecord> real = confirmed.fact().value().orElse(List.of());
@@ -93,7 +94,7 @@ public final class RestoreOffers {
           "a restore command received by gossip is ignored until etcd"
               + " confirms it; set caKey to authenticate gossip");
     }
-    return reachable.stream()
+    return sightings.stream()
         .map(peer ->
             peer.info().rewind().filter(doubtful::contains).isPresent() ? withoutOrder(peer) : peer)
         .toList();

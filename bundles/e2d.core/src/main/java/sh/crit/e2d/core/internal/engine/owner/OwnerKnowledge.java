@@ -154,7 +154,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
    * Returns the knowledge after the other members' announcements. A single node's finding never
    * stops a cluster, because that node may have restarted while the others served.
    */
-  OwnerKnowledge among(MemberNodes nodes, Optional<StoreStanding> standing) {
+  OwnerKnowledge afterPeerAnnouncements(MemberNodes nodes, Optional<StoreStanding> standing) {
     if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
       return this;
     }
@@ -188,7 +188,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return with(
         saved.servedAt(
             home,
-            Stream.concat(saved.outranked().stream(), nodes.strangers())
+            Stream.concat(saved.outranked().stream(), nodes.otherClusterIds())
                 .collect(Collectors.toUnmodifiableSet())));
   }
 

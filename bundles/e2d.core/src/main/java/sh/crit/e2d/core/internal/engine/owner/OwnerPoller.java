@@ -288,7 +288,7 @@ public final class OwnerPoller {
   private void noteMembers(EngineConfig config, MemberNodes nodes) {
     Optional<StoreStanding> standing = turns.current().value();
     if (!ordered) {
-      known = known.among(nodes, standing);
+      known = known.afterPeerAnnouncements(nodes, standing);
     }
     if (nodes.quorum().isPresent()) {
       endStoreTakeover();
@@ -305,7 +305,7 @@ public final class OwnerPoller {
   private void repeatStoreTakeover(MemberNodes nodes) {
     if (known.isReplaced() || turns.is(Verdict.ASKING)) {
       nodes
-          .told(OwnerInfo::takeover)
+          .firstAnnounced(OwnerInfo::takeover)
           .filter(id -> !id.equals(repeatedStoreTakeover))
           .ifPresent(id -> {
             repeatedStoreTakeover = id;

@@ -33,7 +33,7 @@ final class StartSteps {
     table.on(Step.Prove.class, (step, run) -> parts.restorer().prove(step.backup().id()));
     table.on(
         Step.Prepare.class, (step, run) -> parts.restorer().prepare(step.ballot(), run.name()));
-    table.on(Step.Found.class, (step, run) -> found(step.ballot(), run));
+    table.on(Step.Found.class, (step, run) -> bootstrap(step.ballot(), run));
     table.on(Step.Uncommit.class, (step, run) -> run.save(run.state().withCommitted(false)));
     table.on(
         Step.MarkRestored.class,
@@ -55,7 +55,7 @@ final class StartSteps {
    * Bootstraps the cluster. The commitment is saved before etcd can write anything, and saving it
    * completes a request to bootstrap an empty cluster.
    */
-  private void found(Ballot ballot, StepRun run) throws E2dException {
+  private void bootstrap(Ballot ballot, StepRun run) throws E2dException {
     NodeState before = run.state();
     run.save(before.withCommitted(true).withStartEmpty(false).withInPlaceRestore(Optional.empty()));
     try {

@@ -59,7 +59,7 @@ public final class ForgetOperation {
 
   private List<Placement> unreachableNodes(Placements placements) throws E2dException {
     List<String> present = control.present().stream().map(NodeInfo::instance).toList();
-    return Stream.concat(placements.toTell().stream(), placements.all())
+    return Stream.concat(placements.toAnnounce().stream(), placements.all())
         .filter(p -> p.machine().isEmpty() && !p.gone() && !present.contains(p.instance()))
         .map(Placement::asGone)
         .distinct()

@@ -157,7 +157,7 @@ public final class EtcdOperations {
     requireDifference(now, next);
     boolean down = requireSuccessor(now, next, others.cluster());
     List<String> effects = new ArrayList<>(binaryManager.checkUpgrade(target));
-    Lineage.doubt(next).ifPresent(effects::add);
+    Lineage.knownProblem(next).ifPresent(effects::add);
     Lineage.advice(now, next).ifPresent(effects::add);
     consequence(down, now, next).ifPresent(effects::add);
     effects.addAll(others.effects());

@@ -123,7 +123,7 @@ public final class RecoverOperation {
   private void requireBest(Observation seen, DataDescriptor own) throws E2dException {
     Optional<String> rival =
         seen.etcd().running()
-            ? CompetingNodes.inTheWay(own, control.config().peerUrl(), control.present())
+            ? CompetingNodes.findBlocker(own, control.config().peerUrl(), control.present())
             : CompetingNodes.fresher(own, control.config().peerUrl(), control.present());
     if (rival.isPresent()) {
       throw NodeControl.refused(rival.get());

@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /** Lets nodes without a cluster restore a backup that they refuse until an operator requests it. */
 final class WithheldBackups {
-  private static final String ONE_OPERATION =
+  private static final String ONE_COMMAND_SUFFICES =
       "nothing is deleted in the store, and you do not need"
           + " to run this command on the other nodes";
 
@@ -51,7 +51,7 @@ final class WithheldBackups {
           "everything written after revision %s is lost (the store reaches %s)"
               .formatted(chosen.revision(), asked.newest().id()));
     }
-    effects.add(ONE_OPERATION);
+    effects.add(ONE_COMMAND_SUFFICES);
     return releasing(chosen, effects);
   }
 
@@ -99,7 +99,7 @@ final class WithheldBackups {
     effects.add(
         "everything written after revision %s is lost (the store reaches revision %s)"
             .formatted(chosen.revision(), restorer.find("").revision()));
-    effects.add(ONE_OPERATION);
+    effects.add(ONE_COMMAND_SUFFICES);
     return releasing(chosen, effects);
   }
 

@@ -60,7 +60,7 @@ public final class ChangesClient implements EtcdChanges {
   @Override
   public Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
       throws E2dException {
-    return new LeaseCalls(endpoint, channels, deadline).living(most);
+    return new LeaseCalls(endpoint, channels, deadline).liveLeases(most);
   }
 
   @Override

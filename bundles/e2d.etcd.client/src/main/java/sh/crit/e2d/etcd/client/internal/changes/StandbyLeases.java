@@ -63,12 +63,12 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   private final String url;
   private final ChannelPool channels;
   private final Set<Long> granted = new HashSet<>();
-  private final Set<Long> doubtful = new LinkedHashSet<>();
+  private final Set<Long> possiblyUnused = new LinkedHashSet<>();
   private Set<Long> kept = Set.of();
   private Optional<LeaseKeeper> keeper = Optional.empty();
   private long reviewed = System.nanoTime();
   private long measured = reviewed - MEASURE_NANOS;
-  private long shortest = MIN_SECONDS;
+  private long minTtlSeconds = MIN_SECONDS;
 
   public StandbyLeases(String url, ChannelPool channels) {
     this.url = url;
@@ -116,21 +116,22 @@ public final class StandbyLeases implements EtcdStandby.Leases {
     for (Change change : revision.changes()) {
       if (change instanceof Put put && put.lease() != 0 && !granted.contains(put.lease())) {
         long ttl = ttls.getOrDefault(put.lease(), 0L);
-        grant(calls, put.lease(), ttl == 0 ? UNKNOWN_SECONDS : Math.max(ttl, shortest(calls)));
+        grant(calls, put.lease(), ttl == 0 ? UNKNOWN_SECONDS : Math.max(ttl, minTtlSeconds(calls)));
       }
     }
   }
 
-  private long shortest(UnaryCalls calls) throws E2dException {
+  private long minTtlSeconds(UnaryCalls calls) throws E2dException {
     if (System.nanoTime() - measured >= MEASURE_NANOS) {
-      shortest = shortest(calls.leases().list().size(), new StandbyDatabase(url, channels).size());
+      minTtlSeconds =
+          minTtlSeconds(calls.leases().list().size(), new StandbyDatabase(url, channels).size());
       measured = System.nanoTime();
     }
-    return shortest;
+    return minTtlSeconds;
   }
 
   /** Returns the minimum TTL in seconds for a standby of this size. */
-  static long shortest(long leases, long databaseBytes) {
+  static long minTtlSeconds(long leases, long databaseBytes) {
     long seconds = MIN_SECONDS + leases / LEASES_PER_SECOND + databaseBytes / BYTES_PER_SECOND;
     return Math.min(seconds, MAX_MIN_TTL_SECONDS);
   }
@@ -159,7 +160,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
 
   void mayBeUnused(long lease) {
     if (lease != 0) {
-      doubtful.add(lease);
+      possiblyUnused.add(lease);
     }
   }
 
@@ -169,11 +170,11 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   void dropUnused(State read) throws E2dException {
     UnaryCalls calls = calls();
     long begin = System.nanoTime();
-    if (doubtful.isEmpty() && begin - reviewed > REVIEW_NANOS) {
-      doubtful.addAll(whileStandby(calls, read));
+    if (possiblyUnused.isEmpty() && begin - reviewed > REVIEW_NANOS) {
+      possiblyUnused.addAll(whileStandby(calls, read));
       reviewed = begin;
     }
-    for (Iterator<Long> next = doubtful.iterator();
+    for (Iterator<Long> next = possiblyUnused.iterator();
         next.hasNext() && System.nanoTime() - begin < DROP_NANOS; ) {
       long lease = next.next();
       next.remove();

@@ -79,9 +79,9 @@ class StandbyDatabaseTest {
 
   @Test
   void theShortestLeaseGrowsWithTheStandbyUpToAMinute() {
-    assertEquals(10, StandbyLeases.shortest(100, 100L << 20));
-    assertEquals(30, StandbyLeases.shortest(10_000, 0));
-    assertEquals(26, StandbyLeases.shortest(0, 2L << 30));
-    assertEquals(60, StandbyLeases.shortest(100_000, 8L << 30));
+    assertEquals(10, StandbyLeases.minTtlSeconds(100, 100L << 20));
+    assertEquals(30, StandbyLeases.minTtlSeconds(10_000, 0));
+    assertEquals(26, StandbyLeases.minTtlSeconds(0, 2L << 30));
+    assertEquals(60, StandbyLeases.minTtlSeconds(100_000, 8L << 30));
   }
 }

@@ -29,7 +29,7 @@ public record HardState(long term, long vote, long commit) {
    * @param index the last committed entry
    * @param entryTerm its term; a crash may have lost the record of it
    */
-  public HardState decidedUpTo(long index, long entryTerm) {
+  public HardState committedUpTo(long index, long entryTerm) {
     return entryTerm > term ? new HardState(entryTerm, 0, index) : new HardState(term, vote, index);
   }
 }

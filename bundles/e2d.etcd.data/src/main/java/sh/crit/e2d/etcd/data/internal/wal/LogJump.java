@@ -38,7 +38,7 @@ public record LogJump(LogEnd end, Path snapshot) {
       byte[] entry = RequestAppender.entry(target.term(), ++index, request);
       frames.writeBytes(StateAppender.frame(crc, RecordHeader.ENTRY, entry));
     }
-    HardState state = end.state().decidedUpTo(index, target.term());
+    HardState state = end.state().committedUpTo(index, target.term());
     frames.writeBytes(StateAppender.frame(crc, RecordHeader.STATE, state.bytes()));
     if (end.torn()) {
       new TornRecord(end).cut();

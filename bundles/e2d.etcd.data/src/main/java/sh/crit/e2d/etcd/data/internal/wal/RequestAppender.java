@@ -19,7 +19,7 @@ public final class RequestAppender {
         file.write(
             StateAppender.frame(crc, RecordHeader.ENTRY, entry(log.term(), ++index, request)));
       }
-      HardState committed = log.end().state().decidedUpTo(index, log.term());
+      HardState committed = log.end().state().committedUpTo(index, log.term());
       file.write(StateAppender.frame(crc, RecordHeader.STATE, committed.bytes()));
     }
     return index;

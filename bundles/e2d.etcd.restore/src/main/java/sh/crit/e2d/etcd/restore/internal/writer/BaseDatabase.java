@@ -74,7 +74,7 @@ final class BaseDatabase {
             throw unknown("kind of lease");
           }
         });
-    ShareDone done = new ShareDone(progress);
+    ProgressReporter done = new ProgressReporter(progress);
     long size = Files.size(path);
     bucket(KEY)
         .passTo((bytes, at, key, value) -> {

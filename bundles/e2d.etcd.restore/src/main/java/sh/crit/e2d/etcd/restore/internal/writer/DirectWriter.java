@@ -193,7 +193,7 @@ public final class DirectWriter implements DatabaseWriter {
             expired.add(head.lease(), head.key(), new byte[0]);
           }
         };
-    pass(keys.latest(), collector, new ShareDone(share -> {}));
+    pass(keys.latest(), collector, new ProgressReporter(share -> {}));
     expired.drainTo((number, key, record) -> {
       revision += number == 0 ? 1 : 0;
       Delete change = new Delete(Bytes.of(key));
@@ -221,7 +221,7 @@ public final class DirectWriter implements DatabaseWriter {
     }
     leases.thinOut(keys);
     Path partial = to.resolveSibling("." + to.getFileName() + ".partial");
-    ShareDone done = new ShareDone(progress);
+    ProgressReporter done = new ProgressReporter(progress);
     try {
       compacted = old == OldRevisions.DROP || base.recordBytes() + added.bytes() > space;
       // Only writing shows how well the records fill their pages.
@@ -236,7 +236,7 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /** Returns false if the database is too large with its old revisions. */
-  private boolean write(Path to, ShareDone done) throws IOException, CorruptDataException {
+  private boolean write(Path to, ProgressReporter done) throws IOException, CorruptDataException {
     try (TemporaryFile file = files.named(to)) {
       BoltWriter out =
           new BoltWriter(new BufferedOutputStream(file, WorkFiles.BUFFER), source.pageSize());
@@ -256,7 +256,7 @@ public final class DirectWriter implements DatabaseWriter {
    * Writes one bucket. Alarms are left out, because they refer to members of the previous cluster
    * and would make a new one refuse writes.
    */
-  private void fill(String name, BucketWriter out, ShareDone done)
+  private void fill(String name, BucketWriter out, ProgressReporter done)
       throws IOException, CorruptDataException {
     if (name.equals(BaseDatabase.KEY)) {
       pass(compacted ? keys.latest() : number -> true, out, done);
@@ -269,7 +269,7 @@ public final class DirectWriter implements DatabaseWriter {
     }
   }
 
-  private void pass(LongPredicate wanted, EntrySink out, ShareDone done)
+  private void pass(LongPredicate wanted, EntrySink out, ProgressReporter done)
       throws IOException, CorruptDataException {
     EntrySink selection = new Selection(wanted, out, done);
     base.bucket(BaseDatabase.KEY).passTo(selection);
@@ -283,10 +283,10 @@ public final class DirectWriter implements DatabaseWriter {
   private final class Selection implements EntrySink {
     private final LongPredicate wanted;
     private final EntrySink out;
-    private final ShareDone done;
+    private final ProgressReporter done;
     private long number;
 
-    Selection(LongPredicate wanted, EntrySink out, ShareDone done) {
+    Selection(LongPredicate wanted, EntrySink out, ProgressReporter done) {
       this.wanted = wanted;
       this.out = out;
       this.done = done;

@@ -71,7 +71,7 @@ final class DiskTable {
   void remove(long row) {
     long gap = row;
     for (long next = wrap(row + 1); name(next) != 0; next = wrap(next + 1)) {
-      if (wrap(next - home(name(next))) >= wrap(next - gap)) {
+      if (wrap(next - firstProbeRow(name(next))) >= wrap(next - gap)) {
         copy(cells, next, gap);
         gap = next;
       }
@@ -99,7 +99,7 @@ final class DiskTable {
   }
 
   private long probe(long first, long second) {
-    long row = home(first);
+    long row = firstProbeRow(first);
     while (name(row) != 0 && (name(row) != first || cells.get(row * width + 1) != second)) {
       row = wrap(row + 1);
     }
@@ -110,7 +110,7 @@ final class DiskTable {
    * Returns the row at which probing starts. It uses the hash's highest bits, so that growing the
    * table reads and writes sequentially.
    */
-  private long home(long first) {
+  private long firstProbeRow(long first) {
     long mixed = (first ^ salt) * GOLDEN_RATIO;
     return ((mixed ^ (mixed >>> 32)) * GOLDEN_RATIO) >>> Long.numberOfLeadingZeros(rows - 1);
   }

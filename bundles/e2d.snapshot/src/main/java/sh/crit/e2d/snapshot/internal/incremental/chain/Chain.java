@@ -45,14 +45,14 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
   }
 
   /** Adds the later changes of another chain. */
-  public Chain then(Chain other) {
+  public Chain append(Chain other) {
     List<Chunk> all = new ArrayList<>(chunks);
     other.chunks().stream().filter(chunk -> chunk.head().to() > reach()).forEach(all::add);
     return new Chain(base, all, other.broken());
   }
 
   /** Whether the chain has changes after the given time. */
-  public boolean leadsBeyond(Instant wanted) {
+  public boolean hasChangesAfter(Instant wanted) {
     return last().filter(chunk -> chunk.head().last().isAfter(wanted)).isPresent();
   }
 
@@ -105,7 +105,7 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     return chunks.stream().mapToLong(Chunk::bytes).sum();
   }
 
-  public boolean leads() {
+  public boolean hasChunks() {
     return !chunks.isEmpty();
   }
 

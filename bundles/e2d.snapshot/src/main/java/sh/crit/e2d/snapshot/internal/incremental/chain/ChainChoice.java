@@ -133,7 +133,7 @@ public final class ChainChoice {
       }
     }
     // If there is a chunk, its last revision is compared when etcd sends it.
-    if (!chain.leads()) {
+    if (!chain.hasChunks()) {
       requireSameHistory(catalog, listing, chain);
     }
     requireSmallBacklog(chain);

@@ -59,7 +59,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
         copy(from, chunk, there);
       }
     }
-    if (chain.leads()) {
+    if (chain.hasChunks()) {
       progress.accept(
           "the changes after backup %s exist there up to revision %s"
               .formatted(base.id(), Math.max(chain.reach(), present.reach())));
@@ -102,7 +102,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
   private void copy(Catalog from, Chunk chunk, Catalog there) throws E2dException {
     String object = there.names().chunk(chunk.place());
     Store store = there.store();
-    Optional<Condition> space = space(store, object, chunk);
+    Optional<Condition> space = writeCondition(store, object, chunk);
     if (space.isEmpty()) {
       return;
     }
@@ -136,7 +136,8 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
    * Returns the condition for writing the chunk; empty if it exists. A damaged chunk is kept under
    * another name. A chunk of another chain is not touched, and is an error.
    */
-  private Optional<Condition> space(Store store, String object, Chunk chunk) throws E2dException {
+  private Optional<Condition> writeCondition(Store store, String object, Chunk chunk)
+      throws E2dException {
     Optional<StoredObject> left = store.find(object);
     if (left.isEmpty()) {
       return Optional.of(Condition.ABSENT);

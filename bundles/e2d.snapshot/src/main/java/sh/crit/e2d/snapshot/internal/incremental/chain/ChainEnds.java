@@ -43,7 +43,7 @@ public record ChainEnds(Recorder.Sources sources) {
    * @param newest the chain of the newest backup
    */
   Optional<Chain> unfinished(Catalog catalog, Listing listing, Chain newest) throws E2dException {
-    if (newest.leads()) {
+    if (newest.hasChunks()) {
       return Optional.empty();
     }
     Optional<Chain> previous = previous(catalog, listing, newest.base());
@@ -68,7 +68,7 @@ public record ChainEnds(Recorder.Sources sources) {
         break;
       }
       Chain chain = sources.chains().follow(catalog, previous);
-      if (chain.leads() || chain.broken().isPresent()) {
+      if (chain.hasChunks() || chain.broken().isPresent()) {
         return Optional.of(chain).filter(c -> c.broken().isEmpty());
       }
     }

@@ -41,7 +41,7 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
     boolean sameEnd = false;
     try {
       Optional<Chain> recorded =
-          chain.leads()
+          chain.hasChunks()
               ? Optional.of(chain)
               : new ChainEnds(sources).previous(catalog, listing, chain.base());
       Lineage found = recorded.isEmpty() ? Lineage.UNKNOWN : compareEnd(catalog, recorded.get());

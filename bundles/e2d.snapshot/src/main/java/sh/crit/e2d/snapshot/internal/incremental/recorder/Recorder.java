@@ -203,11 +203,11 @@ public final class Recorder {
       requests.endPause();
       lastProblem = "";
       listener.accept("", "");
-      return shortly();
+      return shortPause();
     }
     try {
       if (session.isEmpty() && !begin()) {
-        return waiting.turn(shortly());
+        return waiting.turn(shortPause());
       }
       record(session.get());
       waiting.discard();
@@ -218,7 +218,7 @@ public final class Recorder {
   }
 
   /** Returns the short pause after which the recorder checks again for work. */
-  public Duration shortly() {
+  public Duration shortPause() {
     return interval.compareTo(BackupRequests.SETTLED) < 0 ? interval : BackupRequests.SETTLED;
   }
 
@@ -333,7 +333,7 @@ public final class Recorder {
    */
   private void collect(ChainWatch watch) throws E2dException {
     try {
-      watch.collect(watch.next().isPresent() ? shortly() : interval, reach::wanted);
+      watch.collect(watch.next().isPresent() ? shortPause() : interval, reach::wanted);
     } catch (E2dException e) {
       if (watch.next().isEmpty()
           && watch.chain().hasDiverged()
@@ -398,7 +398,7 @@ public final class Recorder {
           yield turn(true);
         }
         requests.giveUp(base, e.getMessage());
-        yield shortly();
+        yield shortPause();
       }
       case PRECONDITION_FAILED -> {
         LOG.info("another node has recorded the changes after {} meanwhile", base);

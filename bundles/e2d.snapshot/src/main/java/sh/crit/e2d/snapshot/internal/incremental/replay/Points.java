@@ -154,7 +154,7 @@ public final class Points {
     }
     // If damage hides the later changes, the result must say so.
     return further.reach() > chain.reach() || (beyond && chain.broken().isEmpty())
-        ? chain.then(further)
+        ? chain.append(further)
         : chain;
   }
 

@@ -246,7 +246,7 @@ public final class TimedPoints {
           time.toString(),
           "backup " + base.id() + " was taken at " + base.time() + ", after " + time);
     }
-    Chain chain = points.after(catalog, listing, base, c -> c.leadsBeyond(time));
+    Chain chain = points.after(catalog, listing, base, c -> c.hasChangesAfter(time));
     long revision = base.origin().revision();
     for (Chunk chunk : chain.chunks()) {
       if (chunk.head().first().isAfter(time)) {

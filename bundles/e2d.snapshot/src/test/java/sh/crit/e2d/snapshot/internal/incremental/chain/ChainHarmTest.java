@@ -171,7 +171,7 @@ class ChainHarmTest {
       new Catalog(store, new CatalogCache()).deleteChain(base);
     }
     assertEquals(others, bench.chunkFiles());
-    assertTrue(bench.chain().leads());
+    assertTrue(bench.chain().hasChunks());
   }
 
   @Test

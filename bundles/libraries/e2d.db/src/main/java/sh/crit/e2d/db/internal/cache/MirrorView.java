@@ -38,7 +38,8 @@ record MirrorView<T>(OpenTable table, Mirror mirror) implements View<T>, Scope {
 
   private Query<T> here(Query<T> query) {
     String subject = table.model().typeName();
-    return ((TableQuery<T>) ArgumentChecks.asked(query, subject, "a query")).on(table, this);
+    return ((TableQuery<T>) ArgumentChecks.notNullInQuery(query, subject, "a query"))
+        .on(table, this);
   }
 
   @Override

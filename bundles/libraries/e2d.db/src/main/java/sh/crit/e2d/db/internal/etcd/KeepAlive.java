@@ -32,7 +32,7 @@ public final class KeepAlive {
    * @throws StreamBrokenException if this member did not answer in time; the next attempt goes to
    *     another member
    */
-  public static long ask(Etcd etcd, long lease, ByteString key, long born, long millis)
+  public static long renewAndCheckKey(Etcd etcd, long lease, ByteString key, long born, long millis)
       throws StreamBrokenException, InterruptedException {
     LibraryCheck.requireStreams();
     ManagedChannel channel = etcd.channel();

@@ -46,7 +46,7 @@ public final class Requests {
   }
 
   /** Compares: the key exists, and was created at that revision. */
-  public static Compare madeAt(ByteString key, long revision) {
+  public static Compare createdAt(ByteString key, long revision) {
     return Compare.newBuilder()
         .setKey(key)
         .setTarget(CompareTarget.CREATE)

@@ -45,7 +45,7 @@ public final class GoImport {
   private final GoTable source;
   private final Struct type;
   private final ByteString prefix;
-  private boolean told;
+  private boolean warnedOfUnknownFields;
   private long lastNumber;
 
   /**
@@ -117,11 +117,11 @@ public final class GoImport {
   private Object row(KeyValue stored) {
     byte[] bytes = stored.getValue().toByteArray();
     try {
-      Object read = GobReader.read(isEncrypted(bytes) ? opened(bytes, tableKey()) : bytes);
+      Object read = GobReader.read(isEncrypted(bytes) ? decrypt(bytes, tableKey()) : bytes);
       Map<?, ?> values = PlainValues.promoted(type, (Map<?, ?>) read);
       List<String> unknown = PlainValues.unknown(type, values);
-      if (!told && !unknown.isEmpty()) {
-        told = true;
+      if (!warnedOfUnknownFields && !unknown.isEmpty()) {
+        warnedOfUnknownFields = true;
         LOGGER.warn("{} has no fields for {} of the Go type", type.java().getSimpleName(), unknown);
       }
       return type.fromDocument(PlainValues.document(type, open(values)));
@@ -137,7 +137,7 @@ public final class GoImport {
   private Map<?, ?> open(Map<?, ?> values) {
     Map<Object, Object> open = new LinkedHashMap<>(values);
     open.replaceAll((name, value) ->
-        value instanceof byte[] bytes && isEncrypted(bytes) ? opened(bytes, fieldKey()) : value);
+        value instanceof byte[] bytes && isEncrypted(bytes) ? decrypt(bytes, fieldKey()) : value);
     return open;
   }
 
@@ -180,7 +180,7 @@ public final class GoImport {
     }
   }
 
-  private byte[] opened(byte[] sealed, byte[] key) {
+  private byte[] decrypt(byte[] sealed, byte[] key) {
     int begin = ENCRYPTED.length + NONCE_BYTES;
     try {
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

@@ -11,12 +11,12 @@ public record Layout(String root) {
   private static final String VOLATILE_ROOT = "/_e2d/e2db/";
 
   /** Returns the layout of a persistent namespace. */
-  public static Layout lasting(String namespace) {
+  public static Layout persistent(String namespace) {
     return new Layout("/e2db/" + namespace);
   }
 
   /** Returns the layout of a namespace that e2d clears after a restore. */
-  public static Layout passing(String namespace) {
+  public static Layout ephemeral(String namespace) {
     return new Layout(VOLATILE_ROOT + "space/" + namespace);
   }
 

@@ -110,7 +110,7 @@ final class LockTicket implements AutoCloseable {
   }
 
   private long renew(long millis) throws StreamBrokenException, InterruptedException {
-    return KeepAlive.ask(etcd, lease, key, token, millis);
+    return KeepAlive.renewAndCheckKey(etcd, lease, key, token, millis);
   }
 
   /** Records the loss, and runs the callbacks in this thread. */

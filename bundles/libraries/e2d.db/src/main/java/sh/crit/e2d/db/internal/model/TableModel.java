@@ -89,7 +89,7 @@ public record TableModel(
   }
 
   private E2dbException badKey(Object... values) {
-    ArgumentChecks.asked(values, typeName(), "the values of " + names(key));
+    ArgumentChecks.notNullInQuery(values, typeName(), "the values of " + names(key));
     if (values.length != key.size()) {
       return new E2dbException(
           Reason.BAD_QUERY,

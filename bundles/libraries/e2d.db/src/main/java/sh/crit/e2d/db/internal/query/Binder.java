@@ -69,7 +69,7 @@ public final class Binder {
         parts.add(Operands.part(table, field, value));
       }
     }
-    String words = words(field, compared);
+    String words = describe(field, compared);
     boolean single = comparison == Comparison.EQ || comparison == Comparison.CONTAINS;
     return single && parts.size() > 1
         ? new BoundFilter.Or(
@@ -86,7 +86,7 @@ public final class Binder {
    * Describes a comparison for a query's explanation. Encrypted values are hidden, so that they do
    * not end up in logs.
    */
-  private String words(FieldPath field, Filter.Compared<?> compared) {
+  private String describe(FieldPath field, Filter.Compared<?> compared) {
     List<String> texts = compared.values().stream().map(Binder::text).toList();
     String values = texts.size() == 1 ? texts.get(0) : texts.toString();
     if (field.encrypted() || table.encrypted()) {

@@ -47,7 +47,7 @@ public final class Execution {
   record Placed(ByteString place, Row row) {}
 
   private boolean hasGaps(AccessPath access) {
-    List<RangeRequest.Builder> questions = access.gaps().questions();
+    List<RangeRequest.Builder> questions = access.gaps().requests();
     return !questions.isEmpty()
         && access.gaps().found(table, reader, questions, reader.ranges(table, questions));
   }
@@ -223,7 +223,7 @@ public final class Execution {
     int ranges = access.ranges().size();
     List<RangeRequest.Builder> requests =
         Stream.concat(
-                access.ranges().stream().map(KeyRange::counted), access.gaps().questions().stream())
+                access.ranges().stream().map(KeyRange::counted), access.gaps().requests().stream())
             .toList();
     List<RangeResponse> answers = reader.ranges(table, requests);
     if (access.gaps().found(table, reader, requests, answers)) {

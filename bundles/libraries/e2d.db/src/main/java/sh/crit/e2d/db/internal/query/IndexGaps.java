@@ -20,7 +20,7 @@ record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
   static final IndexGaps NONE = new IndexGaps(List.of(), List.of());
 
   /** Returns the requests that find out whether there are such rows. */
-  List<RangeRequest.Builder> questions() {
+  List<RangeRequest.Builder> requests() {
     List<RangeRequest.Builder> questions = new ArrayList<>();
     for (KeyRange range : nulls) {
       questions.add(

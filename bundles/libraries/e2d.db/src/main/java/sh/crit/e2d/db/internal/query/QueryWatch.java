@@ -155,8 +155,8 @@ public final class QueryWatch<T> implements Watch<T> {
       throw new E2dbException(
           Reason.COMPACTED, table.model().name(), "the previous state of a row has been compacted");
     }
-    Map<String, Object> before = event.hasPrevKv() ? meant(event.getPrevKv()) : null;
-    Map<String, Object> after = gone ? null : meant(now);
+    Map<String, Object> before = event.hasPrevKv() ? matchingDocument(event.getPrevKv()) : null;
+    Map<String, Object> after = gone ? null : matchingDocument(now);
     checksum += checksumOf(after) - checksumOf(before);
     if (after == null) {
       return before == null ? Optional.empty() : Optional.of(new Deleted<>(object(before)));
@@ -172,7 +172,7 @@ public final class QueryWatch<T> implements Watch<T> {
   }
 
   /** Returns the document of a row, null if the row does not match the query. */
-  private Map<String, Object> meant(KeyValue row) {
+  private Map<String, Object> matchingDocument(KeyValue row) {
     ByteString key = row.getKey().substring(table.rows().size());
     Map<String, Object> document = table.codec().decode(key, row.getValue());
     return condition.matches(document) ? document : null;

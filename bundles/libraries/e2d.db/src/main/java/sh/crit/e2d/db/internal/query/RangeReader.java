@@ -195,7 +195,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
         requests.add(request(one.range(), limit));
       }
     }
-    requests.addAll(also.questions());
+    requests.addAll(also.requests());
     List<RangeResponse> answers = reader.ranges(table, requests);
     hasGaps = also.found(table, reader, requests, answers);
     List<SubRange> read = new ArrayList<>();

@@ -44,7 +44,8 @@ public final class TableQuery<T> implements Query<T> {
   @Override
   public Query<T> where(Filter<T> filter) {
     String all = "a filter; Filter.and() matches every row";
-    new Binder(table.model()).bind(ArgumentChecks.asked(filter, table.model().typeName(), all));
+    new Binder(table.model())
+        .bind(ArgumentChecks.notNullInQuery(filter, table.model().typeName(), all));
     @SuppressWarnings("unchecked")
     Filter<T> before = (Filter<T>) spec.filter();
     boolean first = before.equals(QuerySpec.ALL.filter());
@@ -59,7 +60,9 @@ public final class TableQuery<T> implements Query<T> {
   @Override
   public Query<T> orderBy(String field) {
     var path =
-        table.model().path(ArgumentChecks.asked(field, table.model().typeName(), GetterNames.GIVE));
+        table
+            .model()
+            .path(ArgumentChecks.notNullInQuery(field, table.model().typeName(), GetterNames.GIVE));
     if (path.encrypted()) {
       throw bad(
           field, "is encrypted and has no order; use another field, or sort the rows yourself");
@@ -217,7 +220,7 @@ public final class TableQuery<T> implements Query<T> {
   }
 
   /** Returns the limit of rows. */
-  public long most() {
+  public long maxRows() {
     return spec.limit() < 0 ? Long.MAX_VALUE : spec.limit();
   }
 

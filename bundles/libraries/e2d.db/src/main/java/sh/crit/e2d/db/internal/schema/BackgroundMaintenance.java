@@ -32,7 +32,7 @@ public final class BackgroundMaintenance {
   private final TableMaintenance maintenance;
 
   /** The latest maintenance task of each table, by the key of its description. */
-  private final Map<ByteString, Work> works = new ConcurrentHashMap<>();
+  private final Map<ByteString, Work> tasks = new ConcurrentHashMap<>();
 
   /**
    * A maintenance task for a table.
@@ -49,7 +49,7 @@ public final class BackgroundMaintenance {
   /** Starts the maintenance of a table, unless it is already running. */
   public void begin(OpenTable table) {
     Class<?> row = table.model().struct().java();
-    works.compute(
+    tasks.compute(
         table.description(),
         (key, last) ->
             last != null && last.row() == row && !last.end().isDone()
@@ -87,7 +87,7 @@ public final class BackgroundMaintenance {
   }
 
   /** Whether a failure is temporary, so that a retry may succeed. */
-  public static boolean isPassing(E2dbException failure) {
+  public static boolean isTemporary(E2dbException failure) {
     return PASSING.contains(failure.reason());
   }
 
@@ -96,7 +96,7 @@ public final class BackgroundMaintenance {
       maintenance.finish(table);
       return true;
     } catch (E2dbException e) {
-      if (!isPassing(e)) {
+      if (!isTemporary(e)) {
         throw e;
       }
       LOGGER.info(
@@ -115,7 +115,7 @@ public final class BackgroundMaintenance {
   public boolean await(OpenTable table, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.awaitMigration");
     do {
-      Work work = works.get(table.description());
+      Work work = tasks.get(table.description());
       if (work != null && !awaitEnd(table, work, end)) {
         return false;
       }
@@ -130,7 +130,7 @@ public final class BackgroundMaintenance {
   }
 
   private void repeatUnlessFailed(OpenTable table) {
-    Work last = works.get(table.description());
+    Work last = tasks.get(table.description());
     Throwable failure =
         last == null ? null : last.end().handle((none, thrown) -> thrown).getNow(null);
     if (failure != null) {

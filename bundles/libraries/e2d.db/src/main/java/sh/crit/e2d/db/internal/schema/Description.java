@@ -147,13 +147,13 @@ record Description(
    * has changed since the pass began, and so requires more work on the remaining rows.
    */
   Optional<Description> reached(Description begun, String key) {
-    return migrating.isPresent() && asksFor(begun)
+    return migrating.isPresent() && requiresSameWork(begun)
         ? Optional.of(with(building, dropping, Optional.of(key)))
         : Optional.empty();
   }
 
   /** Whether another description requires the same work, regardless of progress. */
-  boolean asksFor(Description other) {
+  boolean requiresSameWork(Description other) {
     return with(building, dropping, other.migrating).equals(other);
   }
 

@@ -72,7 +72,8 @@ public final class TableMaintenance {
     if (!now.unfinished(table.model())) {
       return true;
     }
-    now.migrating().ifPresent(from -> rows(table, from, key -> note(table, pass, since, now, key)));
+    now.migrating()
+        .ifPresent(from -> rows(table, from, key -> recordProgress(table, pass, since, now, key)));
     for (IndexModel index : table.model().indexes()) {
       if (now.building().contains(index.name())) {
         sweep(table, index);
@@ -128,7 +129,8 @@ public final class TableMaintenance {
     do {
       at =
           unlessRestored(table, since)
-              .filter(found -> found.description().concerning(table.model()).asksFor(work));
+              .filter(
+                  found -> found.description().concerning(table.model()).requiresSameWork(work));
     } while (at.isPresent()
         && schemas
             .write(completed(table, at.get().description()), at.get().revision(), pass::verify)
@@ -157,7 +159,7 @@ public final class TableMaintenance {
   }
 
   /** Records the progress of a migration, so that another process can resume it. */
-  private void note(
+  private void recordProgress(
       OpenTable table, MaintenancePass pass, LastSeen since, Description begun, ByteString key) {
     if (!begun.leftToOthers(table.model()).isEmpty()) {
       // Record no progress, because the applications that declare those indexes still have to check

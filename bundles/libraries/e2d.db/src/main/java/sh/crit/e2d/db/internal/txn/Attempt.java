@@ -212,7 +212,8 @@ public final class Attempt implements Reader {
   public Object insert(OpenTable table, Object given) {
     WriteSet writes = writes(table);
     boolean numbered = FieldNumbers.wanted(table, given);
-    Object row = numbers.counted(table, numbered ? numbers.next(table, writes, given) : given, 0);
+    Object row =
+        numbers.withNextVersion(table, numbered ? numbers.next(table, writes, given) : given, 0);
     Map<String, Object> document = table.codec().document(row);
     ByteString key = table.model().keyOf(document);
     if (!numbered) {
@@ -266,7 +267,7 @@ public final class Attempt implements Reader {
     if (checked && stored != null) {
       FieldNumbers.requireCurrent(table, row, stored, before.get());
     }
-    Object next = numbers.counted(table, row, FieldNumbers.changes(table, stored));
+    Object next = numbers.withNextVersion(table, row, FieldNumbers.changes(table, stored));
     Map<String, Object> document = table.codec().document(next);
     replace(table, key, before.get(), complete(table, before.get(), document));
     return Optional.of(next);

@@ -53,7 +53,7 @@ final class Commit {
   }
 
   private void guard(Attempt.Guard guard) {
-    compares.add(Requests.madeAt(guard.key(), guard.born()));
+    compares.add(Requests.createdAt(guard.key(), guard.born()));
     failure.add(Requests.getKeyOnly(guard.key()));
     verdicts.add(found -> {
       if (found.getKvsCount() == 0 || found.getKvs(0).getCreateRevision() != guard.born()) {
@@ -131,7 +131,7 @@ final class Commit {
    *
    * @throws E2dbException TOO_LARGE
    */
-  TxnRequest request(IdempotencyTokens.Mark mark, ByteString transaction) {
+  TxnRequest request(IdempotencyTokens.Token mark, ByteString transaction) {
     TxnRequest request = request(mark, transaction, attempt.read().compares());
     if (mayFitWithFewerCompares(request)) {
       request =
@@ -164,7 +164,7 @@ final class Commit {
   }
 
   private TxnRequest request(
-      IdempotencyTokens.Mark mark, ByteString transaction, List<Compare> reads) {
+      IdempotencyTokens.Token mark, ByteString transaction, List<Compare> reads) {
     Set<Compare> all = new LinkedHashSet<>(compares);
     all.addAll(reads);
     return TxnRequest.newBuilder()

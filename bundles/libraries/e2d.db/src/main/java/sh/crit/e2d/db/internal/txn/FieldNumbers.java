@@ -144,7 +144,7 @@ final class FieldNumbers {
   }
 
   /** Returns the row with its version incremented, if it has a version field. */
-  Object counted(OpenTable table, Object row, long changes) {
+  Object withNextVersion(OpenTable table, Object row, long changes) {
     Optional<FieldModel> field = table.model().changes();
     return field.isEmpty() ? row : numbered(table, row, field.get(), changes + 1);
   }

@@ -48,7 +48,7 @@ final class IdempotencyTokens implements AutoCloseable {
   private final ByteString formerPrefix;
 
   private final AtomicLong transactions = new AtomicLong();
-  private final Deque<Mark> idle = new ArrayDeque<>();
+  private final Deque<Token> idle = new ArrayDeque<>();
 
   /**
    * The leases of the tokens. New tokens use the last one; there are several if several threads
@@ -83,13 +83,13 @@ final class IdempotencyTokens implements AutoCloseable {
   }
 
   /** A token, for one transaction at a time. */
-  static final class Mark {
+  static final class Token {
     private final ByteString key;
     private final Lease lease;
     private final long born;
     private long revision;
 
-    private Mark(ByteString key, Lease lease, long born) {
+    private Token(ByteString key, Lease lease, long born) {
       this.key = key;
       this.lease = lease;
       this.born = born;
@@ -123,8 +123,8 @@ final class IdempotencyTokens implements AutoCloseable {
    * Returns a token for one transaction. The caller passes it to {@link #release}, {@link #lost} or
    * {@link #resolve}.
    */
-  Mark acquire() {
-    Optional<Mark> free = reuse();
+  Token acquire() {
+    Optional<Token> free = reuse();
     if (free.isPresent()) {
       return free.get();
     }
@@ -142,9 +142,9 @@ final class IdempotencyTokens implements AutoCloseable {
     }
   }
 
-  private synchronized Optional<Mark> reuse() {
+  private synchronized Optional<Token> reuse() {
     while (!idle.isEmpty()) {
-      Mark mark = idle.pop();
+      Token mark = idle.pop();
       if (mark.lease.isGood()) {
         return Optional.of(mark);
       }
@@ -179,7 +179,7 @@ final class IdempotencyTokens implements AutoCloseable {
     return ByteString.copyFromUtf8(Long.toString(made++));
   }
 
-  private Mark make(ByteString below, Lease on) {
+  private Token make(ByteString below, Lease on) {
     ByteString key = below.concat(next());
     TxnResponse response =
         etcd.repeatable(
@@ -192,10 +192,10 @@ final class IdempotencyTokens implements AutoCloseable {
         response.getSucceeded()
             ? response.getHeader().getRevision()
             : response.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
-    return new Mark(key, on, born);
+    return new Token(key, on, born);
   }
 
-  synchronized void release(Mark mark) {
+  synchronized void release(Token mark) {
     idle.push(mark);
   }
 
@@ -213,7 +213,7 @@ final class IdempotencyTokens implements AutoCloseable {
    * @return the revision at which it was applied, or 0 if it was not and never will be
    * @throws E2dbException OUTCOME_UNKNOWN
    */
-  long resolve(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
+  long resolve(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     try {
       // A transaction that got a response has finished, so a read is enough. etcd may also have no
       // space left to write a fence.
@@ -226,7 +226,7 @@ final class IdempotencyTokens implements AutoCloseable {
     }
   }
 
-  private long readOutcome(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
+  private long readOutcome(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     List<KeyValue> found =
         etcd.range(RangeRequest.newBuilder().setKey(mark.key()).build()).getKvsList();
     if (found.isEmpty() || found.get(0).getCreateRevision() != mark.born) {
@@ -243,10 +243,10 @@ final class IdempotencyTokens implements AutoCloseable {
    * Overwrites the token unless it contains the transaction's ID. The token is not reused, because
    * the fence may have been sent several times, and a delayed copy would overwrite a later ID.
    */
-  private long fence(Mark mark, ByteString transaction, OutcomeUnknown doubt) {
+  private long fence(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     TxnRequest.Builder fence =
         TxnRequest.newBuilder()
-            .addCompare(Requests.madeAt(mark.key(), mark.born))
+            .addCompare(Requests.createdAt(mark.key(), mark.born))
             .addSuccess(Requests.put(mark.key(), FENCE, mark.lease()));
     TxnResponse response =
         etcd.repeatable(

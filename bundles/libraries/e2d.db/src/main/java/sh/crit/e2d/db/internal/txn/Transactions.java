@@ -135,7 +135,7 @@ public final class Transactions implements AutoCloseable {
       verifyDescriptions(attempt);
       return true;
     }
-    IdempotencyTokens.Mark mark = marks.acquire();
+    IdempotencyTokens.Token mark = marks.acquire();
     ByteString id = marks.transaction();
     TxnResponse response;
     try {
@@ -196,7 +196,7 @@ public final class Transactions implements AutoCloseable {
    * Releases the token if it is unchanged. A token that has changed was deleted with its lease, or
    * cleared after a restore.
    */
-  private void release(IdempotencyTokens.Mark mark, TxnResponse response) {
+  private void release(IdempotencyTokens.Token mark, TxnResponse response) {
     var found = response.getResponses(0).getResponseRange().getKvsList();
     if (!found.isEmpty() && found.get(0).getModRevision() == mark.revision()) {
       marks.release(mark);

@@ -59,7 +59,7 @@ public final class Feed implements AutoCloseable {
    */
   private boolean resumed;
 
-  private volatile long heard = System.nanoTime();
+  private volatile long lastResponseNanos = System.nanoTime();
   private volatile WatchStream stream;
   private volatile boolean closed;
 
@@ -112,8 +112,8 @@ public final class Feed implements AutoCloseable {
    * Returns the {@link System#nanoTime} of the last response from a member. A member responds every
    * few seconds.
    */
-  long heard() {
-    return heard;
+  long lastResponseNanos() {
+    return lastResponseNanos;
   }
 
   /** Returns the last revision that was returned. */
@@ -172,7 +172,7 @@ public final class Feed implements AutoCloseable {
     throwIfClosed();
     Optional<WatchResponse> answer = stream.read(nanos);
     if (stream.hasAnswered()) {
-      heard = System.nanoTime();
+      lastResponseNanos = System.nanoTime();
     }
     if (answer.isPresent()) {
       take(answer.get());

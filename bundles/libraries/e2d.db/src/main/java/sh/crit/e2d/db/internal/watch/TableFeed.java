@@ -82,9 +82,9 @@ public final class TableFeed implements AutoCloseable {
     }
   }
 
-  /** See {@link Feed#heard}. */
+  /** See {@link Feed#lastResponseNanos}. */
   public long heard() {
-    return feed.heard();
+    return feed.lastResponseNanos();
   }
 
   /** Whether the cluster was restored from a backup since the rows were read. */

@@ -47,7 +47,7 @@ class RangeReaderTest {
     RowCodec codec = new RowCodec(model, DocumentCodec.json(), new Sealer(List.of()), Map.of());
     return new OpenTable(
         model,
-        Layout.lasting("test"),
+        Layout.persistent("test"),
         codec,
         new TableState(1, Set.of(), List.of(), TableState.Others.NONE));
   }

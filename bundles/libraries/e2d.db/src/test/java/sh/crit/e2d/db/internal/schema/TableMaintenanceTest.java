@@ -59,7 +59,7 @@ class TableMaintenanceTest {
   @Test
   void anIndexThatIsAddedAgainIsNotDeleted(E2dbConfig config) {
     try (Etcd etcd = new Etcd(config)) {
-      Layout layout = Layout.lasting(config.namespace());
+      Layout layout = Layout.persistent(config.namespace());
       Schemas schemas = new Schemas(etcd, layout);
       open(schemas, layout, config, Newer.Thing.class);
       open(schemas, layout, config, Without.Thing.class);
@@ -74,7 +74,7 @@ class TableMaintenanceTest {
 
   @Test
   void anOlderProgramLeavesAnIndexToThoseThatDeclareIt(E2dbConfig config) {
-    Layout layout = Layout.lasting(config.namespace());
+    Layout layout = Layout.persistent(config.namespace());
     try (Etcd etcd = new Etcd(config);
         E2db db = E2db.connect(config)) {
       db.table(Older.Thing.class).insert(new Older.Thing(1, "one"));
@@ -100,7 +100,7 @@ class TableMaintenanceTest {
   @Test
   void aDropFailsIfItsTableIsBackButNotIfAnotherWasCreated(E2dbConfig config) {
     try (Etcd etcd = new Etcd(config)) {
-      Layout layout = Layout.lasting(config.namespace());
+      Layout layout = Layout.persistent(config.namespace());
       Schemas schemas = new Schemas(etcd, layout);
       long created = open(schemas, layout, config, Older.Thing.class).state().revision();
 

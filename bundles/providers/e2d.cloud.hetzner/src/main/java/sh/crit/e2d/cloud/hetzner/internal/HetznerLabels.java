@@ -48,7 +48,7 @@ public final class HetznerLabels implements DiscoveryProvider {
    * The backoff after a rate limit. A project's allowance refills by one request each second, and
    * is shared with its other applications.
    */
-  private static final Duration REST = Duration.ofSeconds(30);
+  private static final Duration BACKOFF = Duration.ofSeconds(30);
 
   /**
    * At this interval, a waiting node uses 150 of the project's 3,600 requests an hour for lists.
@@ -170,7 +170,8 @@ public final class HetznerLabels implements DiscoveryProvider {
       throw search.wrong("network", "must be the network's ID, as in 'hcloud network list'");
     }
     for (HetznerServer server : servers(selector.get(), search)) {
-      Optional<String> host = address.equals("private") ? server.inside(network) : server.outside();
+      Optional<String> host =
+          address.equals("private") ? server.privateAddress(network) : server.publicAddress();
       regions.add(server.region());
       search.describe(server.machineId(), host, server.zone(), server.state());
       if (OFF.contains(server.status())) {
@@ -232,14 +233,14 @@ public final class HetznerLabels implements DiscoveryProvider {
   private Reply get(PeerSearch search, String path) throws E2dException {
     if (nanos.getAsLong() - restsUntil < 0) {
       String why =
-          "has received too many requests, so e2d backs off for " + REST.toSeconds() + " s";
+          "has received too many requests, so e2d backs off for " + BACKOFF.toSeconds() + " s";
       throw search.failure(ErrorCode.REFUSED_FOR_NOW, why);
     }
     String url = HttpApi.endpoint(environment, ENDPOINT, USUAL) + path;
     Reply reply =
         http.ask(HttpApi.authorized(url, TOKEN, environment.get(TOKEN)).build(), search.left());
     if (reply.status() == 429) {
-      restsUntil = nanos.getAsLong() + REST.toNanos();
+      restsUntil = nanos.getAsLong() + BACKOFF.toNanos();
     }
     return reply;
   }

@@ -67,14 +67,14 @@ record HetznerServer(
   }
 
   /** The address in this private network, or else in its first one. */
-  Optional<String> inside(Optional<String> network) {
+  Optional<String> privateAddress(Optional<String> network) {
     return privateNet.stream()
         .filter(net -> network.isEmpty() || network.get().equals(net.network()))
         .findFirst()
         .map(Net::ip);
   }
 
-  Optional<String> outside() {
+  Optional<String> publicAddress() {
     return Optional.ofNullable(publicNet).map(PublicNet::ipv4).map(Net::ip);
   }
 }

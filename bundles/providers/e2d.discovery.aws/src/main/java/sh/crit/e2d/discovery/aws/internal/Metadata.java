@@ -31,7 +31,7 @@ final class Metadata {
   private static final Pattern INSTANCE = Pattern.compile("i-[0-9a-f]+");
 
   private final Optional<URI> endpoint;
-  private final Map<String, String> said = new ConcurrentHashMap<>();
+  private final Map<String, String> cache = new ConcurrentHashMap<>();
   private final boolean disabled;
 
   /**
@@ -91,7 +91,7 @@ final class Metadata {
   }
 
   private String get(String path, Pattern form, String otherwise) throws E2dException {
-    String before = said.get(path);
+    String before = cache.get(path);
     if (before != null) {
       return before;
     }
@@ -99,7 +99,7 @@ final class Metadata {
     if (!form.matcher(answer).matches()) {
       throw failure("returned an invalid answer", otherwise, null);
     }
-    said.put(path, answer);
+    cache.put(path, answer);
     return answer;
   }
 

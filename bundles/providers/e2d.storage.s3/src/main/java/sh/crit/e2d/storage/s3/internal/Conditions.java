@@ -83,7 +83,7 @@ final class Conditions {
         finish.send(null, noneMatch);
         return;
       }
-      if (!bucket.shared().isTold(bare)) {
+      if (!bucket.shared().isRecorded(bare)) {
         try {
           finish.send(match, noneMatch);
           return;
@@ -124,7 +124,7 @@ final class Conditions {
   private static void send(S3Bucket bucket, Condition condition, String operation, Finish finish)
       throws E2dException {
     String none = "no conditions of " + operation + " at " + bucket.location().base();
-    if (condition.equals(Condition.NONE) || bucket.shared().isTold(none)) {
+    if (condition.equals(Condition.NONE) || bucket.shared().isRecorded(none)) {
       finish.send(null, null);
       return;
     }

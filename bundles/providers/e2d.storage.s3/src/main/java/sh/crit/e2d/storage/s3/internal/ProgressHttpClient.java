@@ -20,7 +20,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 final class ProgressHttpClient implements SdkHttpClient {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressHttpClient.class);
   private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private static final ThreadLocal<ProgressHttpClient> CURRENT = new ThreadLocal<>();
 
@@ -48,7 +48,7 @@ final class ProgressHttpClient implements SdkHttpClient {
     this.timeout = timeout;
     Duration connect = CONNECT.compareTo(timeout) < 0 ? CONNECT : timeout;
     this.wrapped = S3HttpService.client(shared.proxies(), shared.authority(), connect, timeout);
-    watch.start("e2d-s3-progress", LOOK, LOOK, this::abortIfStalled);
+    watch.start("e2d-s3-progress", POLL_INTERVAL, POLL_INTERVAL, this::abortIfStalled);
   }
 
   /**

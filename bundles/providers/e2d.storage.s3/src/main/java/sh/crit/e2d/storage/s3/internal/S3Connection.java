@@ -126,7 +126,7 @@ final class S3Connection {
     return logged.add(what);
   }
 
-  boolean isTold(String what) {
+  boolean isRecorded(String what) {
     return logged.contains(what);
   }
 

@@ -14,7 +14,7 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 /**
  * Predicts whether the Kubernetes controllers will delete an object, given a set of other objects.
  */
-final class Fate {
+final class DeletionPredictor {
   private static final int MAX_KNOWN = 2000;
   private static final int MAX_GENERATIONS = 32;
 
@@ -36,7 +36,7 @@ final class Fate {
    * Creates a predictor for {@code objects}, which are the present objects with some writes
    * applied.
    */
-  Fate(Lookup objects, Lookup present, Relations relations) {
+  DeletionPredictor(Lookup objects, Lookup present, Relations relations) {
     this.present = present;
     this.objects = objects;
     this.relations = relations;
@@ -55,7 +55,7 @@ final class Fate {
   }
 
   /** Returns why Kubernetes would delete the object; empty if it survives. */
-  Optional<Doom> of(ApiObject object) throws E2dException {
+  Optional<DeletionRisk> of(ApiObject object) throws E2dException {
     if (object.isForeign() || open.size() == MAX_GENERATIONS || !open.add(object.key())) {
       return Optional.empty();
     }
@@ -66,20 +66,20 @@ final class Fate {
     }
   }
 
-  private Optional<Doom> judge(ApiObject object) throws E2dException {
+  private Optional<DeletionRisk> judge(ApiObject object) throws E2dException {
     if (!containerStays(object.id().namespaceKey())
         || !containerStays(object.id().definitionKey())) {
-      return Optional.of(Doom.CONTAINED);
+      return Optional.of(DeletionRisk.CONTAINED);
     } else if (object.isTerminating()) {
-      return Optional.of(Doom.MARKED);
+      return Optional.of(DeletionRisk.MARKED);
     } else if (isSurplus(object)) {
-      return Optional.of(Doom.SURPLUS);
+      return Optional.of(DeletionRisk.SURPLUS);
     } else if (!hasOwnerIfAny(object)) {
-      return Optional.of(Doom.OWNERLESS);
+      return Optional.of(DeletionRisk.OWNERLESS);
     } else if (Workloads.isFinished(object) && object.fields().has(Workloads.TIME_TO_LIVE)) {
-      return Optional.of(Doom.EXPIRED);
+      return Optional.of(DeletionRisk.EXPIRED);
     } else if (lacksNode(object)) {
-      return Optional.of(Doom.NODELESS);
+      return Optional.of(DeletionRisk.NODELESS);
     }
     return Storage.erases(object) ? ofVolume(object) : Optional.empty();
   }
@@ -140,12 +140,12 @@ final class Fate {
     return !node.isEmpty() && !remembered(key, () -> objects.at(key).isPresent());
   }
 
-  private Optional<Doom> ofVolume(ApiObject volume) throws E2dException {
+  private Optional<DeletionRisk> ofVolume(ApiObject volume) throws E2dException {
     Optional<Storage.Binding> binding = Storage.binding(volume);
     Optional<Bytes> key =
         volume.isEncrypted() ? relations.claimOf(volume) : binding.map(it -> it.claim().key());
     if (key.isEmpty()) {
-      return Optional.of(Doom.ENCRYPTED)
+      return Optional.of(DeletionRisk.ENCRYPTED)
           .filter(any -> volume.isEncrypted() && !relations.keepsAllClaims(volume));
     }
     Optional<ApiObject> claim =
@@ -154,13 +154,13 @@ final class Fate {
             .filter(it -> binding.isEmpty() || it.hasUid(binding.get().uid()))
             .filter(it -> Storage.volumeOf(it).orElse(volume.key()).equals(volume.key()));
     if (claim.isEmpty() || goes(claim)) {
-      return Optional.of(Doom.UNCLAIMED);
+      return Optional.of(DeletionRisk.UNCLAIMED);
     }
     if (isInDoubt(claim.get())) {
-      return Optional.of(Doom.ENCRYPTED);
+      return Optional.of(DeletionRisk.ENCRYPTED);
     }
     return isUnsettled(claim.get()) && present.at(volume.key()).isEmpty()
-        ? Optional.of(Doom.UNSETTLED)
+        ? Optional.of(DeletionRisk.UNSETTLED)
         : Optional.empty();
   }
 

@@ -23,8 +23,8 @@ import sh.crit.e2d.config.ValueTypes;
 /**
  * Listens on the ports of a node that does not run, and answers other runs of {@code e2d doctor}.
  */
-final class StandIn implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
+final class DoctorListener implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DoctorListener.class);
 
   /** The threads per port, so that an idle connection does not hold up the others. */
   private static final int THREADS = 8;
@@ -35,7 +35,7 @@ final class StandIn implements AutoCloseable {
   private final List<ServerSocket> sockets = new ArrayList<>();
   private final Map<String, Greeting> verdicts = new HashMap<>();
 
-  StandIn(Greeting self) {
+  DoctorListener(Greeting self) {
     this.self = self;
   }
 

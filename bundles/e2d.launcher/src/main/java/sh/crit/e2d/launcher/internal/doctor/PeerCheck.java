@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  * Waits until {@code e2d doctor} runs on another machine, checks the network path to it, and sends
  * it the result.
  */
-final class Visit {
+final class PeerCheck {
   private static final long PAUSE_MILLIS = 300;
 
   private final Greeting self;
@@ -39,7 +39,7 @@ final class Visit {
    * The presumed ports, which include the gossip port, are used until the other machine reports its
    * own.
    */
-  Visit(Greeting self, Timers timers, Map<Port, HostPort> presumed) {
+  PeerCheck(Greeting self, Timers timers, Map<Port, HostPort> presumed) {
     this.self = self;
     this.timers = timers;
     this.presumed = presumed;

@@ -15,7 +15,7 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /** Refuses to write a controller that would take over pods that exist, and delete some of them. */
-final class Failovers {
+final class PodAdoptions {
   private static final int MAX_ORPHANS = 20_000;
 
   /** A pod or a replica set without an owner. */

@@ -16,7 +16,7 @@ import sh.crit.e2d.common.json.Gsons;
  * @param type the media type
  * @param body never null; sent as UTF-8
  */
-record Answer(int code, String type, String body) {
+record WebResponse(int code, String type, String body) {
 
   /** The minimum size to compress. Shorter bodies fit into one packet anyway. */
   private static final int COMPRESSED_FROM = 1200;
@@ -25,12 +25,12 @@ record Answer(int code, String type, String body) {
   static final int UNAVAILABLE = 503;
   static final String JSON = "application/json; charset=utf-8";
 
-  static Answer json(boolean ok, Object content) {
-    return new Answer(ok ? OK : UNAVAILABLE, JSON, Gsons.UNESCAPED.toJson(content) + "\n");
+  static WebResponse json(boolean ok, Object content) {
+    return new WebResponse(ok ? OK : UNAVAILABLE, JSON, Gsons.UNESCAPED.toJson(content) + "\n");
   }
 
-  static Answer text(int code, String line) {
-    return new Answer(code, "text/plain; charset=utf-8", line + "\n");
+  static WebResponse text(int code, String line) {
+    return new WebResponse(code, "text/plain; charset=utf-8", line + "\n");
   }
 
   void send(HttpExchange exchange) throws IOException {

@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /** Health, readiness and metrics. Any thread; may block while etcd is asked. */
-final class Answers {
+final class MonitoringResponses {
   private static final String NOT_READY = "the e2d core is not active";
 
   /**
@@ -32,25 +32,25 @@ final class Answers {
   private final Sources sources;
   private final String version;
   private final Duration cached;
-  private final Map<String, CachedAnswer> byPath = new HashMap<>();
+  private final Map<String, CachedResponse> byPath = new HashMap<>();
 
   /**
    * @param cached how long all clients get the same response, so that they cannot query etcd as
    *     often as they like
    */
-  Answers(Sources sources, String version, Duration cached) {
+  MonitoringResponses(Sources sources, String version, Duration cached) {
     this.sources = sources;
     this.version = version;
     this.cached = cached;
-    paths().forEach(path -> byPath.put(path, new CachedAnswer()));
+    paths().forEach(path -> byPath.put(path, new CachedResponse()));
   }
 
   /** A cached response, which one request computes for all. */
-  private final class CachedAnswer {
-    private Answer last;
+  private final class CachedResponse {
+    private WebResponse last;
     private long atNanos;
 
-    synchronized Answer get(String path) {
+    synchronized WebResponse get(String path) {
       long age = System.nanoTime() - atNanos;
       if (last == null
           || age >= cached.toNanos()
@@ -71,11 +71,11 @@ final class Answers {
    *
    * @param path one of {@link #paths()}
    */
-  Answer of(String path) {
+  WebResponse of(String path) {
     return byPath.get(path).get(path);
   }
 
-  private Answer compute(String path) {
+  private WebResponse compute(String path) {
     return switch (path) {
       case "/health" -> health();
       case "/ready" -> ready();
@@ -84,10 +84,10 @@ final class Answers {
   }
 
   /** The checks include a linearizable read. */
-  private Answer health() {
+  private WebResponse health() {
     Optional<NodeService> nodeService = sources.nodeService();
     if (nodeService.isEmpty()) {
-      return Answer.json(
+      return WebResponse.json(
           false,
           new HealthChecksView(
               false,
@@ -96,7 +96,7 @@ final class Answers {
               Assessment.NONE));
     }
     HealthChecksView health = nodeService.get().healthChecks();
-    return Answer.json(health.healthy(), health);
+    return WebResponse.json(health.healthy(), health);
   }
 
   /**
@@ -104,21 +104,24 @@ final class Answers {
    * writes. Neither is a member whose data is wrong, or a standby that refuses clients. No etcd is
    * queried, because a member that hangs would make the probes of all others time out.
    */
-  private Answer ready() {
+  private WebResponse ready() {
     Optional<NodeStatusView> status = sources.nodeService().map(NodeService::localStatus);
     Optional<String> refusal =
         status
             .flatMap(NodeStatusView::ownHealthProblem)
             .filter(own -> own.cause() == HealthProblem.Cause.DATA_DIFFERS)
             .map(HealthProblem::summary)
-            .or(() -> status.filter(Answers::serves).flatMap(Answers::standbyRefusal));
-    boolean ready = refusal.isEmpty() && status.filter(Answers::serves).isPresent();
+            .or(() ->
+                status
+                    .filter(MonitoringResponses::serves)
+                    .flatMap(MonitoringResponses::standbyRefusal));
+    boolean ready = refusal.isEmpty() && status.filter(MonitoringResponses::serves).isPresent();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("ready", ready);
     answer.put("state", status.map(s -> s.state().name()).orElse(NodeStatus.STARTING.name()));
     answer.put("reason", refusal.or(() -> status.map(NodeStatusView::reason)).orElse(NOT_READY));
     answer.put("waitingFor", status.map(NodeStatusView::waitingFor).orElse(List.of()));
-    return Answer.json(ready, answer);
+    return WebResponse.json(ready, answer);
   }
 
   private static Optional<String> standbyRefusal(NodeStatusView status) {
@@ -139,11 +142,11 @@ final class Answers {
         || status.reason().equals(NodeStatus.OLDER_CLUSTER_STOPPED);
   }
 
-  private Answer metrics() {
+  private WebResponse metrics() {
     try {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       String type = new Metrics(sources, version).write(out);
-      return new Answer(Answer.OK, type, out.toString(StandardCharsets.UTF_8));
+      return new WebResponse(WebResponse.OK, type, out.toString(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory cannot fail", e);
     }

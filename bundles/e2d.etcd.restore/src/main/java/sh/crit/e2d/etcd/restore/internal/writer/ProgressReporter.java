@@ -3,11 +3,11 @@ package sh.crit.e2d.etcd.restore.internal.writer;
 import java.util.function.DoubleConsumer;
 
 /** Reports progress to a listener in steps of one percent. The reported share never decreases. */
-final class ShareDone {
+final class ProgressReporter {
   private final DoubleConsumer listener;
   private double told;
 
-  ShareDone(DoubleConsumer listener) {
+  ProgressReporter(DoubleConsumer listener) {
     this.listener = listener;
   }
 

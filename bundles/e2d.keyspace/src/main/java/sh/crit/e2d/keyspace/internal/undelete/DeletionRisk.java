@@ -4,7 +4,7 @@ package sh.crit.e2d.keyspace.internal.undelete;
  * Why Kubernetes would delete an object, or its data, once it is written. Causes are listed before
  * their consequences.
  */
-enum Doom {
+enum DeletionRisk {
   MARKED("Kubernetes was already deleting in that state", "specify an earlier state with --at"),
   OWNERLESS(
       "Kubernetes would garbage-collect, because an owner is missing or being deleted",
@@ -38,7 +38,7 @@ enum Doom {
   private final String reason;
   private final String choices;
 
-  Doom(String reason, String choices) {
+  DeletionRisk(String reason, String choices) {
     this.reason = reason;
     this.choices = choices;
   }

@@ -11,7 +11,7 @@ import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
  * termination it has announced. A new machine takes minutes to start, and nobody has to act
  * meanwhile. One thread.
  */
-final class AnnouncedEnds {
+final class TerminationNotices {
   private static final long GRACE_NANOS = Duration.ofMinutes(10).toNanos();
 
   /** When each node with a termination notice was last known to run, by node name. */
