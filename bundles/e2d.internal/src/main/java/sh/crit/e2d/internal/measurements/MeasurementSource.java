@@ -9,7 +9,6 @@ import sh.crit.e2d.internal.cluster.Measurements;
  * Any thread. <b>Errors.</b> None; what cannot be measured is unknown. <b>Cancellation.</b> Not
  * needed.
  */
-@FunctionalInterface
 public interface MeasurementSource {
   /** The latest figures. Returns at once, also while the disk is stalled. */
   Measurements measurements();
@@ -18,5 +17,5 @@ public interface MeasurementSource {
    * Calls back after each measurement that finds etcd unresponsive, so that an idle node reacts at
    * once. The listener replaces the previous one, and must not block.
    */
-  default void onSilence(Runnable listener) {}
+  void onSilence(Runnable listener);
 }

@@ -21,7 +21,9 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
 
-/** A bundle file that gets its final name only when it is complete and has been read back. */
+/**
+ * A recovery bundle's file. It gets its final name only when it is complete and has been read back.
+ */
 final class BundleFile implements BundleTarget {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFile.class);
 
@@ -71,7 +73,7 @@ final class BundleFile implements BundleTarget {
       try (InputStream in = Channels.newInputStream(FileChannel.open(part))) {
         BundleTarget.verify(in, file.toString(), bundle, passphrase);
       }
-      name(part);
+      giveFinalName(part);
       DurableFile.sync(file.getParent());
       return new Written(file.toUri().toString(), Files.size(file));
     } catch (FileAlreadyExistsException e) {
@@ -87,7 +89,7 @@ final class BundleFile implements BundleTarget {
    * Uses a hard link, which never replaces a file. Falls back to a move, because the file systems
    * of USB sticks have no links.
    */
-  private void name(Path part) throws IOException {
+  private void giveFinalName(Path part) throws IOException {
     try {
       Files.createLink(file, part);
     } catch (FileSystemException | UnsupportedOperationException e) {

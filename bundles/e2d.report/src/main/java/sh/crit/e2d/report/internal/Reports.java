@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * Collects diagnostics for support. An OSGi service, registered while e2d.keyspace is active.
+ * Collects diagnostics for support. An OSGi service, registered while e2d.report is active.
  *
  * <p>Threading: any thread.
  */

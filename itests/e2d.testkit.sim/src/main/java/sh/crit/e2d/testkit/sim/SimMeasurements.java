@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.Measurements;
-import sh.crit.e2d.internal.measurements.MeasurementSource;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
@@ -24,7 +24,7 @@ import sh.crit.e2d.testkit.sim.etcd.MemberData;
  * world with a delay: medians span five samples, a port is unreachable after three failures, and
  * the members' values are compared only now and then.
  */
-final class SimMeasurements implements MeasurementSource {
+final class SimMeasurements implements Supplier<Measurements> {
   private static final long SAMPLE_MILLIS = 1000;
   private static final int WINDOW = 5;
   private static final int FAILURES = 3;
@@ -68,7 +68,7 @@ final class SimMeasurements implements MeasurementSource {
   }
 
   @Override
-  public Measurements measurements() {
+  public Measurements get() {
     if (!sim.schedule().hasImpairment()) {
       return unsampled();
     }

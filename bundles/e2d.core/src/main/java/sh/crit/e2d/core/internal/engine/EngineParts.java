@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.core.internal.engine.discovery.Discovery;
 import sh.crit.e2d.core.internal.engine.observe.CompetingNodes;
@@ -9,6 +10,7 @@ import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
 import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
 import sh.crit.e2d.core.internal.engine.step.Restorer;
 import sh.crit.e2d.core.internal.state.StateStore;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
@@ -16,7 +18,6 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.internal.measurements.MeasurementSource;
 
 /**
  * The dependencies of the engine.
@@ -47,7 +48,7 @@ public record EngineParts(
     Restorer restorer,
     PreChangeBackup preChangeBackup,
     Questions questions,
-    MeasurementSource measurements,
+    Supplier<Measurements> measurements,
     OwnerParts owner) {
   private static final Duration REACHABLE = Duration.ofSeconds(6);
 

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
@@ -14,7 +15,6 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.internal.measurements.MeasurementSource;
 import sh.crit.e2d.internal.node.NodeAddress;
 import sh.crit.e2d.internal.node.Orchestrator;
 import sh.crit.e2d.internal.notice.WarningSource;
@@ -48,7 +48,7 @@ record CoreServices(
     Supplier<Optional<Orchestrator>> orchestrator,
     Supplier<Optional<NodeAddress>> address,
     Supplier<List<WarningSource>> warnings,
-    MeasurementSource measurements) {
+    Supplier<Measurements> measurements) {
 
   /** The other nodes, with the currently unreachable ones last. */
   List<NodeInfo> reachable() {

@@ -33,7 +33,7 @@ final class Alarms {
    */
   List<Notice> raised() {
     if (!parts.process().state().running()
-        || parts.measurements().measurements().progress().silentMillis() > 0) {
+        || parts.measurements().get().progress().silentMillis() > 0) {
       return List.of();
     }
     return Inquiry.start(DEADLINE, time -> parts.cluster().status(clientUrl, time)).join().stream()

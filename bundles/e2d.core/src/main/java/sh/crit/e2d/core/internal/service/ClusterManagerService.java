@@ -233,7 +233,7 @@ public final class ClusterManagerService implements ClusterManager {
 
   @Override
   public Measurements measurements() {
-    return parts.measurements().measurements();
+    return parts.measurements().get();
   }
 
   private List<MemberView> listed(EngineState snapshot) {

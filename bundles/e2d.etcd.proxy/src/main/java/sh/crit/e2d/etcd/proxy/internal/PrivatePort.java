@@ -21,7 +21,7 @@ public final class PrivatePort {
   private static final String CERTIFICATE = "--cert-file=";
 
   /** The flags of the public client port, which {@link ReadOnlyProxy} serves instead of etcd. */
-  private static final Pattern OF_CLIENTS =
+  private static final Pattern PUBLIC_PORT_FLAGS =
       Pattern.compile(
           "--(listen-client(-http)?-urls|cert-file|key-file|trusted-ca-file|client-cert-auth|client-crl-file"
               + "|client-(cert|key)-file|client-cert-allowed-hostname|max-txn-ops|max-request-bytes)=.*");
@@ -37,7 +37,7 @@ public final class PrivatePort {
     keys.renew();
     PemFiles pem = keys.own();
     List<String> line = new ArrayList<>(usual);
-    line.removeIf(argument -> OF_CLIENTS.matcher(argument).matches());
+    line.removeIf(argument -> PUBLIC_PORT_FLAGS.matcher(argument).matches());
     line.replaceAll(PrivatePort::withOwnSuite);
     try (ServerSocket free = new ServerSocket(0, 1, loopback())) {
       line.add(LISTEN + "https://127.0.0.1:" + free.getLocalPort());
@@ -46,7 +46,7 @@ public final class PrivatePort {
     line.add("--key-file=" + pem.key());
     line.add("--trusted-ca-file=" + pem.caCert());
     line.add("--client-cert-auth=true");
-    // A range that the primary deleted in one operation arrives as a list of all its keys.
+    // The limits are raised, because a standby replays a range deletion as one operation per key.
     line.add("--max-txn-ops=100000000");
     line.add("--max-request-bytes=" + (1 << 28));
     return line;
@@ -54,8 +54,8 @@ public final class PrivatePort {
 
   /**
    * Keeps the cipher suites, because they apply to the peer port too, and adds one if none fits the
-   * private port's elliptic-curve key. In that case the peers have RSA keys and cannot use the
-   * added suite.
+   * private port's elliptic-curve key. The added suite does not affect the peers, because their
+   * keys are RSA in that case.
    */
   private static String withOwnSuite(String argument) {
     return argument.startsWith("--cipher-suites=TLS") && !argument.contains("_ECDSA_")

@@ -23,8 +23,9 @@ import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Registers the {@link EtcdSupervisor}. A changed configuration replaces both: the new supervisor
- * adopts the running etcd, and the change takes effect at etcd's next start.
+ * Registers the {@link EtcdSupervisor}. A changed configuration replaces this component and its
+ * supervisor. The new supervisor adopts the running etcd, and the change takes effect at etcd's
+ * next start.
  */
 @Component(configurationPid = "sh.crit.e2d.etcd", configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class EtcdProcessComponent {
@@ -57,6 +58,7 @@ public final class EtcdProcessComponent {
     certificates.open();
     configuration.open();
     services.add(context.registerService(EtcdProcess.class, supervisor, null));
+    // The services are unregistered in the reverse order of their registration.
     services.add(0, context.registerService(WarningSource.class, supervisor, null));
   }
 

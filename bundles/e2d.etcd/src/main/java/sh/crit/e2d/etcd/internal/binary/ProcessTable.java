@@ -34,7 +34,8 @@ public final class ProcessTable {
   }
 
   /**
-   * Returns every process with exactly this argument that refers to our files, whoever started it.
+   * Returns every process that has exactly this argument, and for which the path is the same file
+   * as for this process.
    *
    * @param path the path that the argument names
    */
@@ -67,8 +68,8 @@ public final class ProcessTable {
   }
 
   /**
-   * Checks the name of the binary, which is often the data directory's name too, or a flag that
-   * only the server has.
+   * Whether an argument is the etcd binary, or a flag that only the server has. The data directory
+   * is excluded, because it is often named etcd too.
    */
   private static boolean isServer(String argument, String dataDir) {
     if (argument.startsWith("-")) {

@@ -19,7 +19,7 @@ import sh.crit.e2d.transport.tls.TlsClient;
  * The configured PEM files of a client: CA, certificate and key.
  *
  * <p>A renewed certificate is used from the next connection on, as in etcd itself; a changed CA is
- * used from the next channel on.
+ * used only when a new gRPC channel is created.
  *
  * @param caCert the CA of the server's certificate; empty for those that Java trusts
  * @param cert the client's certificate, empty for none
@@ -86,7 +86,7 @@ public record PemFiles(String caCert, String cert, String key) {
     try {
       X509Certificate[] chain = PemFile.read(Path.of(cert)).chain().toArray(X509Certificate[]::new);
       if (isForServersOnly()) {
-        // This is Java's name for the key exchange of TLS 1.3.
+        // "UNKNOWN" is Java's authentication type for TLS 1.3.
         manager.checkServerTrusted(chain, "UNKNOWN");
       } else {
         manager.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());

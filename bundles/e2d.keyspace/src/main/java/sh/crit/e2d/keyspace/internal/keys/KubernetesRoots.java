@@ -11,9 +11,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * The prefixes below which API servers keep their objects. The default one always counts.
+ * The prefixes below which API servers keep their objects. The default prefix is tried even if it
+ * was not found.
  *
- * @param found those that hold objects, as {@link KeyText} that ends with a slash
+ * @param found the prefixes that hold objects, as {@link KeyText} that ends with a slash
  */
 public record KubernetesRoots(List<String> found) {
   /** Only the default. */
@@ -35,7 +36,7 @@ public record KubernetesRoots(List<String> found) {
     return new KubernetesRoots(Stream.concat(found.stream(), others.found.stream()).toList());
   }
 
-  /** The object of a key, if it has the form of Kubernetes below one of the roots. */
+  /** Parses a key as a Kubernetes object below one of the roots. */
   public Optional<KubernetesKey> object(Bytes key) {
     byte[] name = key.toArray();
     for (String root : found) {
@@ -52,7 +53,7 @@ public record KubernetesRoots(List<String> found) {
    *
    * @throws E2dException BAD_USAGE if there are several, and none is the default
    */
-  public String usual() throws E2dException {
+  public String impliedRoot() throws E2dException {
     if (found.isEmpty() || found.contains(KubernetesKey.ROOT)) {
       return KubernetesKey.ROOT;
     }

@@ -93,7 +93,7 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
       finder.take(record.key(), value);
       return !finder.hasDefault();
     });
-    return finder.roots().usual();
+    return finder.roots().impliedRoot();
   }
 
   @Override

@@ -50,7 +50,7 @@ record Undeletion(
         typed.namespace(),
         typed.resource(),
         typed.all(),
-        roots::usual);
+        roots::impliedRoot);
   }
 
   /** Returns a copy with the additional roots that a state's keys show outside the known roots. */

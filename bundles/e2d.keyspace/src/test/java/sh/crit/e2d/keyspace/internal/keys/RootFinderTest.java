@@ -34,7 +34,7 @@ class RootFinderTest {
         "{'apiVersion':'%s','kind':'%s','metadata':{'name':'a','namespace':'%s','uid':'u'}}"
             .formatted(version, kind, namespace)
             .replace('\'', '"'));
-    assertEquals(root, finder.roots().usual());
+    assertEquals(root, finder.roots().impliedRoot());
     assertEquals(
         Bytes.of(root + path), finder.roots().object(Bytes.of(root + path)).orElseThrow().key());
   }
@@ -59,6 +59,6 @@ class RootFinderTest {
     }
     assertEquals(KubernetesRoots.DEFAULT, finder.roots());
     take("/k/pods/n/a", "k8s\0");
-    assertEquals("/k/", finder.roots().usual());
+    assertEquals("/k/", finder.roots().impliedRoot());
   }
 }

@@ -18,7 +18,10 @@ import sh.crit.e2d.spi.command.Call;
  * to be a secret.
  */
 final class ShellHistory extends DefaultHistory {
-  /** Also matches if one of the two words of {@code config set} is misspelt. */
+  /**
+   * Matches {@code set} and {@code put}, except in {@code log set}. To catch typos, it also matches
+   * {@code config WORD KEY VALUE} unless WORD is {@code get} or {@code unset}.
+   */
   private static final Pattern MAY_SET =
       Pattern.compile(
           "(?i)(?<![\\w./-])((?<!log )set|put|config\\s+(?!get\\s|unset\\s)\\S+\\s+[^\\s|>-]\\S*)\\s");
@@ -30,8 +33,8 @@ final class ShellHistory extends DefaultHistory {
   private static final Pattern SYNTAX = Pattern.compile("[;|&(){}\\[\\]$<>#\\\\\\n]");
 
   /**
-   * Names within {@code etcd.flags} and {@code discovery.matches} are arbitrary, so secrets are
-   * also detected by name.
+   * The entries of {@code etcd.flags} and {@code discovery.matches} are not declared keys, so any
+   * line with one of these words counts as secret.
    */
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
 
@@ -62,11 +65,11 @@ final class ShellHistory extends DefaultHistory {
     try {
       Call call = CommandParser.parse(commands.catalog(), words);
       List<String> pairs = call.arguments();
-      boolean open = call.name().equals("config set") && pairs.size() % 2 == 0;
-      for (int i = 0; open && i < pairs.size(); i += 2) {
-        open = isOpen(pairs.get(i));
+      boolean noSecret = call.name().equals("config set") && pairs.size() % 2 == 0;
+      for (int i = 0; noSecret && i < pairs.size(); i += 2) {
+        noSecret = isNotSecret(pairs.get(i));
       }
-      return open;
+      return noSecret;
     } catch (E2dException e) {
       return false;
     }
@@ -76,7 +79,7 @@ final class ShellHistory extends DefaultHistory {
    * Whether a key is not secret. Asks the configuration bundle, which alone knows the keys and
    * refuses unknown ones.
    */
-  private boolean isOpen(String key) throws E2dException {
+  private boolean isNotSecret(String key) throws E2dException {
     Call get = new Call("config get", List.of(key), Map.of());
     return new CommandRunner(commands).run(get, any -> {}, Optional.empty()).value()
             instanceof Record row

@@ -14,8 +14,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * The first version of the control plane files that matches a state of etcd, or else the closest
- * one.
+ * The chosen version of the control plane files: the first candidate that matches etcd's data, or
+ * else the best one by {@link #isCloserThan}.
  *
  * @param rejected why other versions were not chosen, one line each
  */
@@ -71,7 +71,8 @@ record FileChoice(
   }
 
   /**
-   * Runs code that parses untrusted files. A parser's exception may quote a key, so it is dropped.
+   * Runs code that parses untrusted files. A parser's message may quote a secret key, so the
+   * message is not reported.
    */
   @SuppressWarnings("UnusedException")
   static <T> T guarded(Failures.Attempt<T> work) throws E2dException {

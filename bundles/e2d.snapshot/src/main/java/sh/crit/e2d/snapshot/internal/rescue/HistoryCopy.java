@@ -127,7 +127,7 @@ final class HistoryCopy {
    */
   private void describe(Entry backup) throws E2dException {
     if (backup.isDescribed()) {
-      target.describe(backup);
+      target.writeSidecar(backup);
       objects++;
     } else {
       copy(from.find(names.sidecar(backup.id())).orElseThrow());

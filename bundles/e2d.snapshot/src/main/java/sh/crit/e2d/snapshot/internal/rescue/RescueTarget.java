@@ -22,17 +22,17 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * The store that a rescue writes to. It has a marker from before the first object is written until
- * all are copied. The marker keeps nodes from treating the store as empty or complete, and lets the
- * same rescue resume.
+ * The destination of a rescue, which copies a store as it was at a given time. A marker is written
+ * first and deleted last. The marker keeps nodes from treating the store as empty or complete, and
+ * lets the same rescue resume.
  *
- * <p>Each object that could not be read is replaced by a placeholder. Readers treat a placeholder
- * as damage, whereas they would not notice that the last changes, or a note about changed users,
- * are missing.
+ * <p>Each object that could not be read is replaced by a placeholder. Readers report a placeholder
+ * as damage. A missing object, such as the last incremental backup, could go unnoticed.
  */
 final class RescueTarget {
   /**
-   * A placeholder is not empty, because an empty failover record means that there was no failover.
+   * A placeholder has one byte, because an empty object can be valid. For example, an empty
+   * failover record means that there was no failover.
    */
   static final int PLACEHOLDER_BYTES = 1;
 
@@ -66,7 +66,7 @@ final class RescueTarget {
       throw Rescuer.refused(store, "is the source store; specify a new store with --to");
     }
     store.list(store.newest()).stream()
-        .filter(o -> isOwn(o.name()))
+        .filter(o -> belongsToBackups(o.name()))
         .forEach(o -> existing.put(o.name(), o));
     if (marked.isPresent()) {
       existing.put(marker, marked.get());
@@ -83,7 +83,11 @@ final class RescueTarget {
     }
   }
 
-  private boolean isOwn(String name) {
+  /**
+   * Whether an object is the one at the URL, or is in a folder named after it, such as
+   * NAME.history.
+   */
+  private boolean belongsToBackups(String name) {
     String newest = store.newest();
     return name.equals(newest)
         || (name.startsWith(newest + ".") && name.indexOf('/', newest.length()) > 0);
@@ -180,7 +184,7 @@ final class RescueTarget {
     }
   }
 
-  void describe(Entry backup) throws E2dException {
+  void writeSidecar(Entry backup) throws E2dException {
     catalog.add(backup, unchanged(catalog.names().sidecar(backup.id())));
   }
 

@@ -69,7 +69,7 @@ public final class FailoverOperation {
     parts.restores().requireNoRestore(role);
     requireWritable(node);
     lag.observe(state, role, Optional.empty());
-    examine();
+    checkDataAndStore();
     node.inactive()
         .forEach(name ->
             doubts.add("node " + name + " is paused, and stays read-only until e2d resume"));
@@ -141,7 +141,7 @@ public final class FailoverOperation {
     }
   }
 
-  private void examine() {
+  private void checkDataAndStore() {
     outdatedUsers = role.users().outdated();
     Optional.ofNullable(role.divergence()).ifPresent(found -> doubts.add(found.what()));
     try {

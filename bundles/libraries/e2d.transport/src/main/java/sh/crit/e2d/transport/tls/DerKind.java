@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 final class DerKind {
   static final String CERTIFICATE = "CERTIFICATE";
   static final String PKCS7 = "PKCS7";
+
+  /** Stands for any key store, in PKCS12 or JKS format. PEM has no label for those. */
   static final String PKCS12 = "PKCS12";
 
   private static final int JAVA_KEY_STORE = 0xfeedfeed;
@@ -26,7 +28,7 @@ final class DerKind {
       if (Der.isNext(content, Der.OBJECT_ID)) {
         return PKCS7;
       }
-      return Der.isNext(content, Der.SEQUENCE) ? signed(content) : key(content);
+      return Der.isNext(content, Der.SEQUENCE) ? startingWithSequence(content) : key(content);
     } catch (IllegalArgumentException e) {
       // Not DER: a text file begins with other bytes.
       return "";
@@ -34,7 +36,7 @@ final class DerKind {
   }
 
   /** Identifies a certificate, or one of the two kinds of keys that begin with their algorithm. */
-  private static String signed(ByteBuffer content) {
+  private static String startingWithSequence(ByteBuffer content) {
     if (!Der.isNext(Der.content(content, Der.SEQUENCE), Der.OBJECT_ID)) {
       return CERTIFICATE;
     }

@@ -181,16 +181,16 @@ public final class Observer {
     Fact<StoreStanding> standing = owner.standing(config, state, data.fact());
     rereadAfterOwner(standing);
     platform.follow(standing, data.fact(), cluster.fact().value().isPresent());
-    List<PeerSighting> reachable = parts.gossip().sightings();
+    List<PeerSighting> sightings = parts.gossip().sightings();
     Observation seen =
         new Observation(
             self,
             new Observation.LocalEtcd(
-                process, data.fact(), parts.measurements().measurements(), data.leaderId()),
+                process, data.fact(), parts.measurements().get(), data.leaderId()),
             state,
             new Observation.Peers(
                 discovered.fact(),
-                process.running() ? offers.verifiedSightings(reachable, state, config) : reachable,
+                process.running() ? offers.verifiedSightings(sightings, state, config) : sightings,
                 heartbeat.heartbeats(),
                 successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
                 platform.report()),

@@ -96,7 +96,7 @@ public final class Etcd implements AutoCloseable {
   }
 
   /** Sends the next call to another member, after a failure on {@link #channel}. */
-  public void leave(ManagedChannel failed) {
+  public void switchAwayFrom(ManagedChannel failed) {
     int at = current.get();
     if (channels.get(at).equals(failed)) {
       current.compareAndSet(at, at + 1);
@@ -190,7 +190,7 @@ public final class Etcd implements AutoCloseable {
       try {
         return user.call(channel, () -> txn(channel, attempts.millis(), request));
       } catch (StatusRuntimeException e) {
-        leave(channel);
+        switchAwayFrom(channel);
         if (CallFailures.mayBeApplied(e)) {
           throw new OutcomeUnknown(e);
         }
@@ -279,7 +279,7 @@ public final class Etcd implements AutoCloseable {
         learned.begin();
         return answer;
       } catch (StatusRuntimeException e) {
-        leave(channel);
+        switchAwayFrom(channel);
         throwIfFinal(e);
         // A proxy can keep the connection open while etcd is down.
         connection.renew();

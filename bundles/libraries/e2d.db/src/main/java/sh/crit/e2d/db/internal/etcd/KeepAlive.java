@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Renews leases, with single attempts, so that the holder notices in time that no member answers.
- */
+/** Renews leases without retrying, so that the holder notices in time that no member answers. */
 public final class KeepAlive {
   private static final String DONE = "answered";
 
@@ -26,30 +24,31 @@ public final class KeepAlive {
    * Renews a lease.
    *
    * @param key a key bound to the lease, which no other client writes
-   * @param born the revision at which the key was created
-   * @return the remaining time in seconds since the request was sent; 0 if the lease or the key no
-   *     longer exists
+   * @param createRevision the revision at which the key was created
+   * @return the lease's TTL in seconds, counted from when the request was sent; 0 if the lease or
+   *     the key no longer exists
    * @throws StreamBrokenException if this member did not answer in time; the next attempt goes to
    *     another member
    */
-  public static long renewAndCheckKey(Etcd etcd, long lease, ByteString key, long born, long millis)
+  public static long renewAndCheckKey(
+      Etcd etcd, long lease, ByteString key, long createRevision, long timeoutMillis)
       throws StreamBrokenException, InterruptedException {
     LibraryCheck.requireStreams();
     ManagedChannel channel = etcd.channel();
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     try {
       long seconds = renew(channel, lease, end);
       // Somebody may have deleted the key, while its lease still exists.
-      return seconds > 0 && isThere(etcd, channel, key, born, end) ? seconds : 0;
+      return seconds > 0 && isThere(etcd, channel, key, createRevision, end) ? seconds : 0;
     } catch (StatusException e) {
-      etcd.leave(channel);
+      etcd.switchAwayFrom(channel);
       throw new StreamBrokenException(e);
     } catch (StatusRuntimeException e) {
-      etcd.leave(channel);
+      etcd.switchAwayFrom(channel);
       throw new StreamBrokenException(e.getStatus().asException());
     } catch (TimeoutException e) {
-      etcd.leave(channel);
-      throw new StreamBrokenException("no answer within " + millis + " ms");
+      etcd.switchAwayFrom(channel);
+      throw new StreamBrokenException("no answer within " + timeoutMillis + " ms");
     }
   }
 
@@ -73,14 +72,14 @@ public final class KeepAlive {
   }
 
   private static boolean isThere(
-      Etcd etcd, ManagedChannel channel, ByteString key, long born, long end) {
+      Etcd etcd, ManagedChannel channel, ByteString key, long createRevision, long end) {
     RangeRequest request = RangeRequest.newBuilder().setKey(key).setKeysOnly(true).build();
     List<KeyValue> found =
         etcd.asUser(
                 channel,
                 () -> Etcd.kv(channel, TimeUnit.NANOSECONDS.toMillis(left(end)) + 1).range(request))
             .getKvsList();
-    return !found.isEmpty() && found.get(0).getCreateRevision() == born;
+    return !found.isEmpty() && found.get(0).getCreateRevision() == createRevision;
   }
 
   private static long left(long end) {

@@ -124,7 +124,7 @@ public final class WatchStream implements AutoCloseable {
 
   private StreamBrokenException broken(StreamBrokenException failure) {
     close();
-    etcd.leave(channel);
+    etcd.switchAwayFrom(channel);
     return failure;
   }
 
