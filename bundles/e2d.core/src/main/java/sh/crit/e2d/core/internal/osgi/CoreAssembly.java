@@ -179,7 +179,7 @@ final class CoreAssembly implements AutoCloseable {
   private List<HostPort> addresses() {
     return Stream.concat(
             Stream.of(engine.config().gossip()),
-            services.reachable().stream().map(NodeInfo::gossip))
+            services.knownNodes().stream().map(NodeInfo::gossip))
         .toList();
   }
 
@@ -190,7 +190,7 @@ final class CoreAssembly implements AutoCloseable {
             .flatMap(Engine::snapshot)
             .map(at -> Brain.gone(engine.config().spec(), at.seen(), at.atNanos()))
             .orElse(List.of());
-    return services.reachable().stream().filter(node -> !gone.contains(node)).toList();
+    return services.knownNodes().stream().filter(node -> !gone.contains(node)).toList();
   }
 
   private void checkFiles() {

@@ -51,7 +51,7 @@ record CoreServices(
     Supplier<Measurements> measurements) {
 
   /** The other nodes, with the currently unreachable ones last. */
-  List<NodeInfo> reachable() {
+  List<NodeInfo> knownNodes() {
     return gossip.sightings().stream()
         .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos).reversed())
         .map(PeerSighting::info)

@@ -40,7 +40,7 @@ final class AgreedFile implements AutoCloseable {
 
   private final Path file;
   private final Questions questions;
-  private final Supplier<List<NodeInfo>> reachable;
+  private final Supplier<List<NodeInfo>> knownNodes;
   private final Gossip.Subscription answering;
   private volatile byte[] offered = {};
 
@@ -49,11 +49,11 @@ final class AgreedFile implements AutoCloseable {
       Asker asker,
       Path file,
       Questions questions,
-      Supplier<List<NodeInfo>> reachable) {
+      Supplier<List<NodeInfo>> knownNodes) {
     this.topic = topic;
     this.file = file;
     this.questions = questions;
-    this.reachable = reachable;
+    this.knownNodes = knownNodes;
     this.answering = questions.answerWithBytes(topic, asker, (from, text) -> piece(text));
   }
 
@@ -87,7 +87,7 @@ final class AgreedFile implements AutoCloseable {
         Optional.of(offered)
             .filter(own -> hasHash(own, hash))
             .or(() ->
-                reachable.get().stream()
+                knownNodes.get().stream()
                     .map(node -> download(node, hash))
                     .filter(got -> hasHash(got, hash))
                     .findFirst())

@@ -59,16 +59,16 @@ final class PeerBackups {
   private static final int ATTEMPTS = 3;
 
   private final Questions questions;
-  private final Supplier<List<NodeInfo>> reachable;
+  private final Supplier<List<NodeInfo>> knownNodes;
 
   private record Holder(NodeInfo node, Description database) {}
 
   /**
-   * @param reachable all other nodes, including those that are currently unreachable
+   * @param knownNodes all other nodes, including those that are currently unreachable
    */
-  PeerBackups(Questions questions, Supplier<List<NodeInfo>> reachable) {
+  PeerBackups(Questions questions, Supplier<List<NodeInfo>> knownNodes) {
     this.questions = questions;
-    this.reachable = reachable;
+    this.knownNodes = knownNodes;
   }
 
   /**
@@ -121,7 +121,7 @@ final class PeerBackups {
   private Holder find(String backup, E2dException own, Predicate<Description> fits)
       throws E2dException {
     Map<Boolean, List<NodeInfo>> byOffer =
-        reachable.get().stream()
+        knownNodes.get().stream()
             .collect(Collectors.partitioningBy(node -> announced(node, backup).isPresent()));
     List<String> refusals = new ArrayList<>();
     List<String> unresponsive = new ArrayList<>();
@@ -187,7 +187,7 @@ final class PeerBackups {
 
   /** What other nodes announce about a backup. They announce it only until their etcd runs. */
   Optional<BackupState.Offer> announced(String backup) {
-    return reachable.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
+    return knownNodes.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
   }
 
   private static Optional<BackupState.Offer> announced(NodeInfo node, String backup) {

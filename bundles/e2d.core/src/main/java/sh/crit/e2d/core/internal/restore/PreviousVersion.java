@@ -57,7 +57,7 @@ final class PreviousVersion implements AutoCloseable {
     Optional<String> read =
         own.map(BackupState::store).filter(store -> here.isPresent() && !store.isEmpty());
     List<CompletableFuture<Reply>> asked =
-        peers.reachable().get().stream()
+        peers.knownNodes().get().stream()
             .filter(node -> ballot.includes(node.peerUrl()) && mayHold(node.backup()))
             .filter(node -> read.isEmpty() || !read.equals(node.backup().map(BackupState::store)))
             // A restarted node appears twice for a while. Keep its current process, which comes

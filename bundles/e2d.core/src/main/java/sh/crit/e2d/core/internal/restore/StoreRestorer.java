@@ -81,18 +81,18 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
    *
    * @param questions sends questions to them, and lets this node answer theirs until it is closed
    * @param asker decides who may ask for a backup's content
-   * @param reachable all nodes, including those that are currently unreachable
+   * @param knownNodes all nodes, including those that are currently unreachable
    * @param seen this node's last observation
    * @param nanos a monotonic clock
    */
   public record Peers(
       Questions questions,
       Asker asker,
-      Supplier<List<NodeInfo>> reachable,
+      Supplier<List<NodeInfo>> knownNodes,
       Supplier<Optional<Observation>> seen,
       LongSupplier nanos) {
     private AgreedFile agreed(String topic, Asker allowed, Path file) {
-      return new AgreedFile(topic, allowed, file, questions, reachable);
+      return new AgreedFile(topic, allowed, file, questions, knownNodes);
     }
   }
 
@@ -116,11 +116,11 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.listener = listener;
     this.running = new RunningRestores(others.nanos());
     this.seen = others.seen();
-    this.peers = new PeerBackups(others.questions(), others.reachable());
+    this.peers = new PeerBackups(others.questions(), others.knownNodes());
     this.leases = others.agreed("restore-leases", Asker.ANYBODY, files.restoreLeases());
     this.login = others.agreed("restore-login", others.asker(), files.restoreLogin());
     this.survey = new RestoreSurvey(backups, others, leases, () -> !restore.loginName().isEmpty());
-    this.terms = new TermsDecider(survey, leases, login, restore, others.reachable());
+    this.terms = new TermsDecider(survey, leases, login, restore, others.knownNodes());
     this.previous = new PreviousVersion(backups, others);
     this.shared =
         new SharedDatabase(

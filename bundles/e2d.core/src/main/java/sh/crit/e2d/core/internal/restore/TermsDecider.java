@@ -29,7 +29,7 @@ record TermsDecider(
     AgreedFile leases,
     AgreedFile login,
     EtcdRestore etcd,
-    Supplier<List<NodeInfo>> reachable) {
+    Supplier<List<NodeInfo>> knownNodes) {
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
 
   /**
@@ -47,7 +47,7 @@ record TermsDecider(
   private RestoreTerms terms(Ballot ballot) throws E2dException {
     Map<NodeInfo, Reply> greeted =
         survey.greet(
-            reachable.get().stream()
+            knownNodes.get().stream()
                 .filter(n -> ballot.includes(n.peerUrl()) || survey.isPresent(n))
                 .toList());
     List<NodeInfo> initialMembers = answeringInitialMembers(ballot, greeted);

@@ -46,14 +46,14 @@ final class ProgressStore implements ForwardingStore {
     return store;
   }
 
-  private <T> T reachable(T answer) {
+  private <T> T progressed(T answer) {
     sign.progressed(Duration.ZERO);
     return answer;
   }
 
   private StoredObject sized(StoredObject object) {
     sizes.put(object.name(), object.size());
-    return reachable(object);
+    return progressed(object);
   }
 
   @Override
@@ -63,31 +63,31 @@ final class ProgressStore implements ForwardingStore {
 
   @Override
   public Optional<StoredObject> find(String name) throws E2dException {
-    return reachable(called().find(name));
+    return progressed(called().find(name));
   }
 
   @Override
   public List<StoredObject> list(String prefix) throws E2dException {
     List<StoredObject> objects = called().list(prefix);
     objects.forEach(this::sized);
-    return reachable(objects);
+    return progressed(objects);
   }
 
   @Override
   public InputStream read(String name, long offset) throws E2dException {
-    return new FilterInputStream(reachable(called().read(name, offset))) {
+    return new FilterInputStream(progressed(called().read(name, offset))) {
       @Override
       public int read() throws IOException {
         int value = in.read();
         sign.transferred(0, value < 0 ? 0 : 1);
-        return reachable(value);
+        return progressed(value);
       }
 
       @Override
       public int read(byte[] bytes, int offset, int length) throws IOException {
         int count = in.read(bytes, offset, length);
         sign.transferred(0, Math.max(0, count));
-        return reachable(count);
+        return progressed(count);
       }
     };
   }
@@ -99,7 +99,7 @@ final class ProgressStore implements ForwardingStore {
 
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
-    Upload upload = reachable(called().write(name, expectedBytes));
+    Upload upload = progressed(called().write(name, expectedBytes));
     AtomicLong written = new AtomicLong();
     OutputStream stream =
         new FilterOutputStream(upload.stream()) {
@@ -141,7 +141,7 @@ final class ProgressStore implements ForwardingStore {
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
     sign.progressed(Duration.ofSeconds(sizes.getOrDefault(from, 0L) >> MEBI));
-    return reachable(called().copy(from, to, condition));
+    return progressed(called().copy(from, to, condition));
   }
 
   @Override
