@@ -13,8 +13,9 @@ final class JavaObjects {
   private JavaObjects() {}
 
   /**
-   * Makes JGroups refuse serialized objects. JGroups reads the property once, so it is set for that
-   * moment only: other bundles may have their own JGroups.
+   * Makes JGroups refuse serialized objects. JGroups reads its filter from a system property, and
+   * does so only once. This method sets the property only for that moment, because other bundles
+   * may have their own JGroups.
    */
   static void refuse() {
     String previous = System.getProperty(Global.DESERIALIZATION_FILTER);

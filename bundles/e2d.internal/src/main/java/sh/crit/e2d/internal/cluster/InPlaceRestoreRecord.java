@@ -6,8 +6,8 @@ import java.util.List;
  * The operator's request to restore a running cluster from a backup, as a node stores it. It is on
  * disk before the node acts on it and before other nodes receive it.
  *
- * <p>Only the node that received the command decides. Until then the restore is a proposal, which
- * the other nodes accept by stopping their etcd; once decided it is final.
+ * <p>The restore begins as a proposal. The other nodes accept the proposal by stopping their etcd.
+ * Only the node that received the command decides to restore. That decision is final.
  *
  * @param mark the unique id of the operation
  * @param initiator the peer URL of the node that received the command

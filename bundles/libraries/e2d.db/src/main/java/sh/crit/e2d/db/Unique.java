@@ -8,11 +8,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A unique constraint: no two rows have the same value, or the same values of the named fields
- * together. Rows with a null in one of these fields are exempt. It also serves as an index.
+ * A unique constraint. On a field, no two rows may have the same value. On a type, no two rows may
+ * have the same combination of values in the named fields. Rows with a null in one of these fields
+ * are exempt. The constraint also serves as an index.
  *
- * <p>If the field is primitive and newer than some rows, a search for 0 reads the whole table as
- * long as such rows exist.
+ * <p>Rows that were stored before a primitive field was added have no value for that field. As long
+ * as such rows exist, a search for 0 in that field reads the whole table.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Uses each discovery answer to select this node's address before the engine acts on it, and
- * reports if the address still differs from the discovered one. Thread-safe.
+ * Selects this node's address from each discovery answer, before the engine acts on that answer.
+ * Reports a mismatch if the node's address still differs from the discovered address. Thread-safe.
  */
 final class SelfDiscovery implements Discovery {
   private static final Logger LOG = LoggerFactory.getLogger(SelfDiscovery.class);
@@ -60,8 +60,8 @@ final class SelfDiscovery implements Discovery {
   }
 
   /**
-   * Confirms this node's address. If discovery fails, the route to the other nodes determines it,
-   * so that the node can still join.
+   * Confirms this node's address. If discovery fails, the network route to the other nodes
+   * determines the address, so that this node can still join.
    */
   @Override
   public void confirmAddress() throws E2dException {
@@ -110,7 +110,10 @@ final class SelfDiscovery implements Discovery {
         .map(found -> new Finding(node, "address", Result.WARNING, found.detail(), found.remedy()));
   }
 
-  /** Lists this node as left out if the answer has it under another address. */
+  /**
+   * Adds this node to the view's {@code leftOut} list if discovery lists the node under an address
+   * that it does not use.
+   */
   DiscoveryView explained(DiscoveryView view) {
     List<HostPort> peers = view.peers().stream().map(peer -> HostPort.parse(peer, 0)).toList();
     List<String> leftOut =

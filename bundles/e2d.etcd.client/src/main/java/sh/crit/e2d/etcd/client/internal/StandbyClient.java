@@ -21,7 +21,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
-/** The calls for standbys and their primaries, over connections that another object owns. */
+/**
+ * Makes the etcd calls that standbys and their primaries need. This class does not own the
+ * connections that it uses.
+ */
 final class StandbyClient implements EtcdStandby {
 
   private final ChannelPool channels;
@@ -51,8 +54,8 @@ final class StandbyClient implements EtcdStandby {
   }
 
   /**
-   * The status was taken before the read, so the revision is from after the fences that the status
-   * lists.
+   * Combines a member's status and keys. The caller takes the status before it reads the keys. So
+   * every fence in the status was raised before the revision was read.
    */
   private static State state(StatusResponse status, GetResponse keys) {
     Optional<KeyValue> role = StandbyKeys.find(keys, StandbyKeys.ROLE);

@@ -15,14 +15,18 @@ public final class Lineage {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4}).*");
 
   /**
-   * The lowest version that all members must run before a minor version, by etcd's upgrade guides.
-   * Earlier ones cause problems later: etcd 3.6 takes voters for learners if an early 3.5 has not
-   * recorded their promotion, and only late versions of 3.6 are prepared for 3.7.
+   * For each minor version, the lowest version that all members must run before they upgrade to it.
+   * The values come from etcd's upgrade guides. An upgrade from a lower version causes problems
+   * later. etcd 3.6 treats a voter as a learner if an early 3.5 did not record its promotion. Only
+   * late versions of 3.6 are prepared for 3.7.
    */
   private static final Map<String, Version> MIN =
       Map.of("3.6", new Version(3, 5, 26, "3.5.26"), "3.7", new Version(3, 6, 11, "3.6.11"));
 
-  /** What etcd's guide asks for before 3.6, because of members that once were learners. */
+  /**
+   * The version that etcd's guide asks for before an upgrade to 3.6. With a lower version, members
+   * that joined as learners may revert to learners.
+   */
   private static final Version BEST = new Version(3, 5, 32, "3.5.32");
 
   /** The first minor version from which etcd can be downgraded. */
@@ -78,7 +82,7 @@ public final class Lineage {
         .isPresent();
   }
 
-  /** Whether a version has the minor version that directly follows that of another. */
+  /** Whether {@code one} is exactly one minor version above {@code after}. */
   public static boolean isNextLine(String one, String after) {
     return parse(one).flatMap(next -> parse(after).filter(v -> isBefore(v, next))).isPresent();
   }
@@ -146,8 +150,8 @@ public final class Lineage {
   }
 
   /**
-   * Whether a version is the minor one before that of the cluster, and etcd can be downgraded to
-   * it.
+   * Whether {@code next} is exactly one minor version below the cluster's version, and etcd
+   * supports that downgrade.
    *
    * @param members the current versions of all members
    */
@@ -235,8 +239,8 @@ public final class Lineage {
   }
 
   /**
-   * Whether a single member of this version may be killed. Earlier ones could lose an acknowledged
-   * write that way, or return to a lower revision after a compaction.
+   * Whether e2d may kill a cluster's only voter if it runs this version. When killed, older
+   * versions could lose an acknowledged write, or return to a lower revision after a compaction.
    */
   public static boolean survivesKill(String version) {
     return parse(version)

@@ -26,12 +26,16 @@ public interface Restorer {
   Optional<RestoreView> underWay();
 
   /**
-   * The backup that {@link #newest} offers only after an operator's command: an unencrypted backup,
-   * or, as ID@REVISION, the last state before changes that cannot be applied.
+   * Returns the backup that {@link #newest} holds back until an operator's command releases it.
+   * This may be an unencrypted backup. If some changes cannot be applied, it may be the last state
+   * before those changes, written as ID@REVISION.
    */
   Optional<String> withheld();
 
-  /** The last choice of a state to restore that was presented to the operator. Does not block. */
+  /**
+   * Returns the choice that the operator was last asked to make: which state to restore. Does not
+   * block.
+   */
   Optional<BackupState.Choice> choice();
 
   /**
@@ -44,10 +48,10 @@ public interface Restorer {
   boolean isReady();
 
   /**
-   * Returns the ballot of a restore as this node promises it, with all settings that affect the
-   * restored database.
+   * Returns the restore's ballot with its terms filled in. The terms are all settings that affect
+   * the restored database. This node promises the returned ballot.
    *
-   * @throws E2dException if that cannot be decided now, or the restore would do harm
+   * @throws E2dException if the terms cannot be decided now, or the restore would do harm
    */
   Ballot withTerms(Ballot ballot) throws E2dException;
 
@@ -109,10 +113,18 @@ public interface Restorer {
    */
   List<String> newerElsewhere(List<NodeInfo> others, Known chosen);
 
-  /** Describes what a requested restore or recovery with these other members means for clients. */
+  /**
+   * Describes how a requested restore or recovery affects clients.
+   *
+   * @param members the other members that take part
+   */
   List<String> effectsOnClients(List<NodeInfo> members);
 
-  /** Ensures that the clients of a cluster keep working when this member continues alone. */
+  /**
+   * Prepares this member to continue alone, so that the cluster's clients keep working.
+   *
+   * @param ordered whether the operator has requested the recovery
+   */
   void prepareRecovery(long clusterId, boolean ordered) throws E2dException;
 
   /** Reads a backup to its end and verifies it. Keeps nothing of it. */

@@ -9,8 +9,9 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 
 /**
- * A command as Gogo function. It is not a method, because Gogo would convert the arguments of a
- * method, and keys must stay as typed. It connects only while it runs.
+ * An e2db command, implemented as a Gogo {@link Function}. Gogo would convert the arguments of a
+ * plain method, but keys must stay as typed. The command is connected to the database only while it
+ * runs.
  */
 abstract class DbCommand implements Function {
   private final E2dbConfig config;

@@ -94,7 +94,7 @@ final class WatchedRequest implements ExecutableHttpRequest {
     }
   }
 
-  /** Counts bytes that are sent. */
+  /** The request's body. Records when sending last made progress. */
   private final class Sent extends FilterInputStream {
     Sent(InputStream in) {
       super(in);
@@ -119,7 +119,10 @@ final class WatchedRequest implements ExecutableHttpRequest {
     }
   }
 
-  /** Counts bytes that are received, perhaps on another thread than that of the request. */
+  /**
+   * The answer's body. Reports when the body ends or is closed. The thread that reads the body may
+   * differ from the thread that made the request.
+   */
   private final class Received extends FilterInputStream {
     Received(InputStream in) {
       super(in);
