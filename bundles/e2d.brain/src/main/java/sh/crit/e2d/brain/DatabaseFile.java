@@ -14,7 +14,7 @@ import java.time.Duration;
 public record DatabaseFile(long size, long inUse, long quota) {
   private static final long MIB = 1 << 20;
 
-  /** The least free space that justifies a defragmentation, which briefly stops the member. */
+  /** The minimum free space that justifies a defragmentation, which briefly stops the member. */
   private static final long MIN = 64 * MIB;
 
   private static final long MUCH = 200 * MIB;

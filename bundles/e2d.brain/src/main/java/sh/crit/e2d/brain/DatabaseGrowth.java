@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How much of a database was in use in the last hours, and when it will reach its quota at this
- * pace.
+ * The used size of a database over the last hours, from which the time until it reaches its quota
+ * is estimated.
  *
  * @param samples the oldest first
  */

@@ -6,7 +6,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * What to do, why, and what to remember.
+ * The next step of a node, the reason for it, and the state to keep for the next decision.
  *
  * @param situation what the rules have recognised
  * @param status what the node is doing

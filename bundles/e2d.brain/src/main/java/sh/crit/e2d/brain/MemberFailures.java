@@ -22,7 +22,7 @@ public record MemberFailures(
     learnerSince = Collections.unmodifiableSortedMap(new TreeMap<>(learnerSince));
   }
 
-  /** No failures so far, with the time of the last quorum. */
+  /** Returns an instance without failures that keeps the given time of the last quorum. */
   public static MemberFailures begun(long nowNanos, long quorumNanos) {
     return new MemberFailures(Map.of(), Map.of(), nowNanos, quorumNanos);
   }

@@ -3,19 +3,20 @@ package sh.crit.e2d.brain;
 import java.util.OptionalLong;
 
 /**
- * What a node remembers from one decision to the next. It is lost when e2d restarts, so nothing
- * that must never be forgotten belongs here.
+ * What a node remembers from one decision to the next. It is lost when e2d restarts, so state that
+ * must survive a restart does not belong here.
  *
- * @param startedNanos since when other nodes could be heard
+ * @param startedNanos since when this node has been listening for other nodes
  * @param joining the member ID under which this node was added but has not started yet
- * @param retries failures, and the pause that follows them
+ * @param retries consecutive failures and the resulting backoff
  * @param hadData whether this node saw member data here that it did not move aside
  * @param bootstrappedHere whether etcd was started as an initial member since e2d started
  * @param memberFailures since when other members have had failures
- * @param quorumLoss whether the majority is lost, and which node this one wants to recover from
+ * @param quorumLoss whether the majority is lost, and from which node's data this node wants to
+ *     recover the cluster
  * @param restoreProgress the progress of a restore
  * @param healthHistory since when members have been unhealthy
- * @param turnover how far the replacement of machines is
+ * @param turnover the progress of the replacement of machines
  */
 public record Memory(
     long startedNanos,
@@ -69,7 +70,7 @@ public record Memory(
         turnover);
   }
 
-  /** Without the pause that follows a failure. */
+  /** Returns a copy without the backoff that follows a failure. */
   public Memory withoutPause() {
     return withFailures(retries.failures(), startedNanos);
   }
@@ -88,13 +89,13 @@ public record Memory(
         turnover);
   }
 
-  /** With a number of consecutive failures, and a pause. */
+  /** Returns a copy with this number of consecutive failures and this end of the backoff. */
   public Memory withFailures(int inARow, long untilNanos) {
     return withRetries(
         new Retries(inARow, untilNanos, retries.seenStepNanos(), retries.seenExitNanos()));
   }
 
-  /** With a processed step report. */
+  /** Returns a copy that records the step report of the given time as processed. */
   public Memory withSeenStep(long atNanos) {
     return withRetries(
         new Retries(
@@ -104,7 +105,7 @@ public record Memory(
             retries.seenExitNanos()));
   }
 
-  /** With a processed exit of etcd. */
+  /** Returns a copy that records the etcd exit of the given time as processed. */
   public Memory withSeenExit(long atNanos) {
     return withRetries(
         new Retries(

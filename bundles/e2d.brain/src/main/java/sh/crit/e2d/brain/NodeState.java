@@ -17,12 +17,12 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
  * @param bootstrap the node's promises to bootstrap clusters
  * @param stance whether the operator wants the node to take part
  * @param heldData whether member data existed here that this node has not moved aside since
- * @param removedBy the cluster that removed this node and may still exist; 0 for none, and as soon
- *     as there is member data here again
+ * @param removedBy the ID of the cluster that removed this node and may still exist; 0 for none.
+ *     Reset as soon as the node has member data again
  * @param startEmpty whether the operator requested an empty cluster, regardless of what a backup
  *     store holds; reset when a cluster is bootstrapped
- * @param recoveries recoveries of the cluster whose data is here; some may only have been started
- *     before a crash, and some may have given up this data
+ * @param recoveries the cluster's recoveries from quorum loss. A crash may have interrupted some of
+ *     them, and some may have excluded this node's data
  * @param inPlaceRestore the request to restore a backup in place, until it is carried out or
  *     withdrawn
  * @param machine the machine for which the name was generated, until this node has used the name in
@@ -63,7 +63,7 @@ public record NodeState(
     placements = List.copyOf(placements);
   }
 
-  /** With a name that belongs to this node, whichever machine it runs on. */
+  /** Returns a copy with a name that stays with this node, whichever machine it runs on. */
   public NodeState withName(String newName) {
     return withName(newName, "");
   }
@@ -84,7 +84,7 @@ public record NodeState(
         placements);
   }
 
-  /** With one more promise, which ends the commitment to the previous one. */
+  /** Returns a copy with one more bootstrap promise, and no commitment to the previous one. */
   public NodeState withVote(Ballot ballot) {
     List<Ballot> votes = new ArrayList<>(bootstrap.votes());
     votes.add(ballot);
@@ -132,7 +132,7 @@ public record NodeState(
         placements);
   }
 
-  /** With the cluster that removed this node; 0 for none. */
+  /** Returns a copy with the ID of the cluster that removed this node; 0 for none. */
   public NodeState withRemovedBy(long cluster) {
     return new NodeState(
         name,

@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
  *
  * @param self the name and addresses of this node
  * @param etcd the local etcd and its data
- * @param state this node's saved state, including the operator's orders
+ * @param state this node's saved state, including the operator's commands
  * @param peers what is known about the other nodes
  * @param cluster the cluster as read with a quorum, whichever member answered
  * @param backup what the backup store holds
@@ -96,8 +96,8 @@ public record Observation(
     }
 
     /**
-     * Returns the last exit of etcd if it rejected the current data. That outweighs this node's own
-     * inspection of the data, because etcd reads more of it.
+     * Returns the last exit of etcd if etcd rejected the current data as corrupt. This overrides
+     * the node's own inspection, because etcd reads more of the data.
      */
     public Optional<EtcdExit> refusal() {
       return running()

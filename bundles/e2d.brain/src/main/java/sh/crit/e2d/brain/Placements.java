@@ -16,8 +16,9 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Placement;
 
 /**
- * Tracks which node ran on which machine, and which machines are gone. A placement without a
- * machine refers to one run of a node, which only the operator can declare gone.
+ * Tracks which node ran on which machine (a placement), and which machines are gone. A placement
+ * without a machine refers to one run of a node's e2d process, which only the operator can declare
+ * gone.
  *
  * <p>Platforms soon forget terminated machines, so each node saves the machines of its peers and
  * passes them on to nodes that start later.
@@ -80,8 +81,8 @@ public final class Placements {
   }
 
   /**
-   * Returns the placements that this node sends to its peers. Without a cluster, it adds the
-   * missing nodes, so that one command on any node can give up all of them.
+   * Returns the placements that this node sends to its peers. Without a cluster, the unreachable
+   * nodes are included, so that one command on any node can declare all of them lost.
    */
   public List<Placement> toAnnounce() {
     List<Placement> saved = seen.state().placements();
@@ -93,7 +94,7 @@ public final class Placements {
             .toList();
   }
 
-  /** The unreachable nodes that may have data, unless the operator has given them up. */
+  /** The unreachable nodes that may have data, except those that the operator has declared lost. */
   public List<NodeInfo> missed() {
     return seen.peers().sightings().stream()
         .filter(s -> s.lastSeenNanos() < presentSince)
@@ -104,8 +105,9 @@ public final class Placements {
   }
 
   /**
-   * Records that the operator has given up a machine. Unlike the platform's proof, this lasts only
-   * until there is a cluster again or the machine comes back.
+   * Returns a placement that records that the operator has declared a machine lost. Unlike a
+   * confirmation by the platform, it lasts only until there is a cluster again or the machine comes
+   * back.
    */
   public static Placement forgotten(String machine) {
     return new Placement(ANY_NODE_ON + machine, 0, "", true);
@@ -188,8 +190,7 @@ public final class Placements {
   }
 
   /**
-   * Whether to keep a placement, which is the case while a sighting or the local data may refer to
-   * it.
+   * Whether to keep a placement. It is kept while a known peer or the local data may refer to it.
    */
   private boolean matters(Placement placement) {
     if (placement.instance().startsWith(ANY_NODE_ON)) {

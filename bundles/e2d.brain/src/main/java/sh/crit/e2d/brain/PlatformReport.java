@@ -15,7 +15,8 @@ import sh.crit.e2d.internal.cluster.MachineInfo;
  * @param own this node's machine when it was last listed
  * @param notice what is planned for this node's machine
  * @param shuttingDown whether the node has been asked to stop
- * @param unlisted the machines that the store's record lists and discovery does not match
+ * @param unlisted the machines that are recorded in the backup store, but do not match the
+ *     discovery
  */
 public record PlatformReport(
     Fact<List<CloudMachine>> machines,
@@ -23,7 +24,7 @@ public record PlatformReport(
     MachineNotice notice,
     boolean shuttingDown,
     Unlisted unlisted) {
-  /** For a discovery that knows only addresses. */
+  /** The report for a discovery provider that knows only addresses, and no machines. */
   public static final PlatformReport NONE =
       new PlatformReport(
           Fact.Unknown.failed(

@@ -10,8 +10,8 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
  * @param sinceNanos since when this node has seen the loss without interruption; empty while no
  *     loss is certain
  * @param promise the recovery that this node last agreed to, and announces to its peers
- * @param binding whether the promise must be saved before it is announced, because the copies that
- *     the recovery gives up could be a majority
+ * @param binding whether the promise must be saved before it is announced, because the members
+ *     whose data the recovery discards could form a majority
  */
 public record QuorumLossState(
     OptionalLong sinceNanos, Optional<RecoveryBallot> promise, boolean binding) {
@@ -19,7 +19,10 @@ public record QuorumLossState(
   public static final QuorumLossState NONE =
       new QuorumLossState(OptionalLong.empty(), Optional.empty(), false);
 
-  /** Returns the node whose name must be saved before the promise is announced. */
+  /**
+   * Returns the name of the node to recover from, if it must still be saved before the promise is
+   * announced.
+   */
   public Optional<String> unsaved(NodeState state) {
     return promise
         .map(RecoveryBallot::candidate)

@@ -12,14 +12,14 @@ import sh.crit.e2d.internal.cluster.BackupState;
 /**
  * The progress of this node's restore.
  *
- * @param prepared the token of the ballot whose data is ready; empty for none
+ * @param prepared the token of the ballot (bootstrap proposal) whose data is ready; empty for none
  * @param marked the token of the ballot whose cluster is known to be marked as restored; empty for
  *     none
  * @param proven a backup that was verified before data is moved aside for it; forgotten when etcd
  *     starts again
  * @param rejected backups that are damaged, or that no node can read; forgotten when etcd starts
  *     again
- * @param offeredNanos since when this node has offered its own restore request, without a decision
+ * @param offeredNanos since when this node's own restore request has been waiting for a decision
  * @param untoldSince the instances of nodes that have not yet announced which backups they can
  *     read, and since when this node has waited for each
  */
@@ -39,12 +39,12 @@ public record RestoreProgress(
   public static final RestoreProgress NONE =
       new RestoreProgress("", "", Optional.empty(), List.of(), OptionalLong.empty(), Map.of());
 
-  /** With prepared data, or with none any more. */
+  /** Returns a copy with {@code prepared} changed. An empty token means no prepared data. */
   public RestoreProgress withPrepared(String token) {
     return new RestoreProgress(token, marked, proven, rejected, offeredNanos, untoldSince);
   }
 
-  /** With a cluster marked as restored. */
+  /** Returns a copy that records this ballot's cluster as marked as restored. */
   public RestoreProgress withMarked(String token) {
     return new RestoreProgress(prepared, token, proven, rejected, offeredNanos, untoldSince);
   }
@@ -75,7 +75,7 @@ public record RestoreProgress(
         prepared, marked, Optional.empty(), List.of(), offeredNanos, untoldSince);
   }
 
-  /** With another start time of the offer. */
+  /** Returns a copy with {@code offeredNanos} changed. */
   public RestoreProgress withOffered(OptionalLong sinceNanos) {
     return new RestoreProgress(prepared, marked, proven, rejected, sinceNanos, untoldSince);
   }

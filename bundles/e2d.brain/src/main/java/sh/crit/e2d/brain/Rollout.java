@@ -39,7 +39,8 @@ public record Rollout(
     List<String> paused) {
 
   /**
-   * Gives a Service time to route to a new pod, and reveals a pod that fails right after its start.
+   * A delay that lets a Service route to a new pod, and reveals a pod that fails right after its
+   * start.
    */
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
@@ -60,7 +61,7 @@ public record Rollout(
   /** What is to be done. */
   public sealed interface Move {}
 
-  /** Nothing can be done yet, for the reason in this line. */
+  /** Nothing can be done yet. {@code line} gives the reason. */
   public record Defer(String line) implements Move {}
 
   /** Evicts a pod, which Kubernetes then recreates. */
@@ -69,7 +70,7 @@ public record Rollout(
   /** Removes the member of a pod that is not wanted any more. */
   public record Retire(Member member) implements Move {}
 
-  /** The next move; empty if the cluster is as the set wants it. */
+  /** Returns the next move; empty if the cluster matches the StatefulSet. */
   public Optional<Move> next() {
     List<Member> surplus = members().filter(m -> set.isSurplus(podOf(m))).toList();
     if (surplus.isEmpty()) {
@@ -211,7 +212,7 @@ public record Rollout(
                 .filter(any -> voters().count() == 2));
   }
 
-  /** Why the cluster cannot rely on the named node while the pod is away. */
+  /** Returns why the cluster cannot rely on the given node while the pod {@code away} is down. */
   private Optional<String> flaw(String name, Pod away) {
     Optional<Pod> pod = set.pod(name);
     if (pod.isEmpty() || pod.get().terminating() || set.isSurplus(name)) {

@@ -34,7 +34,7 @@ public enum Situation {
   BOOTSTRAP_TOGETHER(13),
   /** Nodes, members or facts are missing. */
   WAITS_FOR_NODES(14),
-  /** There is data of two clusters, or of two continuations of one. */
+  /** The nodes have data of two clusters, or of one cluster whose history has diverged. */
   TWO_CLUSTERS(15),
   /** A voter is gone, and a majority is healthy. */
   DEAD_VOTER(16),
@@ -58,7 +58,10 @@ public enum Situation {
   USELESS_MEMBER(25),
   /** The majority of the members contradicts the local data. */
   DATA_DIFFERS(26),
-  /** The platform is about to take this node's machine away, or the only member hands over. */
+  /**
+   * The platform is about to take this node's machine away, or the only member is handing its
+   * cluster over to another node.
+   */
   MACHINE_GOES(27),
   /** The machines of all voters are gone, and this node was a learner or had been removed. */
   VOTERS_GONE(28),

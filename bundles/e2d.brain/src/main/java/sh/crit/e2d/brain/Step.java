@@ -12,23 +12,23 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
- * The one thing to do next. Every step can be repeated safely. A step that changes a cluster holds
- * the reading that it is based on, so that the reading can be checked again right before the
+ * The next action of a node. Every step can be repeated safely. A step that changes a cluster holds
+ * the cluster state that it is based on, so that this state can be checked again right before the
  * change.
  */
 public sealed interface Step {
-  /** One line for log, plan and explanation. */
+  /** Describes the step in one line, for the log, the plan and the explanation. */
   String describe();
 
   /** A step that changes the membership of a running cluster. */
   sealed interface MembershipChange extends Step {
-    /** The reading that this change is based on. */
+    /** The membership, as read with a quorum, that this change is based on. */
     ClusterReading basis();
   }
 
   /**
-   * Promise a ballot: decide the terms of its restore if it has none, save the promise, and then
-   * announce it.
+   * Vote for a bootstrap proposal: set the terms of its restore if it has none, save the vote, and
+   * then announce it.
    */
   record Vote(Ballot ballot) implements Step {
     @Override
@@ -41,7 +41,7 @@ public sealed interface Step {
     }
   }
 
-  /** Start etcd as an initial member. The commitment is saved first. */
+  /** Save this node's commitment to the ballot, then start etcd as an initial member. */
   record Found(Ballot ballot) implements Step {
     @Override
     public String describe() {
@@ -65,8 +65,8 @@ public sealed interface Step {
   }
 
   /**
-   * Verify a backup before any data is moved aside for it. The catalog's "verified" may be
-   * outdated, and data that was moved aside cannot be compared any more.
+   * Verify a backup before any data is moved aside for it. The backup catalog's "verified" flag may
+   * be outdated, and data that was moved aside cannot be compared any more.
    */
   record Prove(BackupState.Offer backup) implements Step {
     @Override
@@ -76,8 +76,8 @@ public sealed interface Step {
   }
 
   /**
-   * Delete the volatile keys of the restored cluster and record its backup. Doing this twice
-   * changes nothing.
+   * Delete the volatile keys of the restored cluster, and record which backup it was restored from.
+   * Doing this twice changes nothing.
    */
   record MarkRestored(ClusterReading basis, Ballot ballot) implements Step {
     @Override
@@ -134,7 +134,7 @@ public sealed interface Step {
     }
   }
 
-  /** Have the cluster list this node's own member at its present address. */
+  /** Update the peer URL of this node's member to the node's current address. */
   record UpdateAddress(ClusterReading basis, long memberId, String peerUrl)
       implements MembershipChange {
     @Override
@@ -199,8 +199,8 @@ public sealed interface Step {
   }
 
   /**
-   * Remove an unreachable member whose machine is gone. No backup comes first, because the platform
-   * may take the next machine soon.
+   * Remove an unreachable member whose machine is gone. No backup is taken first, because the
+   * platform may terminate the next machine soon.
    */
   record RemoveGone(ClusterReading basis, Member member) implements MembershipChange {
     public RemoveMember removal() {
@@ -221,7 +221,9 @@ public sealed interface Step {
     }
   }
 
-  /** Try to back up a cluster that had been replaced before it started, and stop its etcd. */
+  /**
+   * Try to back up a cluster that started although another one had replaced it, and stop its etcd.
+   */
   record StopReplaced() implements Step {
     @Override
     public String describe() {
@@ -343,7 +345,7 @@ public sealed interface Step {
     }
   }
 
-  /** Remove a voter that serves nobody, so that a spare can take its place. */
+  /** Remove a voter that serves no clients, so that a spare can take its place. */
   record RemoveUseless(ClusterReading basis, Member member) implements MembershipChange {
     /** The removal itself, which does not require the member to be gone. */
     public RemoveMember removal() {

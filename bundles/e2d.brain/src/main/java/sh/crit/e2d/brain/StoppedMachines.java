@@ -13,8 +13,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
  * Finds the machines that may come back with the cluster's data. Discovery omits stopped machines,
  * so empty nodes would otherwise consider their cluster lost.
  *
- * <p>If the record in this node's own store lists machines, only those count, even if discovery
- * does not match them. Otherwise every machine that the platform lists counts.
+ * <p>If this node's backup store has a record of the cluster's machines, the node waits only for
+ * those, even if discovery does not match them. Otherwise it considers every machine that the
+ * platform lists.
  */
 public final class StoppedMachines {
   private final Observation seen;
@@ -56,7 +57,7 @@ public final class StoppedMachines {
   }
 
   /**
-   * Whether the platform's list is missing or incomplete, and so may hide a machine that counts.
+   * Whether the platform's list is missing or incomplete, and so may omit a machine to wait for.
    */
   public boolean areUnknown() {
     if (platform.equals(PlatformReport.NONE) || platform.lists(seen.self().gossip())) {
@@ -83,7 +84,10 @@ public final class StoppedMachines {
             .anyMatch(address -> isAt(machine, address));
   }
 
-  /** A running machine may have taken over the address of a stopped one. */
+  /**
+   * Whether the address belongs to the machine. A running machine may have taken over the address
+   * of a stopped one.
+   */
   private boolean isAt(CloudMachine machine, HostPort address) {
     return platform.at(address).map(machine::equals).orElse(machine.host().equals(address.host()));
   }

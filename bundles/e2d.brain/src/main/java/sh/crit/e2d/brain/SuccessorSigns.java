@@ -10,12 +10,12 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
  *
  * @param addresses what runs at the discovered addresses whose node was never reachable
  * @param store which cluster owns the backup store
- * @param sinceNanos when the node began to check, which is when a majority of the members was
- *     present, plus the time for which loading its own code delayed the checks
+ * @param sinceNanos the start of the checks: the time when a majority of the members was present,
+ *     plus any delay caused by loading e2d's own code
  * @param outranked the clusters whose nodes were present while this node's cluster served as the
  *     store's owner
- * @param startedFirst whether the launcher started etcd before any of this was known, and etcd has
- *     served only while the node loaded and for a few seconds more
+ * @param startedFirst whether the launcher started etcd before these checks, and etcd has served
+ *     only while e2d was loading and for a few seconds more
  */
 public record SuccessorSigns(
     Map<HostPort, Occupant> addresses,
@@ -24,7 +24,8 @@ public record SuccessorSigns(
     Set<Long> outranked,
     boolean startedFirst) {
   /**
-   * Why a node waits for these signs. Core polls for them only while a decision has this reason.
+   * The reason of a node that waits for these signs. The core bundle polls for them only while a
+   * decision has this reason.
    */
   public static final String AWAITED =
       "this cluster may have been restored on other nodes while it was off";
@@ -34,15 +35,18 @@ public record SuccessorSigns(
       "other nodes run a restored cluster that may have replaced this one";
 
   /**
-   * Why a node waits for an answer through the store. Empty nodes query the store's owner only with
-   * this reason or {@code OWNER_LIVES}.
+   * The reason of a node that waits for the backup store's owner to answer through the store. Empty
+   * nodes query the owner only with this reason or {@code OWNER_LIVES}.
    */
   public static final String OWNER_ASKED = "another cluster may own the backup store";
 
   /** Why a node waits for the operator after the store's owner has answered. */
   public static final String OWNER_LIVES = "another cluster owns the backup store";
 
-  /** Why a node waits right before it starts etcd. Core claims the store only with this reason. */
+  /**
+   * The reason of a node that waits to own the backup store before it starts etcd. The core bundle
+   * takes ownership only while a decision has this reason.
+   */
   public static final String CLAIMING = "this cluster is taking the backup store over";
 
   /** The signs of a node that has no store and has not probed any address. */

@@ -25,7 +25,7 @@ public record Turnover(Map<Condition, Long> since, List<Long> named) {
     NOTICE,
     /** It is the turn of this node's member to leave. */
     TURN,
-    /** All machines are leaving, and no replacement is coming. */
+    /** All machines are being taken away, and no replacement is coming. */
     ALL_GO,
     /** The backup store has all the data of this node's stopped member. */
     STORED,

@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  * be printed, because it omits the values of hidden keys.
  *
  * @param values the value of each of the {@link Keys}
- * @param undecided the keys that were never set, and whose default is overridden by what the node
- *     finds out: the cluster size of the other nodes, and the encryption of the data's backups
+ * @param undecided the keys that were never set, and whose default gives way to what the node
+ *     detects: the other nodes' cluster size, and whether the data's backups are encrypted
  */
 public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   private static final Pattern SPACES =
@@ -49,7 +49,7 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
     return get(Keys.DATA_DIR);
   }
 
-  /** Whether the node is a companion, which only looks after an etcd that e2d does not run. */
+  /** Whether the node is a companion, which looks after an etcd that e2d does not run itself. */
   public boolean isCompanion() {
     return !get(Keys.COMPANION_ENDPOINTS).isEmpty();
   }

@@ -30,8 +30,8 @@ import sh.crit.e2d.spi.command.TextLayout;
  */
 public final class ConfigurationFile implements Call.Editor {
   /**
-   * The keys with which the node could make a later command of the user run a program or use a file
-   * of the node's choice.
+   * The configuration keys through which the node could make the user's later commands run a
+   * program or use a file of the node's choice.
    */
   private static final Pattern NAMES_FILES =
       Pattern.compile(
@@ -64,8 +64,8 @@ public final class ConfigurationFile implements Call.Editor {
   }
 
   /**
-   * Makes only the changes that the user has typed or confirms, for the shell of another user's
-   * node.
+   * For the shell of another user's node: makes only the changes that the user has typed or
+   * confirms.
    *
    * @param confirms asks the user a question
    */

@@ -33,8 +33,8 @@ import sh.crit.e2d.config.internal.yaml.YamlReader;
 
 /**
  * Loads configurations. The file takes precedence over the environment, and the environment over
- * the defaults. Mistakes are collected and returned, never thrown. Any thread. A loader asks for
- * the machine's addresses once and keeps the answers.
+ * the defaults. Mistakes are collected and returned, never thrown. Thread-safe. A loader looks up
+ * the machine's addresses once and caches them.
  */
 public final class ConfigurationLoader {
   static final String READ_BY_ALL =
@@ -212,10 +212,9 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * The data directory of a configuration, whatever other mistakes it has. Empty if the source
-   * cannot be read or the directory is unusable. Also empty if a source with mistakes has no
-   * directory, because one of the mistakes may be in its name, and the caller must not get the
-   * default one.
+   * Returns the data directory of a configuration, even if the configuration has other mistakes.
+   * Empty if the source cannot be read or the directory is unusable. Also empty, instead of the
+   * default, if a source with mistakes sets no directory, because the key may be misspelt.
    *
    * @param source the source of the YAML
    * @param environment the process's environment

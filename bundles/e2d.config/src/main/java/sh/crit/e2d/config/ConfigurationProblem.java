@@ -39,7 +39,7 @@ public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String me
     return message.replaceAll("[\\d.]+ ([KMG]iB|B|bytes) free", "");
   }
 
-  /** {@code <file>:<line>: <key>: <message>}, one line. */
+  /** Returns {@code <file>:<line>: <key>: <message>}, on one line. */
   @Override
   public String toString() {
     return origin + ": " + message;

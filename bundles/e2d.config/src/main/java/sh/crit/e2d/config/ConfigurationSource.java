@@ -59,7 +59,7 @@ public sealed interface ConfigurationSource {
     }
   }
 
-  /** No text: only the environment and the built-in defaults count. */
+  /** No YAML: only the environment and the built-in defaults apply. */
   record None() implements ConfigurationSource {
     @Override
     public String label() {

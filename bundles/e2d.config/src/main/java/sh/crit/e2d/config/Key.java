@@ -18,11 +18,11 @@ import sh.crit.e2d.config.internal.values.Syntax;
  * @param fullName its name in the newest version, nested keys joined by dots
  * @param alphaName its name in {@code v1alpha1}; empty if that version does not have it
  * @param olderNames names that no version uses any more
- * @param variables its environment variables, of which the first one that is set counts
+ * @param variables its environment variables, of which the first one that is set is used
  * @param fallback its default as written in a file; empty if there is none, or if it is computed
  * @param defaultInWords describes a computed default for the manual
  * @param hidden whether its value is never shown
- * @param properties the name under which each PID gets its value
+ * @param properties the property name under which each Config Admin PID gets its value
  * @param meaning its description in the manual, in Markdown
  */
 public record Key<T>(
@@ -105,7 +105,7 @@ public record Key<T>(
       return this;
     }
 
-    /** Lets {@code v1alpha1} have the key too. That version gets no new keys. */
+    /** Declares that {@code v1alpha1} has the key too. Do not add new keys to that version. */
     Declaration<T> inAlpha() {
       return inAlpha(fullName);
     }

@@ -45,10 +45,10 @@ public sealed interface LoadResult {
    * A valid configuration.
    *
    * @param configuration the configuration
-   * @param version that of the source, or the first one if the source has none
+   * @param version the schema version of the source, or the first version if the source has none
    * @param origins where each key was set, and why the address of this machine was chosen; other
    *     keys with their default are absent
-   * @param given the values as the source and the environment have them
+   * @param given the values as written in the source and the environment
    * @param label the name of the source in messages
    * @param warnings see {@link LoadResult#warnings}
    */

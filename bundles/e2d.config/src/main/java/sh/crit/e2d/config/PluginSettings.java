@@ -25,7 +25,7 @@ import sh.crit.e2d.config.internal.schema.PluginSetting;
 public final class PluginSettings {
   private final Map<String, PluginSetting> byName = new TreeMap<>();
 
-  /** Of two declarations with one name, the later one counts. */
+  /** If two declarations have the same name, the later one wins. */
   public PluginSettings(List<PluginSetting> declared) {
     declared.forEach(each -> byName.put(each.name(), each));
   }

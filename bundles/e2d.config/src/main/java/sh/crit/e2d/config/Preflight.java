@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 /**
  * Checks whether this machine can run a configuration. A start, {@code config validate}, {@code
  * config set} and a changed file all run the same {@link MachineChecks}. Changes nothing on disk,
- * and opens sockets only for a moment. Any thread.
+ * and opens sockets only for a moment. Thread-safe.
  */
 public final class Preflight {
   private final Optional<Path> e2dHome;
@@ -53,7 +53,7 @@ public final class Preflight {
   }
 
   /**
-   * Checks the next start after a change. A problem of another key that the change has not caused
+   * Checks the next start after a change. An existing problem with a key that was not changed
    * becomes a warning, so that an operator can fix one problem at a time.
    *
    * @param before empty if the previous configuration is invalid

@@ -18,7 +18,8 @@ import sh.crit.e2d.config.internal.values.Address;
 import sh.crit.e2d.config.internal.yaml.DocumentWriter;
 
 /**
- * Adapts the configuration of a recovery bundle to another machine. One thread; reads no bundle.
+ * Adapts the configuration from a recovery bundle to another machine. It does not read the bundle
+ * itself. Not thread-safe.
  */
 public final class Relocation {
   private static final List<Key<?>> PAIRS =
@@ -106,7 +107,7 @@ public final class Relocation {
   }
 
   /**
-   * Keeps all that belongs to the cluster, and replaces what belongs to the previous machine.
+   * Keeps the cluster's settings, and replaces those of the previous machine.
    *
    * @throws E2dException BAD_USAGE if the place lacks an address
    */
@@ -195,7 +196,7 @@ public final class Relocation {
           ? Address.ANY
           : Address.parse(text, 0).host();
     } catch (IllegalArgumentException e) {
-      // The check of the moved configuration reports it.
+      // The invalid address is reported later, when the relocated configuration is checked.
       return Address.ANY;
     }
   }

@@ -9,7 +9,7 @@ import sh.crit.e2d.config.internal.command.Settings;
 import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.spi.command.Command;
 
-/** Carries out the commands about settings while no node uses the configuration. */
+/** Runs the config commands while no node uses the configuration. */
 public final class StoredSettings {
   private final ConfigCommand command;
 

@@ -85,7 +85,7 @@ public final class TypedChanges {
         default -> Optional.empty();
       };
     } catch (E2dException e) {
-      // The node reports the mistake.
+      // Ignore an invalid command, because the node reports the mistake.
       return Optional.empty();
     }
   }

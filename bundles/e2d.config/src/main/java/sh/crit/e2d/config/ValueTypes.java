@@ -74,7 +74,7 @@ public final class ValueTypes {
   public enum Format {
     /** The format of this version, encrypted or not. */
     SEALED,
-    /** The format that the Go version can restore. */
+    /** The format that the Go version of e2d can restore. */
     E2D
   }
 

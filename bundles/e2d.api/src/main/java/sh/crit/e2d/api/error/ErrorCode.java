@@ -24,13 +24,13 @@ public enum ErrorCode {
   NO_QUORUM(1),
   /** The cluster refuses a change at the moment (not in sync yet, unhealthy, too many learners). */
   REFUSED_FOR_NOW(1),
-  /** The conditions of a step have changed since it was decided. */
+  /** The preconditions of an action have changed since e2d decided to take it. */
   PRECONDITION_FAILED(1),
   /** The subject does not exist. */
   NOT_FOUND(1),
   /** The requested history was compacted; a full copy is needed. */
   COMPACTED(1),
-  /** The content of a backup has changed: it was modified, truncated or combined with others. */
+  /** The content of a backup was modified, truncated or mixed with that of other backups. */
   SNAPSHOT_DAMAGED(1),
   /** The format of a backup is not supported by this version. */
   SNAPSHOT_UNSUPPORTED(1),
@@ -52,7 +52,7 @@ public enum ErrorCode {
     return exitCode;
   }
 
-  /** Whether the same call may succeed later without any correction. */
+  /** Whether the same call may succeed later, even if nobody fixes anything. */
   public boolean retryable() {
     return switch (this) {
       case UNREACHABLE, NO_QUORUM, REFUSED_FOR_NOW, PRECONDITION_FAILED -> true;

@@ -67,8 +67,8 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
   }
 
   /**
-   * Compares host and port. Written by hand, because the generated method would delay the start of
-   * etcd.
+   * Compares host and port. Written by hand, because the generated method is slow on its first call
+   * and would delay the start of etcd.
    */
   @Override
   public boolean equals(Object other) {
@@ -80,7 +80,7 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     return 31 * host.hashCode() + port;
   }
 
-  /** {@code host:port}, an IPv6 address in brackets. */
+  /** Returns {@code host:port}, with an IPv6 address in brackets. */
   @Override
   public String toString() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What {@code e2d doctor} has found.
+ * The findings of {@code e2d doctor}.
  *
- * @param running whether a running node answered; otherwise the checks followed the configuration
+ * @param running whether a running node answered; otherwise the checks were based on the
+ *     configuration
  */
 public record DoctorView(boolean running, List<Finding> findings) {
   public DoctorView {
@@ -36,7 +37,7 @@ public record DoctorView(boolean running, List<Finding> findings) {
     /** The cluster works, but has little margin. */
     WARNING,
     FAILED,
-    /** The check could not be made, which says nothing about its subject. */
+    /** The check could not be run, so the checked item may or may not be healthy. */
     UNCHECKED
   }
 

@@ -34,8 +34,8 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  */
 final class Departure {
   /**
-   * Within this time, nodes that leave together have informed each other, and a new voter has
-   * received clients.
+   * The time for nodes that leave together to inform each other, and for a new voter to receive
+   * clients.
    */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
@@ -43,13 +43,14 @@ final class Departure {
   private static final Duration DRAINED = Duration.ofSeconds(7);
 
   /**
-   * Within this time, the platform lists a replacement that was launched together with the notice.
+   * The time that the platform needs to list a replacement that was launched together with the
+   * notice.
    */
   private static final Duration LAST_CALL = Duration.ofSeconds(10);
 
   /**
-   * Most of the two minutes of a spot notice. A platform that gives less time stops the node
-   * earlier.
+   * The wait for a replacement after an interruption notice: most of the two minutes of a spot
+   * notice. A platform that gives less time stops the node earlier.
    */
   private static final Duration LAST_CALL_OF_INTERRUPTION = Duration.ofSeconds(75);
 
@@ -93,8 +94,8 @@ final class Departure {
   }
 
   /**
-   * Returns this node's member. A clone of another machine gets none, because it must not remove
-   * the member of the original.
+   * Returns this node's member. Empty on a disk clone of another machine, which must not remove the
+   * member of the original.
    */
   private static Optional<Member> member(RuleContext context) {
     DataDescriptor data = context.data();

@@ -99,7 +99,7 @@ final class DepartureTurn {
         .isEmpty();
   }
 
-  /** Whether a node that stays is a spare or a learner. */
+  /** Whether any node whose machine is staying is a spare or a learner. */
   private static boolean hasNewcomer(RuleContext context, ClusterReading cluster) {
     return context.clusterPeers().stream()
         .filter(p -> Tenures.wantsMembership(context, p) && p.status() != NodeStatus.REFUSED)

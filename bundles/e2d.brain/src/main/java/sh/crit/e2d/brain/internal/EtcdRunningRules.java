@@ -66,8 +66,8 @@ final class EtcdRunningRules {
   private static Decision unlisted(RuleContext context) {
     String reason = "the cluster does not list this member";
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
-    // There is no reason to wait in these cases: without a log entry nothing was acknowledged, and
-    // members that recovered their cluster without this member never notify it.
+    // Waiting for etcd to exit is pointless in these cases: without a log entry nothing was
+    // acknowledged, and members that recovered their cluster without this member never notify it.
     boolean unaware =
         context.data().index() == 0
             || AbandonedCopies.byOthers(context).isPresent()
@@ -126,8 +126,8 @@ final class EtcdRunningRules {
   }
 
   /**
-   * Waits for a local etcd that does not serve. The reason gives the cause without measurements,
-   * because every new reason is logged.
+   * Waits for a local etcd that does not serve. The decision's reason contains no measured values,
+   * because it is logged whenever it changes.
    */
   private static Decision notServing(RuleContext context) {
     Optional<String> cause = whyNotServing(context.checkup().self());

@@ -127,8 +127,9 @@ final class Joining {
   }
 
   /**
-   * An initial member whose etcd never ran may still start as the agreed member. If it cannot get
-   * the backup, it joins like any other node, because the cluster has all of its content.
+   * Returns the agreed ballot if this node is an initial member whose etcd never ran, and so may
+   * still start as that member. If it cannot get the backup, it joins like any other node, because
+   * the cluster has all of the backup's content.
    */
   private static Optional<Ballot> lateBootstrap(RuleContext context, Member listed) {
     boolean outlived = context.state().bootstrap().committed() || context.state().removedBy() != 0;
@@ -139,8 +140,8 @@ final class Joining {
   }
 
   /**
-   * The data of the member at this address is gone. If it started again under its old ID, it would
-   * have forgotten what it acknowledged. So it is removed, and the node joins as a new member. The
+   * Removes the member that is listed at this address but whose data is gone, so that the node can
+   * join as a new member. Under its old ID, it would have forgotten what it acknowledged. The
    * cluster has a quorum without it, unless the member runs at another address.
    */
   private static Decision removePreviousMember(
@@ -242,7 +243,8 @@ final class Joining {
   }
 
   /**
-   * etcd requires every member to be listed by name, so one that never started gets a unique name.
+   * Returns the initial cluster for etcd. etcd requires a name for every member, so a member that
+   * never started gets a generated one.
    */
   private static List<Ballot.InitialMember> initialCluster(
       RuleContext context, ClusterReading cluster) {

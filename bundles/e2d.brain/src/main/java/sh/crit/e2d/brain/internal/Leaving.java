@@ -58,8 +58,8 @@ final class Leaving {
   }
 
   /**
-   * A node leaves only with a quorum, which may need this member. So until then its etcd is
-   * restarted like any other, but nothing else is done with its data.
+   * Restarts a stopped etcd as usual, because leaving requires a quorum, which may need this
+   * member. Until then, nothing else is done with its data.
    */
   private static Optional<Decision> restart(RuleContext context) {
     boolean member =
@@ -75,7 +75,7 @@ final class Leaving {
   }
 
   /**
-   * The data may be gone while the cluster still lists the member, which then counts for the
+   * Handles a node without data. The cluster may still list its member, which then counts for the
    * quorum.
    */
   private static Decision withoutData(RuleContext context) {

@@ -26,9 +26,9 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Maintains a cluster that has a quorum. Only the leader's node does this. It removes dead members,
- * learners that do not catch up, and voters beyond the wanted size (situations 16, 17, 20). It
- * makes one change at a time, and never goes below the removal floor: as many voters as the wanted
- * size needs for a quorum.
+ * learners that do not catch up, and voters beyond the configured size (situations 16, 17, 20). It
+ * makes one change at a time, and always keeps at least as many voters as a quorum of the
+ * configured size.
  */
 final class MemberCleanup {
   /** The peer URL of a StatefulSet's pod: its numbered name, a service and a namespace. */
@@ -37,7 +37,10 @@ final class MemberCleanup {
 
   private MemberCleanup() {}
 
-  /** The next change. Empty on all other nodes, and when nothing is to be done. */
+  /**
+   * Returns the next membership change. Empty unless this is the leader's node and a change is
+   * needed.
+   */
   static Optional<Decision> decide(RuleContext context, ClusterReading cluster) {
     if (!FailureDetector.leads(context, cluster) || !context.readingIsAfterLastStep()) {
       return Optional.empty();
@@ -51,8 +54,9 @@ final class MemberCleanup {
   }
 
   /**
-   * Removes a learner that a recovery gave up, but that some versions of etcd still list. Its log
-   * may extend beyond that of the recovered cluster, so it must join again without its data.
+   * Removes a learner that was dropped by a recovery from quorum loss, but that some versions of
+   * etcd still list. Its log may extend beyond that of the recovered cluster, so it must join again
+   * without its data.
    */
   private static Optional<Decision> abandonedLearner(
       RuleContext context, ClusterReading cluster, Member learner) {
@@ -206,9 +210,9 @@ final class MemberCleanup {
   }
 
   /**
-   * Returns the member to which a surplus leader hands over. A StatefulSet keeps the pods with the
-   * lowest ordinals, so a leader outside them would otherwise remove a member that stays instead of
-   * its own.
+   * Returns the member to which the leader transfers the leadership if its own pod is surplus. A
+   * StatefulSet keeps the pods with the lowest ordinals, and the leader would otherwise remove one
+   * of those members instead of its own.
    */
   private static Optional<Member> heirOfSurplusPod(ClusterReading cluster, int size) {
     List<Member> kept =

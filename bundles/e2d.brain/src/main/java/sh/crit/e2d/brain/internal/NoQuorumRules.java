@@ -20,7 +20,7 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
-/** Rules while the local etcd runs, and this node has no reading with a quorum. */
+/** Rules for a node whose etcd runs, but that cannot read the cluster with a quorum. */
 final class NoQuorumRules {
   /** An etcd that was started this recently is still starting, not failing. */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -51,8 +51,8 @@ final class NoQuorumRules {
   }
 
   /**
-   * Stops an etcd that the launcher has started, that has never served, and that this node would
-   * not start.
+   * Stops an etcd that the launcher started early, if it has never served and these rules would not
+   * have started it.
    */
   static Optional<Decision> undoEarlyStart(RuleContext context) {
     Observation.LocalEtcd etcd = context.etcd();
@@ -161,9 +161,9 @@ final class NoQuorumRules {
   }
 
   /**
-   * Whether a timeout is no evidence of a lost quorum. That holds while a majority is present. It
-   * also holds while a restarted e2d may be too busy to hear from its peers, unless etcd itself
-   * reports that it has no leader.
+   * Whether the last read timed out without proving that the quorum is lost. A timeout proves
+   * nothing while a majority is present, or while a restarted e2d may be too busy to reach its
+   * peers and etcd does not report that it has no leader.
    */
   private static boolean isUnanswered(RuleContext context) {
     boolean leaderless = context.etcd().isReached() && context.etcd().leaderId() == 0;

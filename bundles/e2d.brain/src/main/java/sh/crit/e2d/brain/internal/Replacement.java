@@ -29,13 +29,13 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
  * healthCheckTimeout.
  */
 final class Replacement {
-  /** How long a member that discovery no longer lists must have been unreachable. */
+  /** How long a member that discovery no longer lists must be unreachable before it is replaced. */
   private static final long UNNAMED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The part of {@code UNNAMED_NANOS} for which the member must also have counted as absent. */
   private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** How long a vacancy is left to a better spare. */
+  /** How long this node leaves a vacancy to a spare in a zone with fewer voters. */
   private static final Duration PRECEDENCE = Duration.ofSeconds(15);
 
   private Replacement() {}
@@ -85,9 +85,9 @@ final class Replacement {
   }
 
   /**
-   * Whether this empty node is waiting for more machines. A machine group may replace the next dead
-   * machine only when this one is in service. A node that reaches no survivor may just be
-   * misconfigured, and must block a refresh of the group.
+   * Whether this empty node is waiting for more machines. It then counts as standing by, because a
+   * machine group may replace the next dead machine only when this one is in service. A node that
+   * reaches no surviving member may just be misconfigured, and must block a refresh of the group.
    */
   private static boolean awaitsMoreMachines(RuleContext context) {
     return context.data().isAbsent()
@@ -163,7 +163,8 @@ final class Replacement {
 
   /**
    * Whether discovery has dropped the member. A result that lists no live member proves nothing. A
-   * dead machine may stay listed until its hook times out.
+   * terminating machine counts as dropped, because it may stay listed until its lifecycle hook
+   * times out.
    */
   private static boolean isDroppedByDiscovery(
       RuleContext context, ClusterReading cluster, Member member) {

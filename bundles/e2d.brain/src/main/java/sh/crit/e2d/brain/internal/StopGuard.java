@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
  */
 final class StopGuard {
   /**
-   * How long a failed reading counts. It carries the time of its request, and remains until the
-   * next request has timed out too.
+   * How long a failed read counts as evidence. It has the time of its request, and stays the latest
+   * result until the next request has timed out too.
    */
   private static final long FAILURE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -40,7 +40,10 @@ final class StopGuard {
             List.of(WaitingState.MOMENT.of("an up-to-date member list")));
   }
 
-  /** One failure is not enough, because the first request of a new client may time out. */
+  /**
+   * Whether reads have been failing for long enough to show that there is no quorum. One failure is
+   * not enough, because the first request of a new client may time out.
+   */
   private static boolean hasFoundNoQuorum(RuleContext context) {
     Fact<ClusterReading> last = context.seen().cluster();
     boolean failed = last.value().isEmpty() && !last.isPending();

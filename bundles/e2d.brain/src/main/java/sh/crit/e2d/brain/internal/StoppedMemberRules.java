@@ -156,7 +156,10 @@ final class StoppedMemberRules {
         .step(NodeStatus.STARTING, presence(context, dataMembers), new Step.StartExisting());
   }
 
-  /** What prevents a start because members have other addresses than the data lists. */
+  /**
+   * Returns the decision that delays the start while members have other addresses than the data
+   * lists.
+   */
   private static Optional<Decision> whileMoved(RuleContext context) {
     Optional<Decision> comparing = Recovery.awaitReading(context);
     if (comparing.isPresent()) {

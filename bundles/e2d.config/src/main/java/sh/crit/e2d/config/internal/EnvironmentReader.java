@@ -32,8 +32,8 @@ public final class EnvironmentReader {
   private static final String PEER_DISCOVERY = "E2D_PEER_DISCOVERY";
 
   /**
-   * Variables for other readers: credentials for providers, the log level for the launcher, and
-   * those of scripts and service files.
+   * The variables that are read elsewhere: by providers (credentials), by the launcher (the log
+   * level), and by scripts and service files.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -53,8 +53,8 @@ public final class EnvironmentReader {
           "E2D_LOG_LEVEL");
 
   /**
-   * The flags that users commonly set with etcd's own variables. Other {@code ETCD_} variables
-   * belong to containers.
+   * The flags that users commonly set with etcd's own variables, which causes a warning. Other
+   * {@code ETCD_} variables belong to containers.
    */
   private static final Set<String> FLAGS =
       Set.of(
@@ -132,7 +132,9 @@ public final class EnvironmentReader {
     return QUOTED.matcher(text).replaceFirst("$2");
   }
 
-  /** Old releases used the form {@code ec2-tags:Name=a,Role=b}. */
+  /**
+   * Reads the discovery type, including the form {@code ec2-tags:Name=a,Role=b} of old releases.
+   */
   private void offerDiscovery(String text) {
     int colon = text.indexOf(':');
     String method = colon < 0 ? text : text.substring(0, colon);
@@ -185,7 +187,10 @@ public final class EnvironmentReader {
     return items;
   }
 
-  /** Never shows the values of unknown variables, which may be misspelt credentials. */
+  /**
+   * Warns of unknown variables. Never shows their values, because they may be credentials under a
+   * misspelt name.
+   */
   private void warnOfUnknown() {
     TreeSet<String> known = new TreeSet<>(ELSEWHERE);
     Keys.all().stream().map(Key::variables).forEach(known::addAll);

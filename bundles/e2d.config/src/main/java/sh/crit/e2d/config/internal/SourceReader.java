@@ -26,7 +26,10 @@ public final class SourceReader {
     this.problems = problems;
   }
 
-  /** The text; empty if there is none, or if it cannot be read, which was reported. */
+  /**
+   * Returns the text; empty if there is none, or if it cannot be read, which is reported as a
+   * problem.
+   */
   public Optional<String> read(ConfigurationSource source) {
     if (source instanceof ConfigurationSource.StandardInput input) {
       return bounded(input, input.yaml());
@@ -49,8 +52,8 @@ public final class SourceReader {
       byte[] bytes = in.readNBytes(YamlReader.MAX + 1);
       return bytes.length > YamlReader.MAX ? refuse(source, tooLong()) : decoded(source, bytes);
     } catch (NoSuchFileException e) {
-      // Does not suggest to omit -c, because a command without it uses the file of the last
-      // start.
+      // The message does not suggest omitting -c, because a command without it uses the file of the
+      // last start.
       return refuse(
           source,
           "does not exist; create it, or select another one with -c, which bin/start remembers;"

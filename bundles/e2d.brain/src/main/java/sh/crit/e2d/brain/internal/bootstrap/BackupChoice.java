@@ -33,8 +33,8 @@ public final class BackupChoice {
   private BackupChoice() {}
 
   /**
-   * The memory with the time that this node has waited for others to announce which backups they
-   * can read.
+   * Returns the memory, updated with how long this node has waited for others to announce which
+   * backups they can read.
    */
   public static Memory update(RuleContext context) {
     boolean matters = context.data().isAbsent() && context.cluster().isEmpty();
@@ -78,7 +78,7 @@ public final class BackupChoice {
         : InPlaceRestore.decidedOrder(context);
   }
 
-  /** Whether a proposal matches what this node knows. */
+  /** Whether this node accepts the ballot's choice of backup, given the backups that it knows. */
   static boolean isAcceptable(RuleContext context, Ballot ballot) {
     Optional<InPlaceRestoreRecord> ordered = ordered(context);
     if (ordered.isPresent()) {
@@ -101,8 +101,8 @@ public final class BackupChoice {
   }
 
   /**
-   * Why no cluster is bootstrapped while no store is known, or while the newest state cannot be
-   * restored. Empty otherwise.
+   * Delays the bootstrap while the content of the backup store is unknown, or while the newest
+   * state cannot be restored. Empty otherwise.
    */
   public static Optional<Decision> waitForStore(RuleContext context) {
     Optional<Awaited> choice = RejectedChanges.awaited(context);
@@ -136,8 +136,8 @@ public final class BackupChoice {
   }
 
   /**
-   * In the first moments, and while the store is being read, nothing is known yet, and the operator
-   * should not be advised to bootstrap an empty cluster.
+   * Whether the node has just lost sight of a quorum or started, or is still reading the store.
+   * Nothing is known yet, so the operator should not be advised to bootstrap an empty cluster.
    */
   private static boolean isEarly(RuleContext context) {
     return context.seen().backup().isPending()
@@ -146,10 +146,9 @@ public final class BackupChoice {
 
   /**
    * Delays the proposal while another node may know a better backup. This node waits for each node
-   * as long as a member may be unreachable. It waits longer for a node that reports that it is
-   * reading its store, which a node does while it makes progress. No empty cluster is bootstrapped
-   * until every initial member, and every node that had a backup before, has announced its backups.
-   * A node that takes no part does not block the bootstrap.
+   * for up to healthCheckTimeout, and longer while that node reports progress in reading its store.
+   * No empty cluster is bootstrapped until every initial member, and every node that had a backup
+   * before, has announced its backups. A node that takes no part does not block the bootstrap.
    */
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {
@@ -223,7 +222,10 @@ public final class BackupChoice {
     return lines;
   }
 
-  /** Proposals that do not match what this node knows. */
+  /**
+   * Returns a wait for each peer that proposes a backup, or an empty cluster, that this node does
+   * not accept.
+   */
   static List<Awaited> contradictions(RuleContext context, List<NodeInfo> peers) {
     return peers.stream()
         .filter(p -> !p.founding().committed())

@@ -105,10 +105,10 @@ public final class Bootstrap {
   }
 
   /**
-   * Whether enough initial members are present to form a quorum with this node. A member that is
-   * committed but has neither data nor a running etcd crashed after its commitment, and will not
-   * start any more. Starting without it would only leave data that prevents a new bootstrap. An
-   * initial member that no longer takes part does not count either.
+   * Whether enough initial members are present to form a quorum with this node. A committed member
+   * that has neither data nor a running etcd does not count: it crashed after its commitment and
+   * will never start. Starting without a quorum would only leave data that prevents a new
+   * bootstrap. An initial member that has stopped taking part does not count either.
    */
   public static boolean majorityCanStart(RuleContext context, Ballot ballot) {
     long able =
@@ -204,9 +204,9 @@ public final class Bootstrap {
   }
 
   /**
-   * Whether this node crashed after its commitment, and a majority can still start that ballot. A
-   * new ballot could reach some of them first, and then neither ballot would have a majority. The
-   * wait is limited, because they may have given up a restore.
+   * Whether this node crashed after committing to a ballot that a majority can still start. A new
+   * ballot could reach some of those nodes first, and then neither ballot would have a majority.
+   * The wait is limited, because they may have abandoned a restore.
    */
   private static boolean areOthersStarting(RuleContext context) {
     BootstrapRecord own = context.state().bootstrap();
@@ -222,7 +222,10 @@ public final class Bootstrap {
     return starting >= ClusterSpec.quorum(ballot.get().founders().size());
   }
 
-  /** The proposal of a present initial member that outranks this node's own promise. */
+  /**
+   * Returns the best acceptable proposal of a present peer whose number is higher than that of this
+   * node's own promise.
+   */
   private static Optional<Ballot> betterProposal(
       RuleContext context, List<NodeInfo> peers, List<Ballot.InitialMember> all) {
     long own = context.state().bootstrap().current().map(Ballot::number).orElse(0L);

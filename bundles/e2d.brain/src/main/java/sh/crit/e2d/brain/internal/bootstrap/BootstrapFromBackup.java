@@ -50,9 +50,7 @@ public final class BootstrapFromBackup {
         : Optional.empty();
   }
 
-  /**
-   * The next step of an initial member towards the cluster that all initial members have promised.
-   */
+  /** Returns an initial member's next step in starting the cluster of the agreed ballot. */
   public static Decision carryOut(
       RuleContext context, DecisionBuilder builder, String reason, Ballot ballot) {
     if (!ballot.restores() || isReady(context, ballot)) {
@@ -87,10 +85,10 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Whether this node gives up a restore that all initial members promised: because the backup is
-   * damaged or unreadable for all nodes, and there is another one; because its changes cannot be
-   * applied; or because the operator wants an empty cluster. A restore is never given up once an
-   * initial member has data from it.
+   * Whether this node abandons a restore that all initial members promised. It does so if the
+   * backup is damaged or unreadable for all nodes and another one exists, if its incremental
+   * backups cannot be applied, or if the operator wants an empty cluster. A restore is never
+   * abandoned once an initial member has data from it.
    */
   public static boolean isGivenUp(RuleContext context, Ballot agreed) {
     if (!agreed.restores() || context.state().bootstrap().committed()) {
@@ -121,8 +119,9 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Delays the start until the store is claimed. Once an initial member has started, the cluster
-   * exists and needs the other members, unless another cluster replaced it before it had a quorum.
+   * Delays the start until the backup store records this cluster as its owner. Once an initial
+   * member has started, the cluster exists and needs the other members, unless another cluster
+   * replaced it before it had a quorum.
    */
   private static Optional<Decision> awaitClaim(RuleContext context, Ballot ballot) {
     if (!ballot.restores() || ballot.instead() != 0 || context.cluster().isPresent()) {
@@ -137,7 +136,7 @@ public final class BootstrapFromBackup {
                   ? StoreOwners.beforeStart(context)
                   : StoreOwners.claim(context));
     }
-    // One of the initial members claims the store first, unless only other nodes can read it.
+    // Wait for an initial member to take ownership of the store, unless none of them can read it.
     boolean received =
         KnownBackups.best(context).isPresent()
             && KnownBackups.withoutAccess(context, ballot.backup(), ballot.founders()).size()
@@ -148,7 +147,8 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Whether the store's owner has come back during the restore, and may have written newer backups.
+   * Whether the cluster that owns the backup store has come back during the restore, and may have
+   * written newer backups.
    */
   private static boolean isOvertaken(RuleContext context, Ballot agreed) {
     if (agreed.instead() != 0

@@ -12,11 +12,11 @@ import sh.crit.e2d.internal.cluster.BackupState.Offer;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Handles backup states that only the operator may choose, such as the newest keys combined with
- * older users. A node announces such a state like any other, and adds that it is waiting for a
- * choice. If that state is the best one, all nodes wait, even if another node offers a state of the
- * same backup without doubts. The operator's choice on any one node then takes precedence over all
- * offers.
+ * Handles restorable states that are doubtful, such as the newest keys combined with older users.
+ * Only the operator may choose such a state. A node announces it like any other state, and adds
+ * that it is waiting for a choice. If it is the best state, all nodes wait, even if another node
+ * offers an undoubted state of the same backup. The operator's choice on any one node then takes
+ * precedence over all offers.
  */
 public final class DoubtedStates {
   private DoubtedStates() {}

@@ -250,9 +250,9 @@ public final class InPlaceRestore {
   }
 
   /**
-   * No new cluster is bootstrapped before all members have moved their old data aside: a node
-   * without it must run at each address. If the operator let the others continue the old cluster,
-   * this node joins them as a new member.
+   * Delays the bootstrap until all members have moved their old data aside, which requires a
+   * running node without that data at each member's address. If the operator let the others
+   * continue the old cluster, this node joins them as a new member.
    */
   private static Optional<Decision> decided(
       RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
@@ -284,7 +284,10 @@ public final class InPlaceRestore {
         && (empty || again || promisesInstead(peer, own));
   }
 
-  /** A node promises the new cluster only after it has moved the old data aside. */
+  /**
+   * Whether the peer has promised the new cluster, which it does only after it has moved the old
+   * data aside.
+   */
   private static boolean promisesInstead(NodeInfo peer, InPlaceRestoreRecord own) {
     return peer.founding().current().filter(b -> b.instead() == own.clusterId()).isPresent();
   }

@@ -10,16 +10,16 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 /**
  * Chooses the initial members from as many zones as possible, and otherwise by their peer URLs.
  *
- * <p>Any two lists must have a node in common (see {@link LeftOutNodes}). That always holds if
- * there are too few nodes for two clusters. With more nodes, zones count only if every node has
- * announced one, and a node that knows its zone accepts only the first of all nodes as the
- * proposer.
+ * <p>Any two lists of initial members must have a node in common (see {@link LeftOutNodes}). That
+ * always holds if there are too few nodes for two clusters. With more nodes, zones are used only if
+ * every node has announced one, and a node that knows its zone accepts only the node with the
+ * lowest peer URL as the proposer.
  */
 final class InitialMemberChoice {
   private InitialMemberChoice() {}
 
   /**
-   * @param all the nodes that take part, in their order; this node is the first
+   * @param all the nodes that take part, sorted by peer URL; this node is the first
    */
   static List<Ballot.InitialMember> of(RuleContext context, List<Ballot.InitialMember> all) {
     Zones zones = new Zones(context);
@@ -50,7 +50,7 @@ final class InitialMemberChoice {
     return all.stream().sorted(byRankInZone).limit(size).sorted(LeftOutNodes.ORDER).toList();
   }
 
-  /** Whether only the first of all nodes may propose, and that node takes no part. */
+  /** Whether only the node with the lowest peer URL may propose, and that node takes no part. */
   static boolean lacksProposer(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
     return couldBootstrapTwo(context)
         && hasZone(context)

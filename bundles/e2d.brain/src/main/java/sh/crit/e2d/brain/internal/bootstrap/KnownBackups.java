@@ -39,7 +39,7 @@ public final class KnownBackups {
 
   private KnownBackups() {}
 
-  /** What this node can read, or has verified. */
+  /** The backups that this node can read, or has verified. */
   private static Stream<Offer> own(RuleContext context) {
     return Stream.concat(
         context.seen().backup().value().flatMap(BackupState::newest).stream(),
@@ -54,9 +54,9 @@ public final class KnownBackups {
   }
 
   /**
-   * Returns the known backups that no node has rejected. A node that restores nothing does not know
-   * that a backup is damaged and still announces it, so the others announce which backups they
-   * rejected. Once the operator has chosen a backup, only that choice counts.
+   * Returns the known backups that no node has rejected. A node that has not tried to restore a
+   * damaged backup still announces it, so the others announce which backups they rejected. Once the
+   * operator has chosen a backup, only that one is returned.
    */
   public static Stream<Offer> usable(RuleContext context) {
     List<Offer> chosen = DoubtedStates.chosen(context);
@@ -102,7 +102,7 @@ public final class KnownBackups {
     return best(own(context).filter(o -> !isRejected(context, o)));
   }
 
-  /** Whether every present node announces what it can read, and this backup is not among it. */
+  /** Whether every present node has announced its backups, and none of them can read this one. */
   static boolean isUnavailable(RuleContext context, String backup) {
     boolean allTell =
         context.seen().backup().value().isPresent()

@@ -84,7 +84,7 @@ public final class LeftOutNodes {
     return List.copyOf(missing);
   }
 
-  /** The number of nodes that take no part and come before the last initial member. */
+  /** The number of nodes that take no part and sort before the last initial member. */
   private static long skipped(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
     Ballot.InitialMember last =
         Stream.concat(

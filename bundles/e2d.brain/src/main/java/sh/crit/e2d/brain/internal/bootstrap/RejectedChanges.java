@@ -10,19 +10,19 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Handles incremental backups (changes) that cannot be applied. Every other state lacks writes that
- * were backed up, so the nodes restore nothing until one of them offers an earlier state of the
- * same backup. A node does that on the operator's command, or when the full backup itself may be
- * the damaged part. Until then it announces its store as unknown.
+ * Handles incremental backups (changes) that cannot be applied. Restoring any other state would
+ * lose writes that were backed up, so the nodes restore nothing until one of them offers an earlier
+ * state of the same full backup. A node offers that on the operator's command, or when the full
+ * backup itself may be the damaged part. Until then it announces its store as unknown.
  *
- * <p>Changes count as rejected if one does not match the version or the creation revision of its
- * key, or if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has
- * made no progress for five to ten minutes.
+ * <p>Changes are rejected if one does not match the version or the creation revision of its key, or
+ * if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has made no
+ * progress for five to ten minutes.
  */
 public final class RejectedChanges {
   private RejectedChanges() {}
 
-  /** A state, as ID@REVISION, that a node has rejected while none has rejected its backup. */
+  /** Returns the rejected states, as ID@REVISION, whose full backup no node has rejected. */
   private static Stream<String> rejected(RuleContext context) {
     List<String> all = KnownBackups.rejected(context).toList();
     return all.stream().filter(id -> !all.contains(backup(id)));
@@ -37,13 +37,16 @@ public final class RejectedChanges {
         || KnownBackups.usable(context).anyMatch(o -> backup(o.id()).equals(backup(state)));
   }
 
-  /** Whether a node offers an earlier state instead, so that the others need not offer any. */
+  /**
+   * Whether a node offers an earlier state in place of a rejected one, so that the others need not
+   * offer any.
+   */
   static boolean areLeftOut(RuleContext context) {
     return !DoubtedStates.chosen(context).isEmpty()
         || rejected(context).anyMatch(state -> isReplaced(context, state));
   }
 
-  /** The rejected state, while nothing else may be restored in its place. */
+  /** Returns a rejected state for which no replacement may be restored yet. */
   private static Optional<String> undecided(RuleContext context) {
     return rejected(context)
         .filter(state -> !isReplaced(context, state))

@@ -21,8 +21,8 @@ public final class StoppedMachineRule {
   private static final String REASON = "a stopped machine may hold the cluster's data";
 
   /**
-   * How long to wait for the first list of machines. If the platform has never listed this machine,
-   * a permission may be missing, and it never will.
+   * How long to wait for the platform's first list of machines. The wait is limited, because the
+   * list never comes if a permission is missing.
    */
   private static final Duration FIRST_LIST = Duration.ofSeconds(30);
 

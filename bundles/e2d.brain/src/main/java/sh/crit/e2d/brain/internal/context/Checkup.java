@@ -109,7 +109,7 @@ public final class Checkup {
     return ClusterSpec.quorum(voters());
   }
 
-  /** Whether a node reaches a quorum that can be relied on, counting only some of the voters. */
+  /** Whether the node reaches a quorum of reliable voters among those that match {@code counts}. */
   public boolean reachesQuorum(MeasuredNode from, Predicate<MeasuredNode> counts) {
     return nodes.stream()
             .filter(n ->

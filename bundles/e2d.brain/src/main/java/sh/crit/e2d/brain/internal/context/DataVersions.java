@@ -24,8 +24,8 @@ public final class DataVersions {
   }
 
   private List<List<Member>> versions(MeasuredNode witness) {
-    // A node whose etcd is not running stops comparing, so it would never learn that a difference
-    // is gone.
+    // Ignore a node whose etcd is not running: it stops comparing, so it would keep reporting a
+    // difference that is gone.
     return witness.running() ? versions(witness.measurements().comparison()) : List.of();
   }
 
@@ -86,8 +86,8 @@ public final class DataVersions {
   }
 
   /**
-   * Whether the node runs the member. The name counts too, because a node that has just moved is
-   * not yet listed at its address.
+   * Whether the node runs the member. A matching name is enough, because a node that has just moved
+   * is not yet listed at its new address.
    */
   private boolean isNodeOf(MeasuredNode node, long memberId) {
     return node.id() == memberId
@@ -131,7 +131,7 @@ public final class DataVersions {
     return some.stream().anyMatch(m -> m.id() == memberId);
   }
 
-  /** A difference in which no version has a majority. */
+  /** Returns a health problem if the data differs and no version has a majority. */
   Optional<HealthProblem> undecided(List<MeasuredNode> witnesses) {
     if (witnesses.stream().anyMatch(w -> versions(w).size() > 1 && !majority(w).isEmpty())) {
       return Optional.empty();

@@ -22,7 +22,9 @@ public final class DecisionBuilder {
     this.situation = situation;
   }
 
-  /** Takes a step now, unless the last attempt failed too recently. */
+  /**
+   * Builds a decision to take the step, or to wait if the backoff after a failure has not passed.
+   */
   public Decision step(NodeStatus status, String reason, Step step) {
     Memory memory = context.memory();
     if (context.nowNanos() >= memory.retries().notBeforeNanos()) {
@@ -38,7 +40,7 @@ public final class DecisionBuilder {
     return decision(status, reason, Optional.empty(), List.of(WaitingState.RETRY.of(attempt)));
   }
 
-  /** Nothing to do and nothing to wait for. */
+  /** Builds the decision of a running node that has nothing to do and nothing to wait for. */
   public Decision goal(String reason) {
     return decision(NodeStatus.RUNNING, reason, Optional.empty(), List.of());
   }
@@ -79,12 +81,15 @@ public final class DecisionBuilder {
     return refusal(NodeStatus.REFUSED, reason, refused, List.of(waitingFor));
   }
 
-  /** Refuses until something happens that solves the problem. */
+  /** Builds a refusal that lasts only until the awaited event solves the problem. */
   public Decision hold(String reason, List<String> refused, Awaited waitingFor) {
     return refusal(NodeStatus.WAITING, reason, refused, List.of(waitingFor));
   }
 
-  /** What runs keeps running, but there is a contradiction that only the operator can solve. */
+  /**
+   * Builds a decision that keeps etcd running, but reports a conflict that only the operator can
+   * solve.
+   */
   public Decision contest(String reason, List<String> refused) {
     return refusal(NodeStatus.DEGRADED, reason, refused, List.of(conflict()));
   }

@@ -75,7 +75,7 @@ public final class DuplicateMembers {
     return nodes.stream().filter(p -> p.data().isOf(clusterId, memberId));
   }
 
-  /** Messages from this node's peer URL are from an earlier instance of this node. */
+  /** Whether the peer has this node's peer URL, and so is an earlier instance of this node. */
   static boolean isHere(RuleContext context, NodeInfo peer) {
     return peer.peerUrl().equals(context.self().peerUrl());
   }

@@ -31,7 +31,10 @@ public final class EventMemory {
    */
   private static final long REFUSAL_GROWTH = 20;
 
-  /** etcd refuses to promote a learner until it has caught up, which may take only a moment. */
+  /**
+   * The first delay after a refused promotion. It is short, because a learner may catch up in a
+   * moment.
+   */
   private static final long PROMOTION_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -81,7 +84,7 @@ public final class EventMemory {
     return step instanceof Step.Prove prove ? Optional.of(prove.backup().id()) : Optional.empty();
   }
 
-  /** A change that the cluster refuses for minutes is tried less and less often. */
+  /** Returns the delay after a temporary refusal. It grows while the cluster keeps refusing. */
   private static long refusalDelay(Memory m, Step step) {
     long before =
         m.retries().notBeforeNanos()
@@ -95,7 +98,10 @@ public final class EventMemory {
         : REFUSAL_DELAY_NANOS;
   }
 
-  /** A temporary refusal is part of a normal join and no reason to slow down. */
+  /**
+   * Whether the failure is a temporary refusal, which is part of a normal join and causes no
+   * backoff.
+   */
   private static boolean isTemporaryRefusal(ErrorCode code) {
     return code == ErrorCode.REFUSED_FOR_NOW || code == ErrorCode.PRECONDITION_FAILED;
   }
@@ -108,7 +114,7 @@ public final class EventMemory {
     Memory next =
         m.withPast(
             !bootstrapped && (!moved || removed) && m.hadData(),
-            // A step that moved data aside resets this, because the data shows that the bootstrap
+            // Moving data aside resets bootstrappedHere, because the data shows that the bootstrap
             // did happen.
             bootstrapped || (m.bootstrappedHere() && !moved && !(step instanceof Step.Uncommit)));
     if (step instanceof Step.Recover) {

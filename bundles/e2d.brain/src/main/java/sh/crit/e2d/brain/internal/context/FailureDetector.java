@@ -15,17 +15,19 @@ import sh.crit.e2d.internal.cluster.Member;
  */
 public final class FailureDetector {
   /**
-   * How long an answer counts. Members are polled every few seconds, one at a time, and may answer
-   * slowly.
+   * How long a member counts as reachable after its etcd has answered. Members are polled every few
+   * seconds, one at a time, and may answer slowly.
    */
   private static final long ANSWER_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /** A gap in the readings of at most this length is treated as a leader election. */
+  /**
+   * A gap of at most this length between successful quorum reads is treated as a leader election.
+   */
   private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private FailureDetector() {}
 
-  /** The memory with the current absences. */
+  /** Returns the memory, updated with the members that are currently absent. */
   public static Memory update(RuleContext context) {
     Memory memory = context.memory();
     long now = context.nowNanos();

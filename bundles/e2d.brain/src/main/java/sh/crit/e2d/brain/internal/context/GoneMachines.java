@@ -74,8 +74,8 @@ public final class GoneMachines {
   }
 
   /**
-   * Returns why the proof that machines are gone does not count without a quorum; empty if no
-   * machine is proven gone anyway.
+   * Returns why the platform's report that machines are gone cannot be trusted without a quorum;
+   * empty if it can, or if no machine is reported gone.
    */
   public List<Awaited> doubts() {
     if (placements.all().noneMatch(p -> !p.machine().isEmpty() && placements.isGone(p))) {

@@ -29,7 +29,7 @@ public record MeasuredNode(
   private static final long BEHIND_MILLIS = 10_000;
   private static final int LOOP_CRASHES = 3;
 
-  /** This node first, then the others that are configured for its cluster. */
+  /** Returns this node first, then the others that are configured for its cluster. */
   static List<MeasuredNode> all(RuleContext context, List<Member> members) {
     List<MeasuredNode> nodes = new ArrayList<>();
     nodes.add(
@@ -129,7 +129,7 @@ public record MeasuredNode(
 
   /** Whether a quorum can rely on this member, even if it is slow. */
   public boolean votes() {
-    // A node that takes measurements has none yet for an etcd that has just started.
+    // If the node takes measurements but its etcd has not served yet, that etcd has just started.
     boolean starting = !measurements.equals(Measurements.NONE) && !measurements.progress().served();
     return isVoter()
         && answers()

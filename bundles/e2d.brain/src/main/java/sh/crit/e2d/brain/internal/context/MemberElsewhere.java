@@ -44,7 +44,10 @@ public final class MemberElsewhere {
     return Stream.concat(present, unreachable).findFirst();
   }
 
-  /** No etcd runs here, so one that answers as this member runs on another node. */
+  /**
+   * Checks whether an etcd answers as this member. No etcd runs here, so it must be on another
+   * node.
+   */
   private static Optional<Awaited> answering(ClusterReading cluster, Member listed) {
     return Optional.of(cluster.endpoint())
         .filter(listed.clientUrls()::contains)
@@ -55,7 +58,10 @@ public final class MemberElsewhere {
                     + " to stop, or another address for this node"));
   }
 
-  /** A node with the member's name, whose data is not known yet, may hold that member's data. */
+  /**
+   * Looks for a node with the member's name whose data is not known yet. It may hold the member's
+   * data.
+   */
   private static Optional<Awaited> nodeWithSameName(RuleContext context, Member listed) {
     return context.present().stream()
         .filter(p -> !listed.name().isEmpty() && p.name().equals(listed.name()))

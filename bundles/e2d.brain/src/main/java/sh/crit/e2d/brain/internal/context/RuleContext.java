@@ -79,7 +79,10 @@ public final class RuleContext {
     return nowNanos - sighting.lastSeenNanos() <= spec.presence().toNanos();
   }
 
-  /** If a node was just restarted, only its newest instance counts. */
+  /**
+   * Whether the sighting is the latest at its address. After a restart, only a node's newest
+   * instance counts.
+   */
   private boolean isLatestInstance(PeerSighting sighting) {
     for (PeerSighting other : seen.peers().sightings()) {
       if (isLater(other, sighting) && other.info().gossip().equals(sighting.info().gossip())) {
@@ -166,16 +169,16 @@ public final class RuleContext {
   }
 
   /**
-   * The nodes that were reachable once but not recently, unless they are gone or another node is
-   * reachable at their address.
+   * The nodes that were once reachable but are not any more. Excludes those that are gone, and
+   * those at whose address another node is reachable.
    */
   public List<NodeInfo> unreachable() {
     return unreachable;
   }
 
   /**
-   * The nodes that were reachable once and will never return. They count like nodes that came back
-   * without data.
+   * The nodes that were once reachable and will never return. The rules treat them like nodes that
+   * came back without data.
    */
   public List<NodeInfo> gone() {
     return gone;
@@ -243,7 +246,10 @@ public final class RuleContext {
     return seen.cluster().within(spec.readingLifetime().toNanos(), nowNanos);
   }
 
-  /** Whether the reading was made after the last step ended, and so includes its result. */
+  /**
+   * Whether the cluster was read after the last step finished, so that the reading reflects that
+   * step.
+   */
   public boolean readingIsAfterLastStep() {
     return seen.cluster().atNanos() >= memory.retries().seenStepNanos().orElse(Long.MIN_VALUE);
   }
@@ -261,8 +267,8 @@ public final class RuleContext {
   }
 
   /**
-   * How long this node has watched its running etcd without seeing a quorum. etcd may be much older
-   * than the engine, and may have served all that time.
+   * How long this node has observed its running etcd without seeing a quorum. This is not etcd's
+   * uptime: etcd may have started long before e2d's engine, and have served all that time.
    */
   public long runsWithoutQuorumNanos() {
     return Math.min(withoutQuorumNanos(), nowNanos - etcd().process().sinceNanos());

@@ -20,9 +20,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
 import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 
 /**
- * Keeps a node from restoring or starting a cluster alongside the one that owns the backup store
- * (situation 29). A node asks for the owner early, but claims the store only right before its etcd
- * starts, so that an owner that returns in the meantime keeps the store.
+ * Keeps a node from restoring or starting a cluster alongside the cluster that owns the backup
+ * store (situation 29). A node checks for an owner early, but takes ownership only right before its
+ * etcd starts, so that an owner that returns in the meantime keeps the store.
  */
 public final class StoreOwners {
   private static final String COPY =
@@ -47,7 +47,10 @@ public final class StoreOwners {
         .map(any -> awaitStore(context));
   }
 
-  /** Holds back a start of etcd without a running quorum, unless the store does not answer. */
+  /**
+   * Delays a start of etcd while no quorum is running, until this cluster may use the store. A
+   * store that does not answer causes no delay.
+   */
   public static Optional<Decision> beforeStart(RuleContext context) {
     if (context.store().isPending()) {
       return Optional.of(awaitStore(context));
@@ -55,7 +58,7 @@ public final class StoreOwners {
     return claim(context).or(() -> whileOwned(context));
   }
 
-  /** Waits until a store that is free has been claimed. */
+  /** Waits until this cluster has taken ownership of a store that is free. */
   public static Optional<Decision> claim(RuleContext context) {
     return is(context, Verdict.FREE)
         ? Optional.of(
@@ -78,8 +81,8 @@ public final class StoreOwners {
   }
 
   /**
-   * Stops a cluster that had been replaced before it started. A stopped member stays down even
-   * while the others still have a quorum.
+   * Stops a cluster that started although another one had already replaced it. A stopped member
+   * stays down even while the others still have a quorum.
    */
   public static Optional<Decision> stopReplaced(RuleContext context) {
     if (!is(context, Verdict.TAKEN)
@@ -115,7 +118,8 @@ public final class StoreOwners {
   }
 
   /**
-   * Refuses to finish a restore that the other nodes have finished, and that was replaced since.
+   * Refuses to finish a restore that the other initial members have finished, if their cluster has
+   * since been replaced.
    */
   public static Optional<Decision> refuseLateMember(RuleContext context, Ballot ballot) {
     return context.clusterPeers().stream()
@@ -171,7 +175,7 @@ public final class StoreOwners {
     return is(context, Verdict.OWNER);
   }
 
-  /** Whether a node of another cluster is known not to hold a successor of this one. */
+  /** Whether the other node's cluster is known not to be a successor of this node's cluster. */
   public static boolean outranks(RuleContext context, NodeInfo other) {
     long cluster = other.data().clusterId();
     boolean claims = other.owner().filter(o -> o.state() == OwnerInfo.State.OWNER).isPresent();

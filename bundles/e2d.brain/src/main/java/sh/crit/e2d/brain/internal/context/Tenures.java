@@ -26,7 +26,10 @@ public final class Tenures {
     return context.platform().tenure(context.self().gossip());
   }
 
-  /** Returns a node's tenure. A node that reports nothing about its machine counts as staying. */
+  /**
+   * Returns whether a node's machine is staying. A node that reports nothing about its machine
+   * counts as staying.
+   */
   public static Tenure of(NodeInfo node) {
     return node.machine().map(MachineInfo::tenure).orElse(Tenure.STAYING);
   }
@@ -71,7 +74,7 @@ public final class Tenures {
     return handsOver ? cluster.voters() + 1 : context.size();
   }
 
-  /** Whether a member's node has said that it will remove the member. */
+  /** Whether the member's node has announced that it will remove its member from the cluster. */
   public static boolean givesUpMembership(RuleContext context, Member member) {
     return member.isAt(context.self().peerUrl())
         ? givesUpMembership(context, context.state().stance(), own(context))

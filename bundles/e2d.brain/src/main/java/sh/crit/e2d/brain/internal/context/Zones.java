@@ -40,7 +40,7 @@ public final class Zones {
     byPeerUrl.values().removeIf(String::isEmpty);
   }
 
-  /** The zone in which a node says that it is. */
+  /** The zone that a node announces for itself. */
   public static Optional<String> announced(NodeInfo node) {
     return node.machine().map(MachineInfo::zone).filter(zone -> !zone.isEmpty());
   }

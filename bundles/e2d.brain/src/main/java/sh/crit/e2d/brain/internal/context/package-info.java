@@ -1,2 +1,2 @@
-/** What all rules share: the facts of one round, and the building of a decision. */
+/** What all rules share: the facts that one decision is based on, and the decision builder. */
 package sh.crit.e2d.brain.internal.context;

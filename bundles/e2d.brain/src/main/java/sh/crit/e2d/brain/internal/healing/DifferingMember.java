@@ -34,7 +34,9 @@ final class DifferingMember {
   }
 
   /**
-   * A new member gets its data from the leader, so the leader must have the right version first.
+   * Returns the step that removes this member, or first transfers the leadership. The leader must
+   * have the majority's data before the removal, because a new member copies its data from the
+   * leader.
    */
   private static Healing.Treatment treatment(
       RuleContext context, ClusterReading cluster, HealthProblem differs) {

@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * The actions on members that are alive but unhealthy (situations 23 to 26, and 30). An action that
- * cannot be taken yet only adds a line to the usual decision, so that it never holds up the other
- * rules.
+ * cannot be taken yet only adds a wait message to the usual decision, so that it never blocks the
+ * other rules.
  */
 public final class Healing {
   /** In these situations the identity of the members is uncertain. */
@@ -40,22 +40,23 @@ public final class Healing {
           Situation.MAJORITY_LOST);
 
   /**
-   * What a join waits for. A new voter has a copy of the leader's data, and could give a wrong
-   * version the majority.
+   * The wait message for a join while the leader's data is disputed. A new voter copies the
+   * leader's data, and could give a wrong version the majority.
    */
   public static final String UNDISPUTED_LEADER = "a leader that has the majority's data";
 
   private Healing() {}
 
   /**
-   * A step against a health problem.
+   * A step that remedies a health problem.
    *
    * @param obstacle what must happen first; empty if nothing
    */
   record Treatment(Situation situation, HealthProblem healthProblem, Step step, String obstacle) {}
 
   /**
-   * The memory with what is unhealthy now. Time in which this node did not observe does not count.
+   * Returns the memory, updated with the current health problems. Time in which this node made no
+   * observations does not count.
    */
   public static Memory update(RuleContext context) {
     HealthHistory before = context.memory().healthHistory();
@@ -107,8 +108,8 @@ public final class Healing {
   }
 
   /**
-   * Delays a membership change while the quorum needs a member that only votes. That member's etcd
-   * would take no further part in Raft until it has applied the change.
+   * Delays a membership change while the quorum needs a member that votes but whose database is
+   * stalled. That member's etcd would take no further part in Raft until it has applied the change.
    */
   public static Decision keepQuorum(RuleContext context, Decision decision) {
     Optional<Step> change =
@@ -144,7 +145,8 @@ public final class Healing {
         || cluster.voters() - 1 < ClusterSpec.quorum(context.size())) {
       return "a quorum of healthy voters besides " + node.name();
     }
-    // etcd adds no member while a voter is disconnected, so such a voter cannot wait for a join.
+    // etcd adds no member while a voter is disconnected, so removing such a voter must not wait for
+    // a join.
     boolean connected = node.answers() && !Reachability.isCut(leader, node, Measurements.Port.PEER);
     // In a full cluster, a learner is promoted only after a voter has left.
     boolean joining =

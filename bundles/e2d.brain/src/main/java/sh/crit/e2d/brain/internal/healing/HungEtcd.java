@@ -37,8 +37,8 @@ final class HungEtcd {
   private static final long HANG_TIMEOUT_MILLIS = 30_000;
 
   /**
-   * How long a node waits for each hung member that is ahead of it in the restart order. That
-   * member's node may never act.
+   * How long a node waits for each hung member that is ahead of it in the restart order. The wait
+   * is limited, because that member's node may never restart it.
    */
   private static final long TURN_MILLIS = 15_000;
 
@@ -108,8 +108,9 @@ final class HungEtcd {
   }
 
   /**
-   * Whether clients are being served, and would not be during a restart. If two members hang, the
-   * first relies on the vote of the second, and the second waits until the first serves again.
+   * Whether the quorum needs this member's vote: clients are being served, and would not be during
+   * its restart. If two members hang, the first relies on the vote of the second, and the second
+   * waits until the first serves again.
    */
   private static boolean isNeeded(RuleContext context) {
     Checkup checkup = context.checkup();

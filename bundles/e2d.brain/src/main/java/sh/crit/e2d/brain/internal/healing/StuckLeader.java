@@ -30,7 +30,9 @@ import sh.crit.e2d.internal.cluster.Member;
 final class StuckLeader {
   private static final long UNREACHABLE_ELECTIONS = 4;
 
-  /** Followers begin an election after one to two timeouts. */
+  /**
+   * For how many election timeouts etcd is suspended. Followers begin an election after one to two.
+   */
   private static final long SUSPENDED_ELECTIONS = 3;
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -42,7 +44,7 @@ final class StuckLeader {
     MeasuredNode self = checkup.self();
     Measurements.Progress progress = self.measurements().progress();
     long election = self.measurements().timers().electionMillis();
-    // Raft itself replaces a leader that takes no part in it.
+    // Act only if the leader still answers its peers. Otherwise Raft elects a new leader anyway.
     boolean stuck =
         progress.pid() == context.etcd().process().pid()
             && progress.answersPeers()

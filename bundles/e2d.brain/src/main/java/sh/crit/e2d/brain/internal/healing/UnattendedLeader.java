@@ -22,7 +22,10 @@ import sh.crit.e2d.internal.cluster.Member;
  * the leader's node takes incremental backups and removes failed members.
  */
 final class UnattendedLeader {
-  /** A restart or an upgrade of e2d takes less time, so it causes no election. */
+  /**
+   * How long the leader's e2d must be down. A restart or an upgrade of e2d takes less time, and so
+   * causes no election.
+   */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(25);
 
   private UnattendedLeader() {}
@@ -34,7 +37,7 @@ final class UnattendedLeader {
         : Map.of();
   }
 
-  /** The leader, if no present node runs it. */
+  /** Returns the leader if no reachable e2d node runs it. */
   private static Optional<Member> leader(RuleContext context) {
     long id = context.etcd().leaderId();
     Optional<ClusterReading> cluster = context.cluster();
@@ -70,7 +73,7 @@ final class UnattendedLeader {
                 obstacle(context)));
   }
 
-  /** The voters that could lead, in the order of their turns. */
+  /** The voters that could lead, in the order in which they try to take over. */
   private static List<MeasuredNode> successors(Checkup checkup) {
     return checkup.nodes().stream()
         .filter(n -> n.votes() && n.stance() == Stance.ACTIVE && checkup.impairment(n).isEmpty())

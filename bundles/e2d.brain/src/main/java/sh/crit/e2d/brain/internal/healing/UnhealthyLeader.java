@@ -19,18 +19,22 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 
 /**
  * Takes the leadership from an unhealthy leader (situation 23). The successor's node decides,
- * because the leader's node may be too unhealthy for that. It needs no reading of the cluster,
- * which a slow leader may not deliver in time. Raft itself keeps a handover safe.
+ * because the leader's node may be too unhealthy for that. It needs no quorum read, which a slow
+ * leader may not answer in time. Raft itself keeps a handover safe.
  *
  * <p>Writes that are in flight during a handover may time out, so handovers are kept to a minimum.
  * There is none if the other voters have no quorum without the leader, and the leadership does not
- * move back when the previous leader recovers. The probation grows from 2 minutes to eight and a
- * half hours, and a day without problems or a restart of e2d resets it.
+ * move back when the previous leader recovers. A member that was unhealthy does not take over
+ * during a probation, which grows from 2 minutes to eight and a half hours. A day without problems
+ * or a restart of e2d resets it.
  */
 final class UnhealthyLeader {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Every node must have probed a link again before one of its ends is blamed. */
+  /**
+   * The timeout for network problems. It lets every node probe a link again before one of the
+   * link's ends is blamed.
+   */
   private static final long LINK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** How long a successor waits for each successor ahead of it, which may be on probation. */
@@ -45,7 +49,7 @@ final class UnhealthyLeader {
 
   private UnhealthyLeader() {}
 
-  /** The voters that would lead much better than the leader, in the order of their turns. */
+  /** The voters that would be much better leaders, in the order in which they try to take over. */
   private static List<MeasuredNode> successors(RuleContext context) {
     Checkup checkup = context.checkup();
     Optional<MeasuredNode> leader = checkup.node(context.etcd().leaderId());
@@ -68,8 +72,9 @@ final class UnhealthyLeader {
   }
 
   /**
-   * A member may be slow only under the load of a leader, and look well once it has handed over. So
-   * each term that it led while unhealthy makes its probation four times as long.
+   * Returns this member's updated probation. Each term that it led while unhealthy makes the
+   * probation four times as long, because it may be slow only under a leader's load and look
+   * healthy after a handover.
    */
   static HealthHistory.Probation probation(RuleContext context, HealthHistory.Probation before) {
     MeasuredNode self = context.checkup().self();
@@ -167,7 +172,7 @@ final class UnhealthyLeader {
     if (!pausedVoter(checkup).isEmpty()) {
       return pausedVoter(checkup);
     }
-    // A leader that has only lost a link is as good a follower as any, and may be needed as one.
+    // A leader that has only lost a link can still be a follower, and the quorum may need it.
     boolean follows =
         checkup.impairment(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;
     if (!checkup.reachesQuorum(checkup.self(), n -> follows || !n.is(leader))) {

@@ -88,8 +88,9 @@ public final class UselessMember {
   }
 
   /**
-   * A member that is behind for no known cause may be receiving a snapshot, which a spare would
-   * need too. So it gets as long as a learner.
+   * Whether the member has served no clients for too long. One that is behind for no known cause
+   * gets as long as a learner, because it may be receiving a snapshot, which a spare would need
+   * too.
    */
   private static boolean isOverdue(RuleContext context, MeasuredNode node) {
     long least =

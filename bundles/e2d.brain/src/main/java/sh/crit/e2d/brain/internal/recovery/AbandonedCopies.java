@@ -7,20 +7,19 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * Compares two copies of one cluster's data by the records of recoveries.
+ * Compares two copies of one cluster's data, using the records of recoveries from quorum loss.
  *
- * <p>A recovery keeps the cluster's ID, so the ID does not show whether a copy was given up. Each
- * recovery is recorded before its etcd starts. The record counts only if the member list in the
- * data has none of the voters that were given up; otherwise the recovery was not carried out. With
- * a record, three cases are certain:
+ * <p>A recovery keeps the cluster's ID, so the ID does not show whether a copy was abandoned. Each
+ * recovery is recorded before its etcd starts. The record is valid only if the member list in the
+ * data has none of the abandoned voters; otherwise the recovery was not carried out. There are
+ * three cases:
  *
  * <ul>
- *   <li>A copy that was given up and ends at or before the last common entry is part of how the
- *       cluster went on. Its node comes back as a new member.
- *   <li>A copy that was given up and holds more went on by itself, or knows writes that the
- *       recovery did not. It is refused.
- *   <li>Of a copy that no record mentions, the lists of members decide, see {@link
- *       DivergedClusters}.
+ *   <li>An abandoned copy that ends at or before the last common entry is contained in the
+ *       recovered cluster. Its node comes back as a new member.
+ *   <li>An abandoned copy with more entries has continued on its own, or has writes that the
+ *       recovery lacked. It is refused.
+ *   <li>For a copy that no record mentions, the member lists decide, see {@link DivergedClusters}.
  * </ul>
  */
 public final class AbandonedCopies {
@@ -41,7 +40,7 @@ public final class AbandonedCopies {
 
   /**
    * Whether this node knows of a recovery without its data, whose resulting cluster may still
-   * exist. The copies that were given up can be a majority, and would elect a leader of their own.
+   * exist. The abandoned copies can be a majority, and would elect a leader of their own.
    */
   static boolean isRemembered(RuleContext context) {
     return context.state().recoveries().stream()
@@ -49,7 +48,7 @@ public final class AbandonedCopies {
             r -> r.gaveUp(context.data()) && !r.isBehind(context.data()) && !isLost(context, r));
   }
 
-  /** Whether all nodes are reachable, and they hold only data that the recovery gave up. */
+  /** Whether all nodes are reachable, and they hold only data that the recovery abandoned. */
   private static boolean isLost(RuleContext context, RecoveryRecord recovery) {
     return areAllKnown(context)
         && context.clusterPeers().stream()

@@ -57,7 +57,7 @@ public final class AddressChange {
                         NodeStatus.RUNNING,
                         "the address of this node has changed",
                         new Step.UpdateAddress(cluster, own.id(), here)))
-            // A failed update must not keep this node from looking after the cluster.
+            // During the backoff after a failed update, let the other rules maintain the cluster.
             .filter(decision -> decision.step().isPresent())
         : Optional.empty();
   }
@@ -114,8 +114,8 @@ public final class AddressChange {
   }
 
   /**
-   * Decides what to do when a running cluster lists another member at this node's address. If each
-   * of several nodes has the address of the next one, one of them joins again as a new member.
+   * Decides what to do when a running cluster lists another member at this node's address. If
+   * several nodes have swapped addresses in a cycle, one of them joins again as a new member.
    */
   public static Optional<Decision> whileOccupied(RuleContext context, ClusterReading cluster) {
     Optional<Member> occupant = occupant(context, cluster.members());
@@ -233,7 +233,9 @@ public final class AddressChange {
         && context.clusterPeers().stream().allMatch(p -> p.data().members().isEmpty());
   }
 
-  /** Whether a node that is present is not where this data lists the member of its name. */
+  /**
+   * Whether a present node has another address than this data lists for the member with its name.
+   */
   private static boolean hasNewAddress(RuleContext context, DataDescriptor data) {
     return data.members().stream()
         .anyMatch(m ->
@@ -301,8 +303,8 @@ public final class AddressChange {
   }
 
   /**
-   * Whether none of these voters can be elected, because some are not at the addresses where others
-   * look for them. Two members are connected if one of them finds the other.
+   * Whether none of these voters can be elected, because some are not at the addresses that the
+   * others have for them. Two members are connected if one of them has the other's current address.
    *
    * @param triedInVain whether their etcds have run without electing a leader
    */

@@ -27,10 +27,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 public record DataMembers(long voters, boolean listed, long holders, List<String> missing) {
 
   /**
-   * The member list of a copy may be older than its term and index: the database is behind the log,
-   * and an etcd without a quorum cannot be asked for the list. So it is enough if a majority is
-   * present by any of the lists: starting intact data does no harm, while nodes that wait for each
-   * other would wait forever.
+   * Counts the members by the member lists of all present copies. A copy's list may be outdated,
+   * because the database lags behind the log, and an etcd without a quorum cannot report its list.
+   * So a majority by any one of the lists is enough: starting intact data does no harm, whereas
+   * nodes that wait for each other would wait forever.
    */
   public static DataMembers of(RuleContext context) {
     DataDescriptor own = context.data();
@@ -93,8 +93,8 @@ public record DataMembers(long voters, boolean listed, long holders, List<String
   }
 
   /**
-   * An etcd that was killed right after its bootstrap may not have written its members yet. Then
-   * the ballot lists them, or if there is none, the configured size is used.
+   * Counts the members by the bootstrap ballot, or else by the configured size. An etcd that was
+   * killed right after its bootstrap may not have written its member list yet.
    */
   private static DataMembers ofPromises(
       RuleContext context, List<DataDescriptor> copies, List<NodeInfo> mute) {

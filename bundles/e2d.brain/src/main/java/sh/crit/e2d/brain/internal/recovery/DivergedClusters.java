@@ -86,8 +86,8 @@ public final class DivergedClusters {
   }
 
   /**
-   * A copy that a recovery gave up is neither started nor moved aside: it may become the only one
-   * left.
+   * Handles local data that a recovery abandoned. It is neither started nor moved aside, because it
+   * may become the only copy left.
    */
   private static Optional<Decision> leftBehind(RuleContext context) {
     return AbandonedCopies.byOthers(context)

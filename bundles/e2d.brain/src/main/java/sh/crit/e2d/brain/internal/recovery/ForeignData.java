@@ -103,14 +103,17 @@ public final class ForeignData {
   }
 
   /**
-   * Whether the data was moved here, not copied. In doubt it counts as a copy, because a copy must
-   * never replace the original.
+   * Whether the data was moved here, not copied. In case of doubt it counts as a copy, because a
+   * copy must never replace the original.
    */
   private static boolean isMisplaced(Member member, DataDescriptor owners) {
     return owners.isAbsent() || (owners.isIntact() && owners.memberId() != member.id());
   }
 
-  /** No etcd runs here, so one that answers as this member belongs to another node. */
+  /**
+   * Checks whether an etcd answers as this member. No etcd runs here, so it must be on another
+   * node.
+   */
   private static Optional<Reason> answering(RuleContext context, Member member) {
     return context
         .cluster()
@@ -134,7 +137,9 @@ public final class ForeignData {
                 misplaced(member)));
   }
 
-  /** Whether all nodes of the cluster are here, so that data that none of them has is lost. */
+  /**
+   * Whether all nodes of the cluster are present, so that any data that none of them has is lost.
+   */
   private static boolean isLost(RuleContext context) {
     return context.clusterPeers().size() + 1 >= context.size()
         && context.clusterPeers().stream()
@@ -166,7 +171,10 @@ public final class ForeignData {
     return member.name().equals(context.self().name());
   }
 
-  /** In a cluster of one there is no other node whose data could be here by mistake. */
+  /**
+   * Reports a member that has neither this node's name nor its peer URL. A cluster of one is
+   * exempt, because it has no other node whose data could be here by mistake.
+   */
   private static Optional<Reason> unknown(RuleContext context, Member member) {
     boolean named = !member.name().isEmpty() && !member.name().equals(context.self().name());
     return named && context.size() > 1

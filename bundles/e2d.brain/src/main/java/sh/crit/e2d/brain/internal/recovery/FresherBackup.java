@@ -10,9 +10,9 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.BackupState.Offer;
 
 /**
- * A backup that is fresher than the remaining data of a cluster. Only positions in the log can show
- * that: a revision counts applied entries, and the remaining data may hold more than those. A later
- * position in the log of one cluster includes all earlier ones.
+ * Finds a backup that is more recent than the remaining data of a cluster. It compares Raft log
+ * positions, because a revision counts only applied entries, and the remaining data may hold more.
+ * A later position in the log of one cluster includes all earlier ones.
  */
 final class FresherBackup {
   private FresherBackup() {}
@@ -63,7 +63,7 @@ final class FresherBackup {
         .findFirst();
   }
 
-  /** Only a verified backup counts. */
+  /** Whether the backup is verified, and is ahead of the survivor's log. */
   private static boolean isAhead(Offer offer, QuorumLossDetector.Survivor survivor) {
     long term = survivor.data().lastTerm();
     return offer.verified()

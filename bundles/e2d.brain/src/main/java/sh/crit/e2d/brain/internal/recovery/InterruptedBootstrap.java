@@ -8,13 +8,13 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Recognizes a bootstrap in which a majority crashed before etcd's first write. No volume can come
- * back then, so the {@link Recovery} need not wait for one.
+ * Recognizes a bootstrap in which a majority crashed before etcd's first write. No volume with data
+ * can come back then, so the {@link Recovery} need not wait for one.
  *
- * <p>The survivor alone cannot determine this, because the others may have served without it. But a
- * node whose volume is missing has lost its vote too, and a node that has lost only etcd's files
- * remembers that it had data. In both cases that node waits for the timeout, and a recovery needs
- * the promises of all nodes.
+ * <p>The surviving member alone cannot determine this, because the others may have served without
+ * it. But a node whose volume is missing has also lost its saved bootstrap vote, and a node that
+ * has lost only etcd's files remembers that it had data. In both cases that node waits for the
+ * timeout, and a recovery needs the promises of all nodes.
  */
 final class InterruptedBootstrap {
   private InterruptedBootstrap() {}

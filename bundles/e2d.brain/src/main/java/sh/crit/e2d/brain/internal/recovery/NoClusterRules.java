@@ -32,8 +32,8 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Rules for a node without data while no cluster has a quorum. It bootstraps one only if no other
- * node can have one.
+ * Rules for a node without data while no cluster has a quorum. The node bootstraps a cluster only
+ * if no other node can have one.
  */
 public final class NoClusterRules {
   private NoClusterRules() {}
@@ -59,7 +59,9 @@ public final class NoClusterRules {
     return removed ? waitForRemovingCluster(context) : unlessDataExists(context);
   }
 
-  /** Promises from before the removal of this node do not count any more. */
+  /**
+   * Whether a cluster has removed this node since its last bootstrap promise, which is then void.
+   */
   private static boolean wasRemoved(RuleContext context) {
     long removedBy = context.state().removedBy();
     return removedBy != 0

@@ -63,12 +63,12 @@ public record QuorumLossDetector(
       return running || candidate.running || FRESHEST.compare(candidate, this) <= 0;
     }
 
-    /** Whether the other member is where the list in this data says. */
+    /** Whether this survivor's member list has the other survivor's current address. */
     boolean finds(Survivor other) {
       return other.listedIn(data).filter(m -> m.isAt(other.peerUrl)).isPresent();
     }
 
-    /** Whether the list in this data has another address for that member. */
+    /** Whether this survivor's member list has an outdated address for the other survivor. */
     boolean seeksElsewhere(Survivor other) {
       return other.listedIn(data).filter(m -> !m.isAt(other.peerUrl)).isPresent();
     }
@@ -189,8 +189,8 @@ public record QuorumLossDetector(
   }
 
   /**
-   * Lists the pending bootstraps. They may start a new cluster instead, unless a majority of this
-   * one has its data.
+   * Lists the pending bootstraps. They may start a new cluster, which prevents a recovery unless a
+   * majority of this cluster has its data.
    */
   private static Stream<String> bootstraps(RuleContext context) {
     return Stream.concat(
@@ -205,7 +205,7 @@ public record QuorumLossDetector(
         .map(ballot -> "the end of the bootstrap of " + ballot.name());
   }
 
-  /** A node that promised a bootstrap and has not started may still start it. */
+  /** Whether the node has promised a bootstrap but not started it, and so may still start it. */
   private static boolean mayBootstrap(BootstrapRecord bootstrap) {
     return bootstrap.current().isPresent() && !bootstrap.committed();
   }
@@ -217,8 +217,8 @@ public record QuorumLossDetector(
   }
 
   /**
-   * Data that etcd refused does not count; other nodes announce theirs as corrupt. Copies that an
-   * earlier recovery gave up do not count either.
+   * Returns the nodes with intact data, freshest first. This excludes data that etcd refused, which
+   * other nodes announce as corrupt, and copies that an earlier recovery abandoned.
    */
   private static List<Survivor> survivors(RuleContext context) {
     Stream<Survivor> own =
@@ -240,7 +240,9 @@ public record QuorumLossDetector(
         .toList();
   }
 
-  /** If two copies of one member exist, either may be the one that voted last. */
+  /**
+   * Reports members whose data is on two nodes, because either copy may be the one that voted last.
+   */
   private static Stream<String> duplicates(List<Survivor> survivors) {
     return survivors.stream()
         .filter(s ->

@@ -57,7 +57,7 @@ public final class Recovery {
 
   private Recovery() {}
 
-  /** The memory with the state of the loss, and with this node's promise. */
+  /** Returns the memory, updated with the state of the quorum loss and with this node's promise. */
   public static Memory update(RuleContext context) {
     Memory memory = context.memory();
     if (QuorumLossDetector.isImpossible(context)) {
@@ -104,7 +104,7 @@ public final class Recovery {
   }
 
   /**
-   * Whether the recovery is due. It never is if the operator decides, so that no node proposes or
+   * Whether the recovery is due. With manual recovery it never is, so that no node proposes or
    * promises anything.
    */
   private static boolean isDue(RuleContext context, QuorumLossDetector loss, long since) {
@@ -127,8 +127,8 @@ public final class Recovery {
   }
 
   /**
-   * Whether the platform has proved that the machines of all missing voters are gone. A machine
-   * that is back empty may only be waiting for its disk.
+   * Whether the platform has confirmed that the machines of all missing voters are gone. A machine
+   * that has come back without data does not count, because it may be waiting for its disk.
    */
   private static boolean isLossByTermination(RuleContext context, QuorumLossDetector loss) {
     DataDescriptor freshest = loss.freshest().data();
@@ -147,9 +147,9 @@ public final class Recovery {
   }
 
   /**
-   * Whether the machines have been gone for so long that their volumes will not come back. The time
-   * counts from their termination. Their replacements started later, and so rely on the survivor
-   * that proposes a recovery.
+   * Whether the machines have been gone for so long, counted from their termination, that their
+   * volumes will not come back. Replacement nodes started later, so they rely on the survivor that
+   * proposes a recovery.
    */
   private static boolean areLongGone(RuleContext context, QuorumLossDetector loss) {
     return context.hasHeld(Turnover.Condition.MAJORITY_GONE, context.spec().healthTimeout())
@@ -157,7 +157,10 @@ public final class Recovery {
             && loss.freshest().data().members().stream().anyMatch(context.goneMachines()::has));
   }
 
-  /** The candidate's own proposal, or this node's agreement with the candidate's. */
+  /**
+   * Returns the ballot that this node promises: its own if it has the freshest data, or else that
+   * of the node that has.
+   */
   private static Optional<RecoveryBallot> promise(
       RuleContext context, QuorumLossDetector loss, QuorumLossState before) {
     QuorumLossDetector.Survivor best = loss.freshest();
@@ -221,8 +224,8 @@ public final class Recovery {
   }
 
   /**
-   * Waits for a store that does not answer, but not forever, because there is data to continue
-   * with.
+   * Whether to wait for a backup store that does not answer. The wait is limited, because there is
+   * data to continue with.
    */
   private static boolean awaitsStore(RuleContext context, QuorumLossDetector loss, long since) {
     return FresherBackup.unknown(context, loss.freshest()).isPresent()
@@ -260,8 +263,8 @@ public final class Recovery {
   }
 
   /**
-   * Keeps a stopped member from starting while others, which have just stopped to compare their
-   * data with its own, still read theirs. Otherwise members would stop and start in turns.
+   * Keeps a stopped member from starting while other members, which have just stopped to compare
+   * their data, are still reading it. Otherwise the members would stop and start alternately.
    */
   public static Optional<Decision> awaitReading(RuleContext context) {
     List<Awaited> unread = QuorumLossDetector.unread(context);
@@ -363,7 +366,10 @@ public final class Recovery {
         .orElseGet(() -> promised(context, loss, builder, reason));
   }
 
-  /** A node verifies a backup before it moves its own data aside for it. */
+  /**
+   * Returns the step that verifies a fresher backup, before this node moves its own data aside for
+   * it.
+   */
   private static Optional<Decision> unproven(
       RuleContext context, QuorumLossDetector loss, DecisionBuilder builder, String reason) {
     return fresherBackup(context, loss)

@@ -38,12 +38,15 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
  * successor.
  */
 public final class Successors {
-  /** A node that runs is reachable well within this time. */
+  /** The wait for unreachable nodes. A running node becomes reachable well within this time. */
   private static final Duration FOR_UNREACHABLE_NODES = Duration.ofSeconds(8);
 
   private static final Duration FOR_DISCOVERY = Duration.ofSeconds(12);
 
-  /** Long enough to start the bundles for backups on a busy machine, and to ask the store. */
+  /**
+   * The wait for the backup store: long enough to start the OSGi bundles for backups on a busy
+   * machine, and to query the store.
+   */
   private static final Duration FOR_STORE = Duration.ofSeconds(30);
 
   /** A restore raises the revision by at least this amount. */
@@ -62,9 +65,9 @@ public final class Successors {
   }
 
   /**
-   * Stops an etcd that the launcher has started if a restored cluster is reachable that an ordinary
-   * start would have found. A successor that uses another store leaves no trace in this cluster's
-   * store.
+   * Stops an etcd that the launcher started early, if a restored cluster is reachable that an
+   * ordinary start would have found. Checking the store is not enough, because a successor may use
+   * another store.
    */
   public static Optional<Decision> stopEarlyStart(RuleContext context) {
     if (!context.seen().peers().signs().startedFirst()
@@ -128,7 +131,10 @@ public final class Successors {
         && other.revision() > context.data().revision();
   }
 
-  /** Whether e2d has not let etcd serve yet. */
+  /**
+   * Whether the cluster was off until this start of e2d: etcd has not exited since, or the launcher
+   * started it early.
+   */
   private static boolean wasOff(RuleContext context) {
     return context.etcd().process().lastExit().isEmpty()
         || context.seen().peers().signs().startedFirst();
@@ -151,8 +157,8 @@ public final class Successors {
   }
 
   /**
-   * Lists the nodes that are restoring a cluster without this node. Initial members that have
-   * agreed continue regardless of gossip, and have data only at the end.
+   * Lists the nodes that are restoring a cluster without this node. Once they have agreed, they
+   * continue regardless of gossip, and they report data only when the restore is complete.
    */
   private static List<Awaited> restoring(RuleContext context) {
     return sameToken(context)

@@ -18,9 +18,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Frees a node that would wait for a cluster whose machines are all gone (situation 28): a learner,
- * whose data cannot be continued, or a node that the cluster had removed. It then takes part in a
- * restore. It remembers that it had data, so it bootstraps no empty cluster.
+ * Releases a node that would otherwise wait for a cluster whose machines are all gone (situation
+ * 28): a learner, from whose data no cluster can be recovered, or a node that the cluster had
+ * removed. The node then takes part in a restore. It remembers that it had data, so it bootstraps
+ * no empty cluster.
  */
 public final class VotersGone {
   private static final Duration CERTAIN = Duration.ofSeconds(12);
@@ -57,7 +58,10 @@ public final class VotersGone {
         && NoClusterRules.unseen(context).isEmpty();
   }
 
-  /** A learner that has restarted has no sightings any more, but it has saved the placements. */
+  /**
+   * Whether this learner's voters are all gone, according to the saved record of their machines.
+   * After a restart, the learner knows nothing about them from gossip.
+   */
   private static boolean areOwnVotersGone(RuleContext context) {
     return isOfLearner(context.data())
         && context.data().members().stream()
@@ -71,7 +75,7 @@ public final class VotersGone {
     return data.members().stream().anyMatch(m -> m.id() == data.memberId() && m.learner());
   }
 
-  /** The next step; empty for all other nodes. */
+  /** Returns the next step; empty if these rules do not apply to this node. */
   public static Optional<Decision> decide(RuleContext context) {
     if (startsInVain(context)) {
       return Optional.of(

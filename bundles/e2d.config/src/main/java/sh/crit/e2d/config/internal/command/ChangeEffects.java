@@ -63,8 +63,8 @@ record ChangeEffects(
   }
 
   /**
-   * Whether the report of a specified change already shows this part. The new value of a whole map
-   * does not show which entries were removed.
+   * Whether the report of the specified change already shows this key or entry. The new value of a
+   * whole map does not show which entries were removed.
    */
   private boolean shows(SettingChange named, SettingChange part) {
     return named.overlaps(part)
@@ -85,7 +85,10 @@ record ChangeEffects(
         .toList();
   }
 
-  /** What the node does about a removed key, or about data that would be left behind. */
+  /**
+   * Returns notes about removed keys whose values the node remembers, and about data that would be
+   * left behind.
+   */
   List<String> notes(List<SettingChange> named) {
     Stream<String> kept =
         named.stream()

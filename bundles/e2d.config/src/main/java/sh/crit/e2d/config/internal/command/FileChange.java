@@ -22,8 +22,8 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * One call of {@code config set} or {@code config unset}: checks it, has it written, and applies
- * it.
+ * One call of {@code config set} or {@code config unset}. It checks the changes, has the caller
+ * write them to the file, and applies them.
  */
 record FileChange(Settings settings, List<SettingChange> changes) {
 
@@ -68,7 +68,7 @@ record FileChange(Settings settings, List<SettingChange> changes) {
         warnings);
   }
 
-  /** Empty if the file has a mistake, which this change corrects. */
+  /** Returns the current state; empty if the file has a mistake, which this change corrects. */
   private Optional<Settings.State> stateIfValid() {
     try {
       return Optional.of(settings.state());

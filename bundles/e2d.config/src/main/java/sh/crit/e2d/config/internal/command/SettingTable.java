@@ -52,7 +52,7 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     return rows;
   }
 
-  /** The names within a key that are set or declared. */
+  /** The names of a key's entries that are set or declared. */
   Set<String> entries(Key<?> key) {
     Set<String> names = new TreeSet<>();
     for (LoadResult.Loaded each : List.of(state.inForce(), state.atRestart())) {
@@ -101,7 +101,7 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     return new Setting(of.name(), value.orElse(""), Setting.origin(origin));
   }
 
-  /** Never wraps or cuts a line, because scripts search them. */
+  /** Formats the table. Lines are never wrapped or cut, because scripts search them. */
   static String text(List<Row> rows, TextLayout screen) {
     String format =
         "%-"

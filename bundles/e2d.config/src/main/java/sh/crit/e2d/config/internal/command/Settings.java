@@ -28,11 +28,11 @@ public interface Settings {
 
   PluginSettings plugins();
 
-  /** The values of {@code discovery.type}, as bundles declare them. */
+  /** The values of {@code discovery.type}, as OSGi bundles declare them. */
   Set<String> discoveryTypes();
 
   /**
-   * Returns the present values.
+   * Returns the current values.
    *
    * @throws E2dException BAD_CONFIGURATION if there are none
    */

@@ -19,15 +19,14 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /**
- * Makes changes in the text of a configuration, and proves by reading it again that it made no
- * others.
+ * Edits the text of a configuration, and reads the result to verify that nothing else has changed.
  */
 public final class DocumentEditor {
   private static final ValueOrigin NOWHERE = new ValueOrigin("", 0, "");
 
   private final Path file;
 
-  /** What a text sets, and what is wrong with its form. */
+  /** The values that a text sets, and its syntax problems. */
   private record Reading(Draft draft, Problems problems, boolean understood) {}
 
   public DocumentEditor(Path file) {
@@ -80,7 +79,8 @@ public final class DocumentEditor {
       String text, Draft before, Draft wanted, List<Key<?>> keys, SchemaVersion version) {
     String edited = text;
     try {
-      // New keys come first, so that a section which loses its other keys stays in its place.
+      // Add keys before removing any, so that a section that loses its other keys stays in its
+      // place.
       for (Key<?> key : keys.stream().sorted(Comparator.comparing(k -> !wanted.has(k))).toList()) {
         if (!before
             .value(key)

@@ -77,7 +77,7 @@ public final class FileContent {
    * @return false if the file has changed since it was read, and so was left alone
    * @throws IOException if this user cannot replace it, or cannot keep its owner
    */
-  @SuppressWarnings("try") // The lock only has to be held.
+  @SuppressWarnings("try") // The lock is only held, and never referenced.
   public boolean replace(String edited) throws IOException {
     Path real = file.toRealPath();
     if (!Files.isRegularFile(real)

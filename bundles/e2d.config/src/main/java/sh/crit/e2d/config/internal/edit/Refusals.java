@@ -39,7 +39,10 @@ public final class Refusals {
 
   private Refusals() {}
 
-  /** For a configuration from standard input, or from the environment and defaults. */
+  /**
+   * Returns the error for a configuration that has no file: it comes from standard input, or from
+   * the environment and defaults.
+   */
   public static E2dException noFile(ConfigurationSource source, List<SettingChange> changes) {
     return refused(
         source instanceof ConfigurationSource.StandardInput
@@ -51,7 +54,7 @@ public final class Refusals {
                 + " in the node's environment, and restart it");
   }
 
-  /** For a value that only a variable sets. */
+  /** Returns the error for a value that only an environment variable sets. */
   public static E2dException inEnvironment(Key<?> key, String variable) {
     return refused(
         key
@@ -61,7 +64,7 @@ public final class Refusals {
             + key);
   }
 
-  /** For a file that cannot be replaced. */
+  /** Returns the error for a file that cannot be replaced. */
   public static E2dException unwritable(
       Path file, IOException cause, List<SettingChange> changes, Map<String, String> environment) {
     String advice = "change " + names(changes, SettingChange::name) + " where the file comes from";

@@ -191,7 +191,9 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return new GivenValue.Pairs(List.copyOf(pairs.values()), origin);
   }
 
-  /** Returns the text without enclosing brackets, which Gogo adds to its own lists and maps. */
+  /**
+   * Returns the text without enclosing brackets, which the Gogo shell adds to its lists and maps.
+   */
   private String inner() {
     Matcher around = BRACKETS.matcher(text.orElseThrow().strip());
     return around.matches() ? around.replaceFirst("$1$2") : text.orElseThrow();

@@ -23,7 +23,7 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.TypedText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
-/** Sets and removes the value of one key in a YAML text, in the style that the text has there. */
+/** Sets and removes the value of one key in a YAML text, keeping the text's style. */
 final class YamlEditor {
   private final Key<?> key;
   private final List<String> sections;
@@ -146,7 +146,7 @@ final class YamlEditor {
     return YamlScalars.write(item, ValueShape.TEXT, inline, style());
   }
 
-  /** A document that is JSON stays JSON. */
+  /** Returns the quoting style for new scalars, so that a JSON document stays JSON. */
   private ScalarStyle style() {
     return yaml.root()
         .filter(YamlText::isFlow)
@@ -237,7 +237,10 @@ final class YamlEditor {
     return yaml.root().flatMap(root -> find(root, path, 0));
   }
 
-  /** One key of the text may stand for several names, as in {@code cluster.size: 3}. */
+  /**
+   * Finds the longest existing part of the path. One YAML key may cover several names of the path,
+   * as in {@code cluster.size: 3}.
+   */
   private Optional<Place> find(MappingNode mapping, List<String> path, int from) {
     List<Place> found = new ArrayList<>();
     for (NodeTuple pair : mapping.getValue()) {

@@ -96,7 +96,7 @@ final class YamlText {
     return alias.find(end(pair.getKeyNode())) ? alias.end() : end(pair.getKeyNode());
   }
 
-  /** Replaces the value of a pair by one that fits into a line. */
+  /** Replaces the value of a pair with a single-line value. */
   String replace(NodeTuple pair, String value) {
     Node old = pair.getValueNode();
     int end = end(pair);

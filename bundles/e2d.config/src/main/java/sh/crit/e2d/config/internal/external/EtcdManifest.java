@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the manifest of a static pod on the machine's network: etcd, or an API server. */
+/** Reads the manifest of a static pod on the host network: etcd, or an API server. */
 final class EtcdManifest {
   private static final String SERVERS = "etcd-servers";
   private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
@@ -65,7 +65,10 @@ final class EtcdManifest {
             Matcher.quoteReplacement(environment.getOrDefault(found.group(1), found.group())));
   }
 
-  /** A configuration file replaces all other settings. The chart's pod may not have it mounted. */
+  /**
+   * Returns the settings of etcd's configuration file, which replace all others. Falls back to the
+   * flags, because the Helm chart's pod may not have that file mounted.
+   */
   private static Map<String, String> configured(
       ExternalFiles files, Map<String, String> flags, Path directory, Map<Path, Path> mounts) {
     return Optional.ofNullable(flags.get(ExternalEtcd.CONFIG_FILE))

@@ -53,7 +53,10 @@ final class EtcdServiceFlags {
     return etcd(file, flags);
   }
 
-  /** With a configuration file, etcd ignores all other flags and variables. */
+  /**
+   * Returns the effective settings. With a configuration file, etcd ignores all other flags and
+   * variables.
+   */
   private static Map<String, String> flags(
       ExternalFiles files, Map<String, String> environment, List<String> command, Path directory) {
     Map<String, String> flags = given(environment, command);
@@ -119,8 +122,9 @@ final class EtcdServiceFlags {
   }
 
   /**
-   * With TLS, an advertised URL comes first, because the certificate may lack other addresses. Of
-   * several, one on the member's own hosts is preferred, because another may be a load balancer's.
+   * Chooses the client URL. With TLS, an advertised URL is preferred, because the certificate may
+   * lack other addresses. Among those, a URL on the member's own hosts is preferred, because
+   * another may be a load balancer's.
    */
   private static ExternalEtcd etcd(Path file, Map<String, String> flags) {
     flags.putIfAbsent(ExternalEtcd.LISTEN, "http://127.0.0.1:2379");

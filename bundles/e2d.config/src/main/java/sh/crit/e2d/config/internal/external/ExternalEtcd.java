@@ -24,7 +24,7 @@ public record ExternalEtcd(
   static final String LISTEN = "listen-client-urls";
   static final String ADVERTISE = "advertise-client-urls";
 
-  /** A flag's value follows an equals sign, or is the next word. */
+  /** Parses a command line. A flag's value follows an equals sign, or is the next word. */
   static Map<String, String> parseFlags(List<String> words) {
     Map<String, String> flags = new HashMap<>();
     for (int i = 0; i < words.size(); i++) {

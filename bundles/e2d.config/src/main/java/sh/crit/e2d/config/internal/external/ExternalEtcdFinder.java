@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class ExternalEtcdFinder {
   private static final Path MANIFEST = Path.of("/etc/kubernetes/manifests/etcd.yaml");
 
-  /** Where the manual's restore steps keep the manifest. */
+  /** The path to which the restore steps in the manual move the manifest. */
   private static final Path STOPPED = Path.of("/etc/kubernetes/stopped/etcd.yaml");
 
   private final Path root;
@@ -33,7 +33,7 @@ public final class ExternalEtcdFinder {
    */
   public Optional<ExternalEtcd> find(String of) {
     for (Path file : candidates(of)) {
-      // A masked unit is empty, and so is a file that is being replaced.
+      // Skip empty files, such as a masked unit or a file that is being replaced.
       Optional<String> text = files.read(file).filter(content -> !content.isEmpty());
       if (text.isPresent()) {
         return Optional.of(parse(file, text.get()));

@@ -31,7 +31,7 @@ final class ExternalFiles {
   private final Path root;
   private final Set<Path> consulted = new LinkedHashSet<>();
 
-  /** Absolute paths are read below this directory. */
+  /** Creates a reader that resolves absolute paths below the given directory. */
   ExternalFiles(Path root) {
     this.root = root;
   }

@@ -19,7 +19,7 @@ import sh.crit.e2d.common.files.EnvironmentFile;
  * companion's sandbox hides systemd's sockets.
  */
 final class SystemdUnit {
-  /** In the order of their precedence. */
+  /** The directories of systemd units, in order of precedence. */
   static final List<Path> DIRECTORIES =
       Stream.of("/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib")
           .map(prefix -> Path.of(prefix, "systemd/system"))
@@ -42,7 +42,7 @@ final class SystemdUnit {
     dropIns().forEach(dropIn -> files.read(dropIn).ifPresent(this::parse));
   }
 
-  /** Drop-ins apply in the order of their names. Of two with one name, only the first counts. */
+  /** Returns the drop-ins, sorted by name. Of two with the same name, only the first is used. */
   private Collection<Path> dropIns() {
     Map<Path, Path> byName = new TreeMap<>();
     for (String prefix : List.of(name + ".", name.replaceFirst("@.*", "@") + ".", "")) {
@@ -143,7 +143,10 @@ final class SystemdUnit {
     return expand(script, environment).flatMap(SystemdUnit::words).toList();
   }
 
-  /** A variable without braces must be a word of its own, and its value is split into words. */
+  /**
+   * Expands the variables in a word. A variable without braces must be the whole word, and its
+   * value is split into words.
+   */
   private static Stream<String> expand(String word, Map<String, String> environment) {
     if (word.matches("\\$\\w+")) {
       return words(environment.getOrDefault(word.substring(1), ""));

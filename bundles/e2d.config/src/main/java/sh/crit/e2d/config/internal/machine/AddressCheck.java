@@ -156,7 +156,10 @@ public final class AddressCheck {
     return String.valueOf(e.getMessage()).contains("ermission");
   }
 
-  /** All of 127/8 belongs to this machine, although the interface lists only 127.0.0.1. */
+  /**
+   * Whether the address belongs to this machine. All of 127/8 does, although the interface lists
+   * only 127.0.0.1.
+   */
   private static boolean isOurs(InetAddress address) {
     if (address.isAnyLocalAddress() || address.isLoopbackAddress()) {
       return true;
@@ -164,7 +167,7 @@ public final class AddressCheck {
     try {
       return NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
-      // If the lookup fails, the attempt to bind decides.
+      // If the lookup fails, leave it to the attempt to bind.
       return true;
     }
   }

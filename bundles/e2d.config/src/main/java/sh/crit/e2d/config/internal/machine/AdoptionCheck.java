@@ -42,7 +42,10 @@ record AdoptionCheck(LoadResult.Loaded loaded, EtcdBinaryCheck binaries, Problem
                     : "cannot start on it"));
   }
 
-  /** The version of the oldest candidate that is not older than the data, or else of the newest. */
+  /**
+   * Returns the version of the oldest etcd binary that is not older than the data, or else of the
+   * newest.
+   */
   private String chosenFor(String data) {
     String version = "";
     for (Path binary :

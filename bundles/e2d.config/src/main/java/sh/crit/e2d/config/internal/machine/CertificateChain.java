@@ -119,7 +119,7 @@ record CertificateChain(List<X509Certificate> certificates) {
         : Optional.empty();
   }
 
-  /** The usages that a certificate does not allow. */
+  /** Returns which of the usages "server" and "client" a certificate does not allow. */
   static List<String> lackingUsages(X509Certificate certificate) {
     List<String> allowed;
     try {

@@ -80,8 +80,8 @@ public final class CertificateCheck {
   }
 
   /**
-   * Checks the store's CA file. This only warns, because an unusable store must not keep a cluster
-   * from starting.
+   * Checks the backup store's CA file. This only warns, because an unusable store must not keep a
+   * cluster from starting.
    */
   private void store(Path cas) {
     try {
@@ -102,7 +102,10 @@ public final class CertificateCheck {
     }
   }
 
-  /** The format of the Go version needs an RSA key; with any other, every backup would fail. */
+  /**
+   * Checks that the CA key is an RSA key if backups are encrypted in the Go version's format. With
+   * any other key, every backup would fail.
+   */
   private void backups(Path caKey) {
     Configuration read = loaded.configuration();
     boolean sealed = read.get(Keys.SNAPSHOT_FILE).isPresent() && read.get(Keys.SNAPSHOT_ENCRYPTION);
@@ -208,7 +211,8 @@ public final class CertificateCheck {
                 + host
                 + "; issue it for that too, or set "
                 + problems.nameOf(Keys.HOST);
-    // A single node never presents its peer certificate, and Java still accepts a common name.
+    // Only warn on a single node: it never presents its peer certificate, and Java still accepts a
+    // common name.
     boolean common = names.names().isEmpty() && !CertificateNames.isAddress(host);
     if (configuration.requiredClusterSize() == 1 && (peer || common)) {
       problems.warn(origin(certKey), message);
@@ -248,7 +252,7 @@ public final class CertificateCheck {
     }
   }
 
-  /** Reports an error, or a warning if etcd runs nevertheless. */
+  /** Reports an error, or only a warning if etcd is already running. */
   private void unlessEtcdRuns(Key<?> key, String message) {
     if (etcdRuns) {
       problems.warn(origin(key), message);
@@ -324,8 +328,8 @@ public final class CertificateCheck {
   }
 
   /**
-   * While a CA is being replaced, the file contains both the old and the new one. One of them must
-   * be valid.
+   * Checks the dates of the CA that expires last. While a CA is being replaced, the file contains
+   * both the old and the new one.
    */
   private void caDates(Path file, List<X509Certificate> cas) {
     X509Certificate last =
@@ -336,8 +340,8 @@ public final class CertificateCheck {
   }
 
   /**
-   * A certificate that is not valid yet is only a warning, because this machine's clock may be
-   * wrong.
+   * Checks the validity period. A certificate that is not valid yet is only a warning, because this
+   * machine's clock may be wrong.
    */
   private void dates(Key<?> key, Path file, X509Certificate certificate) {
     dates(

@@ -35,7 +35,8 @@ public record CompanionCheck(
     Key<Optional<Path>> key = Keys.COMPANION_CA_CERT;
     try {
       if (read.get(key).isPresent()) {
-        // While a CA is being replaced, the file contains both the old and the new one.
+        // Check the CA that expires last. While a CA is being replaced, the file contains both the
+        // old and the new one.
         checkDates(key, Collections.max(PemFile.read(read.get(key).get()).chain(), BY_END));
       }
       key = Keys.COMPANION_CERT;

@@ -23,10 +23,10 @@ public final class DataDirCheck {
 
   private static final long MEGABYTE = 1_000_000;
 
-  /** The space for bundles, logs and records of a start, with some reserve. */
+  /** The space that a start needs for OSGi bundles, logs and state files, with some reserve. */
   private static final long REQUIRED_BYTES = 12 * MEGABYTE;
 
-  /** etcd writes the first 64 MB of its log at once. */
+  /** The space that a new member needs. etcd allocates the first 64 MB of its WAL at once. */
   private static final long NEW_DATA_BYTES = 73 * MEGABYTE;
 
   private final Problems problems;
@@ -125,7 +125,10 @@ public final class DataDirCheck {
     }
   }
 
-  /** Changing the owner does not help where systemd has made a directory read-only. */
+  /**
+   * Returns the usual remedy, unless the directory is read-only, as systemd can make it. Changing
+   * the owner would not help then.
+   */
   private static String remedy(Path directory, String usual) {
     try {
       directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);

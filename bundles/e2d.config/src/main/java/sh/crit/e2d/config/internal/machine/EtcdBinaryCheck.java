@@ -72,7 +72,7 @@ public final class EtcdBinaryCheck {
     }
   }
 
-  /** The evidence that a file is not etcd; empty if it is. */
+  /** Returns why the file is not an etcd binary; empty if it is one. */
   private static Optional<String> noEtcd(Path binary) {
     try {
       return judge(askVersion(binary));
@@ -85,7 +85,7 @@ public final class EtcdBinaryCheck {
     }
   }
 
-  /** Returns an empty string if the binary does not report its version. */
+  /** Returns the binary's version, or an empty string if it reports none. */
   static String version(Path binary) {
     try {
       Matcher found = VERSION.matcher(askVersion(binary).text());

@@ -120,7 +120,8 @@ public final class FlagCheck {
   private Optional<String> refusal(Path binary) {
     List<String> flags =
         configuration.get(Keys.ETCD_FLAGS).entrySet().stream()
-            // A trial run would bind the ports of the etcd that a companion must leave alone.
+            // On a companion, skip the listen flags, because a trial run would bind the ports of
+            // the external etcd.
             .filter(flag -> !configuration.isCompanion() || !flag.getKey().startsWith("listen-"))
             .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
             .toList();

@@ -13,7 +13,7 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.EtcdFlags;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 
-/** Checks all addresses of a node. A port that the node itself holds is not in use. */
+/** Checks all addresses of a node. A port that the node itself holds is not reported as in use. */
 record ListenerCheck(
     LoadResult.Loaded loaded,
     Occasion occasion,
@@ -28,7 +28,8 @@ record ListenerCheck(
         loaded.isHostDetected()
             ? new ValueOrigin("default", 0, Keys.HOST.fullName())
             : loaded.origin(Keys.HOST));
-    // e2d cannot take a port from etcd, because etcd keeps running when e2d is updated.
+    // Only ports that e2d holds count as free for e2d's own listeners, because etcd keeps running
+    // when e2d is updated.
     Supplier<Stream<ProcessHandle>> e2d = own.e2d()::stream;
     if (!configuration.isCompanion()) {
       etcd(configuration);
@@ -44,13 +45,14 @@ record ListenerCheck(
   private void etcd(Configuration configuration) {
     boolean starts = occasion instanceof Occasion.Start;
     if (starts && own.etcd().isPresent()) {
-      // The start adopts this etcd with the ports that it has.
+      // The starting node adopts the running etcd, which keeps its ports.
       return;
     }
     Supplier<Stream<ProcessHandle>> holders = own::all;
     free(Keys.LISTEN_CLIENT, configuration.network().client(), holders, true);
     free(Keys.LISTEN_PEER, configuration.network().peer(), holders, true);
-    // A node falls back to the last flags that worked.
+    // On other occasions a port in use is only a warning, because a node falls back to the last
+    // flags that worked.
     boolean required = occasion instanceof Occasion.Validation || occasion.sets(Keys.ETCD_FLAGS);
     for (String flag : EtcdFlags.LISTENING) {
       EtcdFlags.listeners(configuration.get(Keys.ETCD_FLAGS), flag)

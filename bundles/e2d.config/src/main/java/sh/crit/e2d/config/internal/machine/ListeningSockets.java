@@ -40,7 +40,9 @@ final class ListeningSockets {
     }
   }
 
-  /** The sockets that conflict with an address, by the names that they have as open files. */
+  /**
+   * Returns the sockets that conflict with an address, as they appear among a process's open files.
+   */
   private static List<Path> blocking(InetSocketAddress wanted) throws IOException {
     List<Path> sockets = new ArrayList<>();
     for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
@@ -59,7 +61,7 @@ final class ListeningSockets {
     return one.isAnyLocalAddress() || other.isAnyLocalAddress() || one.equals(other);
   }
 
-  /** The kernel prints an address as 32-bit words in the byte order of the CPU. */
+  /** Parses an address, which the kernel prints as 32-bit words in the byte order of the CPU. */
   private static InetAddress address(String hex) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
     for (int i = 0; i < hex.length(); i += 8) {

@@ -31,14 +31,14 @@ public record MachineChecks(
     ValueOrigin origin = loaded.origin(Keys.DATA_DIR);
     DataDirCheck directory = new DataDirCheck(problems);
     directory.check(files.dataDir(), origin);
-    // An unusable directory has no process records, and its free space does not matter.
+    // An unusable directory has no pid files, and its free space does not matter.
     boolean usable = problems.errors().isEmpty();
     RecordedProcesses there =
         usable ? RecordedProcesses.in(files, origin, problems) : RecordedProcesses.NONE;
     RecordedProcesses own =
         current.equals(files) ? there : RecordedProcesses.in(current, origin, new Problems());
     if (there.e2d().isPresent() && (starts() || !there.e2d().equals(own.e2d()))) {
-      // Other problems, such as ports in use, would only follow from this one.
+      // Stop here, because other problems, such as ports in use, would only follow from this one.
       problems.error(
           ErrorCode.PRECONDITION_FAILED,
           origin,
@@ -109,7 +109,8 @@ public record MachineChecks(
   }
 
   /**
-   * Only lowering the quota is refused. A database that is already full must not block other keys.
+   * Checks the quota against the database size. It is an error only if the quota is being lowered,
+   * because a database that is already full must not block changes of other keys.
    */
   private void quota() {
     Configuration now = loaded.configuration();

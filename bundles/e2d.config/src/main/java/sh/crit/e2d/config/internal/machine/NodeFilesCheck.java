@@ -56,7 +56,10 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
     }
   }
 
-  /** Root may validate the configuration of a node that another user runs. */
+  /**
+   * Whether root only validates the configuration of a node that another user runs, which is
+   * allowed.
+   */
   private boolean isValidatedForOwner(NodeFiles files) {
     return occasion instanceof Occasion.Validation
         && (Files.exists(files.home()) || ownerName(files.dataDir()).equals(SERVICE_USER));
@@ -111,7 +114,7 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
             .formatted(files.dataDir(), name, name));
   }
 
-  /** Empty if the path is missing, or if its file system has no users. */
+  /** Whether root owns the path; empty if it is missing, or if its file system has no users. */
   private static Optional<Boolean> isOwnedByRoot(Path path) {
     try {
       return Optional.of(Files.getAttribute(path, "unix:uid").equals(0));

@@ -35,7 +35,7 @@ public final class OtherWriters {
       }
       return Optional.empty();
     } catch (IOException e) {
-      // The path is being changed right now.
+      // The path is being changed right now, so treat it as unsafe.
       return Optional.of(file);
     }
   }

@@ -53,8 +53,8 @@ record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> et
   }
 
   /**
-   * In a container, a sandboxed service sees another boot ID than commands do, so its record does
-   * not match. The open file identifies the process then.
+   * Returns the process with this pid if it has the file open. This is needed in a container, where
+   * a sandboxed service sees another boot ID than commands do, so that its pid file does not match.
    */
   private static Optional<ProcessHandle> holding(long pid, Path open) {
     try {

@@ -79,7 +79,10 @@ public final class RunningListeners {
         : new Listener(host, advertised.get(), configured.tls());
   }
 
-  /** Empty unless the URLs of this flag have exactly one address, as those that e2d writes do. */
+  /**
+   * Returns the address in a flag's URLs; empty unless there is exactly one, as in the flags that
+   * e2d writes.
+   */
   private static Optional<HostPort> address(List<String> line, String flag) {
     List<String> all =
         line.stream()

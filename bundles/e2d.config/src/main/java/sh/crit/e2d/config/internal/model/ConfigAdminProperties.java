@@ -38,7 +38,8 @@ public final class ConfigAdminProperties {
           Keys.SNAPSHOT_FILE);
 
   /**
-   * A companion lacks these PIDs, so nothing that manages etcd or writes to it ever starts there.
+   * The PIDs that a companion lacks, so that no component that manages etcd or writes to it ever
+   * starts there.
    */
   private static final Set<Pid> OF_OWN_ETCD =
       Set.of(Pid.CORE, Pid.GOSSIP, Pid.STATIC_DISCOVERY, Pid.VITALS, Pid.DB, Pid.RECOVERY);
@@ -70,8 +71,8 @@ public final class ConfigAdminProperties {
     // go to the other service.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
-    // Nothing reads this property. A change of it makes backups begin again, because another
-    // endpoint is another store.
+    // Nothing reads this property. A change of it restarts the backups, because another endpoint is
+    // another store.
     put(Pid.SNAPSHOT, "storeEndpoint", from.get(Keys.S3_ENDPOINT));
     if (from.isCompanion()) {
       putCompanion(from);
@@ -86,14 +87,17 @@ public final class ConfigAdminProperties {
     if (from.isCompanion() ? OF_OWN_ETCD.contains(pid) : pid == Pid.COMPANION) {
       return false;
     }
-    // A companion needs a certificate of its own only for the page.
+    // A companion needs a certificate of its own only for the status page.
     if (from.isCompanion() && pid == Pid.CERTIFICATES) {
       return from.get(Keys.LISTEN_PAGE).isPresent();
     }
     return !NEEDS.containsKey(pid) || from.get(NEEDS.get(pid)).isPresent();
   }
 
-  /** Only a companion has the properties {@code companion} and {@code database}. */
+  /**
+   * Adds the properties of a companion. Only a companion has {@code companion} and {@code
+   * database}.
+   */
   private void putCompanion(Configuration from) {
     Optional<Path> database =
         from.get(Keys.COMPANION_ETCD_DATA_DIR).map(dir -> new NodeFiles(dir).database());

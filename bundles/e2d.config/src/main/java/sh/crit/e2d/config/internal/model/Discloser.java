@@ -65,8 +65,8 @@ public final class Discloser {
   private Discloser() {}
 
   /**
-   * Divides the values in force into shown and withheld ones. They differ from the loaded values
-   * until a restart.
+   * Divides the values in force into shown and withheld ones. Until a restart, the values in force
+   * may differ from the loaded ones.
    */
   public static Disclosure disclose(LoadResult.Loaded loaded, Configuration inForce) {
     Iterator<Setting> settings = Setting.of(loaded.with(inForce)).iterator();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
 
-/** The values from the sources. The first source that sets a key counts. */
+/** The raw values from the configuration's sources. The first source that sets a key wins. */
 public final class Draft {
   private final Map<Key<?>, GivenValue> given = new HashMap<>();
 

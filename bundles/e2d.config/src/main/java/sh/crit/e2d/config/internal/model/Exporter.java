@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /** Writes a configuration as one document that needs neither its environment nor its directory. */
 public final class Exporter {
-  /** The names of the files that go with the document. */
+  /** The names of the files that are exported with the document, by key. */
   public static final Map<Key<Optional<Path>>, String> FILES =
       Map.of(
           Keys.CA_CERT,
@@ -92,7 +92,7 @@ public final class Exporter {
         MADE);
   }
 
-  /** A value that no source has written. */
+  /** Creates a value that comes from no source. */
   public static GivenValue.Scalar text(Object value) {
     return new GivenValue.Scalar(value.toString(), MADE);
   }

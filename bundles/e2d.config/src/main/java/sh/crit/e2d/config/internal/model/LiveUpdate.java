@@ -105,7 +105,10 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
     return new Configuration(values, running.undecided());
   }
 
-  /** Besides the keys that always need a restart, some need one together with other changes. */
+  /**
+   * Whether a change of the key needs a restart. Some keys always do, and others only together with
+   * other changes.
+   */
   private static boolean needsRestart(Key<?> key, Configuration running, Configuration fresh) {
     if (key.equals(Keys.HOST)) {
       return LISTENERS.stream().anyMatch(listener -> differs(listener, running, fresh));
@@ -128,7 +131,10 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
     return value instanceof Duration duration ? GoDuration.format(duration) : value;
   }
 
-  /** A change between http and https changes the URLs at which other members know this one. */
+  /**
+   * Whether both use the same URL schemes. A change between http and https changes the URLs by
+   * which other members know this one.
+   */
   private static boolean sameSchemes(Certificates running, Certificates fresh) {
     return running.serverCert().isPresent() == fresh.serverCert().isPresent()
         && running.peerCert().isPresent() == fresh.peerCert().isPresent()
@@ -142,7 +148,10 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         : listener;
   }
 
-  /** Omits the advertised host if it follows from {@code host}, which is reported itself. */
+  /**
+   * Formats a listener. Omits the advertised host if it equals {@code host}, whose change is
+   * reported separately.
+   */
   private static String address(Listener listener, String host) {
     String advertised = listener.advertised().host();
     return new HostPort(listener.bindHost(), listener.port())

@@ -60,7 +60,7 @@ public final class Problems {
     errors.add(new ConfigurationProblem(code, printable(origin), message));
   }
 
-  /** Whether further mistakes are only counted. */
+  /** Whether the limit is reached, so that further mistakes are counted but not listed. */
   public boolean isFull() {
     return errors.size() >= MAX;
   }
@@ -96,7 +96,10 @@ public final class Problems {
     return List.copyOf(warnings);
   }
 
-  /** Keys and file names come from the user and may contain line breaks too. */
+  /**
+   * Makes an origin printable, because keys and file names come from the user and may contain line
+   * breaks.
+   */
   private static ValueOrigin printable(ValueOrigin origin) {
     return new ValueOrigin(
         MessageText.printable(origin.source()), origin.line(), MessageText.printable(origin.key()));

@@ -13,7 +13,7 @@ import sh.crit.e2d.config.Setting;
 
 /** The settings that must be the same on all nodes of a cluster. */
 public final class SharedSettings {
-  /** Nodes compare these by asking each other. */
+  /** The keys that nodes compare by querying each other. */
   private static final List<Key<?>> COMPARED =
       List.of(
           Keys.HEALING,
@@ -44,7 +44,8 @@ public final class SharedSettings {
         told.put(key.fullName(), Setting.text(configuration.get(key)));
       }
     }
-    // Each node may have a directory of its own, or mount the same one elsewhere.
+    // Directories are not compared, because each node may have its own, or mount the same one
+    // elsewhere.
     told.put(
         Keys.SNAPSHOT_FILE.fullName(),
         store

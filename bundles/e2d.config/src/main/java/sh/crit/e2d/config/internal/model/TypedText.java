@@ -26,7 +26,10 @@ public final class TypedText {
 
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\s]+");
 
-  /** A path may contain commas and spaces, so they separate only where the next path begins. */
+  /**
+   * The separator of paths. A path may contain commas and spaces, so these separate only where the
+   * next path begins.
+   */
   private static final Pattern PATH_SEPARATOR =
       Pattern.compile("(?<![,;\\s])[,;\\s]++(?=[" + QUOTES + "]?/|$)|\\R");
 

@@ -58,12 +58,18 @@ final class ActiveConfiguration {
   private volatile Configuration inForce;
   private DirectChanges direct = DirectChanges.NONE;
 
-  /** The last content of the file that was accepted, without and with the direct changes. */
+  /**
+   * The last accepted content of the file: {@code stored} without the direct changes, {@code
+   * applied} with them.
+   */
   private LoadResult.Loaded stored;
 
   private volatile LoadResult.Loaded applied;
 
-  /** The last content with which a node could start, although a running one may have refused it. */
+  /**
+   * The last content of the file with which a node could start, even if the running node has
+   * refused it.
+   */
   private LoadResult.Loaded startable;
 
   private List<ConfigurationProblem> problems = List.of();
@@ -115,7 +121,10 @@ final class ActiveConfiguration {
     return Optional.ofNullable(inForce);
   }
 
-  /** The file with the direct changes, of which some may wait for a restart. */
+  /**
+   * The accepted file combined with the direct changes. Some of its values may be waiting for a
+   * restart.
+   */
   Optional<LoadResult.Loaded> applied() {
     return Optional.ofNullable(applied);
   }
@@ -134,7 +143,7 @@ final class ActiveConfiguration {
     return ofFile;
   }
 
-  /** The warnings about changes in Config Admin. Any thread. */
+  /** Returns the warnings about changes in Config Admin. Any thread may call this. */
   Stream<String> directNotices() {
     return Stream.concat(
         unsaved.stream(),
@@ -170,7 +179,10 @@ final class ActiveConfiguration {
         : result;
   }
 
-  /** Checks whether this machine could start the node after a change of these keys. Any thread. */
+  /**
+   * Checks whether this machine could start the node after a change of these keys. Any thread may
+   * call this.
+   */
   Preflight.Report checkMachine(LoadResult.Loaded loaded, List<Key<?>> keys) {
     Optional<LoadResult.Loaded> before = applied().or(() -> inForce().map(loaded::with));
     return new Preflight(home, environment)
@@ -204,7 +216,7 @@ final class ActiveConfiguration {
           (stored == null ? direct : direct.untouched(stored, file)).without(decided);
       LoadResult both = combined(file, left);
       result = withPluginAndModeChecks(both instanceof LoadResult.Loaded ? both : file);
-      // A command has checked the machine before it wrote the file.
+      // Skip the machine checks after a command, which ran them before it wrote the file.
       result = decided.isEmpty() ? runnable(result) : result;
       if (result instanceof LoadResult.Loaded accepted) {
         takenBack = decided.isEmpty() ? takenBack : Optional.empty();
@@ -237,8 +249,8 @@ final class ActiveConfiguration {
   }
 
   /**
-   * The last accepted content, unless a value waits for a restart or was changed directly. Any
-   * thread.
+   * Returns the last accepted content of the file, unless a value waits for a restart or was
+   * changed in Config Admin. Any thread may call this.
    */
   Optional<byte[]> fileInForce() {
     return acceptedFile.filter(any -> equalsFile).map(byte[]::clone);
@@ -401,7 +413,10 @@ final class ActiveConfiguration {
         Level.WARN);
   }
 
-  /** The launcher keeps the previous data directory while an etcd still runs there. */
+  /**
+   * Returns the configuration with the data directory that the launcher chose. The launcher keeps
+   * the previous directory while an etcd still runs there.
+   */
   private LoadResult.Loaded atStart(LoadResult.Loaded loaded) {
     return dataDir
         .filter(used -> !used.equals(loaded.configuration().dataDir()))
@@ -418,7 +433,8 @@ final class ActiveConfiguration {
 
   private Set<String> publish(Configuration configuration) throws IOException {
     Set<String> written = writer.writePlugins(configuration, declared::get);
-    // The mere presence of a configuration starts components, such as those of a companion.
+    // Delete the PIDs that are not needed, because the mere presence of a configuration starts
+    // components, such as those of a companion.
     List<String> own = Stream.of(Pid.values()).map(Pid::id).toList();
     written.addAll(writer.write(ConfigAdminProperties.of(configuration), own));
     return written;

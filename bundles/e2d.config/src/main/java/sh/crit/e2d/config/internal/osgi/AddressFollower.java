@@ -53,7 +53,10 @@ final class AddressFollower implements NodeAddress {
     return inForce.get().flatMap(now -> new DiscoveredAddress(now).mismatch(peers));
   }
 
-  /** Components get a new address one at a time, so no caller may continue before all have it. */
+  /**
+   * Selects the address for these peers and applies it. Components get a new address one at a time,
+   * so callers block until all have it.
+   */
   @Override
   public synchronized void follow(List<HostPort> peers) throws E2dException {
     if (!change.isDone()) {
@@ -75,7 +78,8 @@ final class AddressFollower implements NodeAddress {
         host.get(),
         now.orElseThrow().configuration().host());
     certificatesChecked = false;
-    // The change restarts the caller's component, which interrupts the caller's thread.
+    // Use another thread, because the change restarts the caller's component, which interrupts the
+    // caller's thread.
     FutureTask<?> task =
         new FutureTask<>(() -> {
           readdressing.to(host.get());

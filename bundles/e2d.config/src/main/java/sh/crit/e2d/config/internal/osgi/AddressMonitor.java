@@ -20,11 +20,11 @@ import sh.crit.e2d.config.internal.values.Address;
 /**
  * Detects that this machine's address was replaced, for example by a new DHCP lease.
  *
- * <p>If a machine had only loopback, its first network counts as the replacement. A new address on
- * the same interface counts at once. An address that was there before may be about to move to
- * another machine, and one on another interface may belong to another network. So these count only
- * when the old address has been gone for a while, and never if they are floating or internal to
- * this machine.
+ * <p>If a machine had only loopback, its first network is the replacement. A new address on the
+ * same interface is accepted at once. An address that already existed may be about to move to
+ * another machine, and one on another interface may belong to another network. So those two kinds
+ * are accepted only when the old address has been gone for a while, and never if they are floating
+ * or internal to this machine.
  */
 final class AddressMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
@@ -78,7 +78,7 @@ final class AddressMonitor {
     }
   }
 
-  /** Checks once. */
+  /** Checks once whether the address was replaced. */
   void poll() {
     if (isReplaced()) {
       LOG.warn("{} is no longer the address of this machine", address.getHostAddress());

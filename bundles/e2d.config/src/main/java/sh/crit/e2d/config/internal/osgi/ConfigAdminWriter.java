@@ -26,13 +26,13 @@ import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 
 /**
- * Writes the differences between the configuration and Config Admin. A PID whose settings have not
+ * Updates Config Admin where it differs from the configuration. A PID whose settings have not
  * changed since they were last published is left alone until its {@link #changes} were read,
  * because it may hold another thread's change that has not been reviewed yet. Of two simultaneous
  * writes to one PID, Config Admin itself keeps only the later.
  */
 final class ConfigAdminWriter {
-  /** Set by Config Admin itself. */
+  /** The properties that Config Admin sets itself. */
   private static final Set<String> AUTOMATIC =
       Set.of(Constants.SERVICE_PID, "service.factoryPid", "service.bundleLocation");
 
@@ -107,7 +107,7 @@ final class ConfigAdminWriter {
           .filter(id -> !own.containsKey(id))
           .forEach(properties::remove);
       own.forEach((id, value) -> {
-        // A plugin that has written a value itself may rely on its type.
+        // Leave an equal value alone, because a plugin that has written it may rely on its type.
         if (!PropertyChanges.text(properties.get(id)).equals(PropertyChanges.text(value))) {
           properties.put(id, value);
         }

@@ -17,7 +17,8 @@ import sh.crit.e2d.config.internal.yaml.YamlReader;
  * a symbolic link in its path that changes its target. It reads and compares the file at intervals,
  * because the file is small and every other method misses one of the three.
  *
- * <p>A change counts if two readings in a row agree, so that a half-written file is ignored.
+ * <p>A change is reported only if two consecutive reads agree, so that a half-written file is
+ * ignored.
  */
 final class ConfigFilePoller {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFilePoller.class);
@@ -45,7 +46,9 @@ final class ConfigFilePoller {
     return problem;
   }
 
-  /** Whether the file has lost its content at this moment. Any thread. */
+  /**
+   * Whether the file had content but is missing or empty at this moment. Any thread may call this.
+   */
   boolean isGone() {
     return lastReported.length > 0 && file.toFile().length() == 0;
   }
@@ -71,8 +74,8 @@ final class ConfigFilePoller {
   }
 
   /**
-   * The content, or the last known one if the file is unreadable. An empty file is treated as one
-   * that is being replaced, because running on defaults alone should only be decided at a start.
+   * Returns the content, or the last known content if the file is unreadable. An empty file is
+   * treated as one that is being replaced, because a running node must not switch to the defaults.
    */
   private byte[] read() {
     try {

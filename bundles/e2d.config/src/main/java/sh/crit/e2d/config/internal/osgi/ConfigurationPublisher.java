@@ -136,7 +136,10 @@ public final class ConfigurationPublisher
         .orElse(loader);
   }
 
-  /** A rejected file can become valid without an edit, for example when a port is released. */
+  /**
+   * Periodically checks a rejected file again. It can become valid without an edit, for example
+   * when a port is released.
+   */
   private void retry() {
     if (rejected && ++polls % POLLS_PER_RETRY == 0) {
       watch.ifPresent(ConfigFilePoller::reportAgain);
@@ -192,7 +195,10 @@ public final class ConfigurationPublisher
     watch.ifPresent(ConfigFilePoller::reportAgain);
   }
 
-  /** A plugin gets its settings before it starts, so that it never runs with its defaults. */
+  /**
+   * Publishes a plugin's settings before the plugin starts, so that it never runs with its
+   * defaults.
+   */
   private void declaring(BundleEvent event) {
     if ((event.getType() & MAY_DECLARE) != 0 && DeclaredSettings.mayDeclare(event.getBundle())) {
       declared.forget();
@@ -362,7 +368,7 @@ public final class ConfigurationPublisher
         ErrorCode.FAILED, "config.change", source.label(), "the change is saved, but " + why);
   }
 
-  /** A poll that is already under way must not write after the deactivation. */
+  /** Reloads the file, unless this component was deactivated while the poll was under way. */
   private synchronized void reload() {
     if (!deactivated) {
       reload(List.of());

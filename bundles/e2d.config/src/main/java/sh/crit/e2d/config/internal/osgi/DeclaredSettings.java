@@ -17,7 +17,9 @@ import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.internal.schema.MetatypeReader;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 
-/** Finds the settings that plugins declare, once after each change of the plugins. Any thread. */
+/**
+ * Finds the settings that plugins declare, and caches them until the plugins change. Thread-safe.
+ */
 final class DeclaredSettings {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredSettings.class);
 

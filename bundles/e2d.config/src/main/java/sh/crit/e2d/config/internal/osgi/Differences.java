@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Remembers since when the settings of other nodes differ from this node's. One thread. */
+/**
+ * Remembers since when the settings of other nodes have differed from this node's. Not thread-safe.
+ */
 final class Differences {
   /**
    * The time that an operator needs to change all nodes, or that Kubernetes needs to update the

@@ -24,7 +24,7 @@ record DirectChanges(List<SettingChange> all) {
     return all.isEmpty();
   }
 
-  /** Later changes replace earlier ones of the same values. */
+  /** Adds later changes, which replace earlier changes of the same values. */
   DirectChanges and(List<SettingChange> later) {
     return new DirectChanges(Stream.concat(without(later).all.stream(), later.stream()).toList());
   }

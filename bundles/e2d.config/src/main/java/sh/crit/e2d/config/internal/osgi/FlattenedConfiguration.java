@@ -28,7 +28,7 @@ import sh.crit.e2d.config.Keys;
 final class FlattenedConfiguration {
   /**
    * The path prefixes that are stored under another name, because released versions of this bundle
-   * read and write them there. The first match counts. A new key needs no entry.
+   * read and write them there. The first match is used. A new key needs no entry.
    */
   private static final List<Map.Entry<String, String>> RENAMED =
       List.of(
@@ -70,7 +70,8 @@ final class FlattenedConfiguration {
   /**
    * Restores the configuration.
    *
-   * @param defaults for keys and choices that only one of the two versions knows
+   * @param defaults used for keys and enum values that only one of the writing and the reading
+   *     bundle version knows
    */
   static Configuration read(Map<String, Object> texts, Configuration defaults) {
     FlattenedConfiguration flat = new FlattenedConfiguration(texts);

@@ -22,8 +22,8 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.internal.edit.EditRequest;
 
 /**
- * The active configuration, stored in Config Admin for the next version of this bundle if it is
- * updated while the node runs. Otherwise that version would treat the file as at a start, and apply
+ * Stores the active configuration in Config Admin, for the next version of this bundle if it is
+ * updated while the node runs. Otherwise that version would load the file as at a start, and apply
  * changes that need a restart or were rejected.
  */
 final class HandoverState {
@@ -85,8 +85,9 @@ final class HandoverState {
   }
 
   /**
-   * Stores the state again, and returns a latch that opens with the event about that. Config Admin
-   * delivers its events in order, so the components have handled all earlier ones by then.
+   * Stores the state again, and returns a latch that opens when the event for that write arrives.
+   * Config Admin delivers its events in order, so the components have handled all earlier ones by
+   * then.
    */
   CountDownLatch afterDelivery(Configuration inForce, DirectChanges direct) throws IOException {
     CountDownLatch delivered = new CountDownLatch(1);

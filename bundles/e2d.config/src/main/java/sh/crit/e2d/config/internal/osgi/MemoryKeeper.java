@@ -14,8 +14,9 @@ import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.values.RememberedSettings;
 
 /**
- * Keeps the configuration and the {@link NodeMemory} in sync: records each accepted configuration,
- * and applies what other components have found out about an undecided key. Any thread may call it.
+ * Keeps the configuration and the {@link NodeMemory} in sync. It records each accepted
+ * configuration, and applies the values that other components have detected for undecided keys
+ * (keys that were never set). Any thread may call it.
  */
 final class MemoryKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);

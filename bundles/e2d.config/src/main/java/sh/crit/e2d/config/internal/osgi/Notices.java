@@ -15,7 +15,7 @@ final class Notices {
   private Notices() {}
 
   /**
-   * A configuration with mistakes.
+   * Returns the warnings for a configuration with mistakes.
    *
    * @param previous whether a previous configuration is active
    */
@@ -35,7 +35,7 @@ final class Notices {
     return lines;
   }
 
-  /** Valid changes that need a restart. */
+  /** Returns the warnings for valid changes that need a restart. */
   static List<String> waiting(LoadResult.Loaded loaded, List<LiveUpdate.Change> waiting) {
     return waiting.stream()
         .map(change ->
@@ -48,7 +48,7 @@ final class Notices {
         .toList();
   }
 
-  /** A file that is missing, unreadable or empty. */
+  /** Returns the warning for a file that is missing, unreadable or empty. */
   static String gone(String file, String problem) {
     return file
         + " "
@@ -57,7 +57,7 @@ final class Notices {
         + " start";
   }
 
-  /** A valid configuration that Config Admin could not store. */
+  /** Returns the warning for a valid configuration that Config Admin could not store. */
   static String notHandedOn(String label, IOException cause) {
     return label
         + ": cannot be applied: "
@@ -65,7 +65,7 @@ final class Notices {
         + "; the previous configuration stays active; save the file again";
   }
 
-  /** A change in Config Admin that was not accepted. */
+  /** Returns the warning for a change in Config Admin that was not accepted. */
   static String takenBack(String what, String why) {
     return "a change of "
         + what

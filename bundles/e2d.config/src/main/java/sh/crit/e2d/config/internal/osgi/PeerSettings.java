@@ -25,8 +25,9 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Takes the values of undecided keys from the other nodes, so that a cluster keeps its size and its
- * encryption when its machines are replaced by ones whose configuration lacks these keys.
+ * Adopts the other nodes' values for keys that were never set on this node. So a cluster keeps its
+ * size and its encryption when its machines are replaced by ones whose configuration lacks these
+ * keys.
  */
 @Component(immediate = true)
 public final class PeerSettings {

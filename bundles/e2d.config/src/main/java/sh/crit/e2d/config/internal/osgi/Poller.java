@@ -10,7 +10,10 @@ import sh.crit.e2d.internal.runtime.Loop;
 final class Poller implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Poller.class);
 
-  /** A check may wait for name servers, and for the bundles that take a new configuration. */
+  /**
+   * How long a round of checks may take. A check may wait for name servers, and for the bundles
+   * that apply a new configuration.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private final Loop loop = new Loop("the check for a changed configuration", PATIENCE, LOG::error);

@@ -35,8 +35,8 @@ final class PropertyChanges {
           Pid.WEB.id() + " port", Keys.LISTEN_WEB);
 
   /**
-   * Sets the key to off, because with the key unset the node would keep the store that it
-   * remembers.
+   * The change that disables backups. It sets the key to off, because with the key unset the node
+   * would keep the store that it remembers.
    */
   private static final SettingChange NO_STORE =
       new SettingChange(Keys.SNAPSHOT_FILE, "", Optional.of("off"));

@@ -29,7 +29,10 @@ import sh.crit.e2d.internal.runtime.Loop;
 public final class SettingsComparison implements WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsComparison.class);
 
-  /** Version 1 has other defaults, so its nodes would seem to differ during an upgrade. */
+  /**
+   * The topic has the version 2, because nodes with version 1 have other defaults and would seem to
+   * differ during an upgrade.
+   */
   private static final String TOPIC = "settings-2";
 
   private static final Duration INTERVAL = Duration.ofSeconds(20);

@@ -3,7 +3,10 @@ package sh.crit.e2d.config.internal.schema;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The configurations in Config Admin, in the order of publication. Core needs the others first. */
+/**
+ * The configurations in Config Admin, in the order of publication. CORE is last, because it needs
+ * the others.
+ */
 public enum Pid {
   CERTIFICATES("sh.crit.e2d.certificates"),
   ETCD("sh.crit.e2d.etcd"),

@@ -29,7 +29,10 @@ public record PluginSetting(
     Optional<BigDecimal> min,
     Optional<BigDecimal> max) {
 
-  /** Its name within {@code plugins.settings}. A dot before an ID only keeps it private in OSGi. */
+  /**
+   * Returns the setting's name within {@code plugins.settings}. A leading dot of the ID only marks
+   * the property as private in OSGi, and is not repeated.
+   */
   public String name() {
     return pid + (id.startsWith(".") ? "" : ".") + id;
   }

@@ -7,7 +7,7 @@ import sh.crit.e2d.config.Keys;
 
 /** A version of the configuration, with its keys and their names. */
 public enum SchemaVersion {
-  /** The version of the Go program, and of a file without a version. */
+  /** The schema version of e2d's Go implementation, and of a file without a version. */
   V1ALPHA1("e2d.crit.sh/v1alpha1"),
   V1BETA1("e2d.crit.sh/v1beta1");
 
@@ -58,7 +58,10 @@ public enum SchemaVersion {
     return keys;
   }
 
-  /** The replacements of keys that this version does not have, by name. */
+  /**
+   * Returns advice for each key name that this version does not have, such as the name to use
+   * instead.
+   */
   public Map<String, String> hints() {
     String later =
         "it belongs to "

@@ -16,7 +16,7 @@ public enum ValueShape {
   LIST,
   /** Names with values, both {@link #TEXT}. */
   PAIRS,
-  /** Names with values, each a {@link #LITERAL}: numbers and booleans count as written. */
+  /** Names with values, each a {@link #LITERAL}: numbers and booleans are taken as written. */
   OPTIONS,
   /** Names with values, each a {@link #SECRET}. Nested names are joined by dots. */
   SETTINGS;

@@ -22,7 +22,7 @@ public record Address(String host, int port) {
           "(docker|br-|virbr|lxcbr|lxdbr|incusbr|cni|cbr|podman|veth|vnet|cali|flannel|cilium|lxc"
               + "|kube-|nodelocaldns|weave|tunl|dummy|tailscale|zt|wg).*");
 
-  /** The IPv4 address of every interface. */
+  /** The IPv4 wildcard address, which stands for all interfaces. */
   public static final String ANY = "0.0.0.0";
 
   /**

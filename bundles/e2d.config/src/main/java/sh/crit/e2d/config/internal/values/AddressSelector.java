@@ -25,9 +25,11 @@ final class AddressSelector {
   private AddressSelector() {}
 
   /**
+   * Chooses the address to advertise.
+   *
    * @param candidates in each interface's own order
    * @param onRoute whether the route to a peer begins at this address
-   * @param cloud whether the others will be known by private addresses
+   * @param cloud whether the peers will be known by private addresses
    */
   static Optional<AdvertisedAddress> choose(
       List<Candidate> candidates, Predicate<Candidate> onRoute, boolean cloud) {
@@ -97,7 +99,10 @@ final class AddressSelector {
         .orElse(source);
   }
 
-  /** The first IPv4 address of the first interface, in the order in which the JDK lists them. */
+  /**
+   * Returns the address that earlier versions chose: the first IPv4 address of the first interface,
+   * in the order in which the JDK lists them.
+   */
   static Optional<Candidate> ofEarlierVersions(List<Candidate> candidates) {
     List<Candidate> ipv4 =
         candidates.stream().filter(each -> !each.isIpv6() && !each.isOnLoopback()).toList();

@@ -26,7 +26,9 @@ final class BackupUrl {
   private static final List<String> KNOWN = List.of("file", "s3", "https");
   private static final String S3_SECTION = "snapshot.s3.";
 
-  /** The query of an {@code s3://} URL may have the same settings, and a profile. */
+  /**
+   * The S3 keys. The query of an {@code s3://} URL may contain the same settings, and a profile.
+   */
   static final List<Key<?>> S3_KEYS =
       Keys.all().stream().filter(key -> key.fullName().startsWith(S3_SECTION)).toList();
 
@@ -228,7 +230,10 @@ final class BackupUrl {
     return rest.indexOf('/') < 0 || last.isEmpty() || NAME.matcher(decoded(last)).matches();
   }
 
-  /** Text with an invalid escape stays unchanged, so it is not a valid name. */
+  /**
+   * Decodes percent escapes. Text with an invalid escape stays unchanged, and so is not a valid
+   * name.
+   */
   private static String decoded(String part) {
     try {
       return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);

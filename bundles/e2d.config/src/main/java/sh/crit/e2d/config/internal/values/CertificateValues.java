@@ -113,7 +113,8 @@ public final class CertificateValues {
   }
 
   /**
-   * Reads a certificate or a key of etcd. If neither of a pair is set, the node may generate both.
+   * Reads the path of one of etcd's certificates or private keys. If neither file of a pair is set,
+   * the node may generate both.
    */
   static Optional<Path> pairFile(ValueParser values, Key<?> key) {
     boolean server = key.equals(Keys.SERVER_CERT) || key.equals(Keys.SERVER_KEY);
@@ -170,7 +171,10 @@ public final class CertificateValues {
     }
   }
 
-  /** A missing file is accepted if the node issues certificates and the file's directory exists. */
+  /**
+   * Reads the path of a file. A missing file is accepted if the node issues certificates and the
+   * file's directory exists.
+   */
   private static Optional<Path> file(ValueParser values, Key<?> key) {
     Optional<Path> path = issues(values) ? PathValues.path(values, key) : Optional.empty();
     boolean toBeMade =

@@ -22,7 +22,7 @@ final class CompanionDefaults {
   private static final Path KUBEADM_PKI = Path.of("/etc/kubernetes/pki/etcd");
   private static final String LOCAL = "https://127.0.0.1:2379";
 
-  /** The flags of etcd that its clients have to know. */
+  /** The etcd flags that the companion, as a client, has to know. */
   private static final List<String> LIMITS =
       List.of("quota-backend-bytes", "max-request-bytes", "max-txn-ops", "listen-client-http-urls");
 

@@ -16,10 +16,11 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Reads the keys of a companion, and finds those that contradict its promise to leave etcd alone.
+ * Reads the keys of a companion, and refuses those that would make it interfere with the external
+ * etcd.
  *
- * <p>The files need not exist here, because they are gone with a lost machine, and the commands
- * that bring the data back read the same configuration.
+ * <p>The files that the keys refer to need not exist, because they are gone with a lost machine,
+ * and the commands that restore the data read the same configuration.
  */
 final class CompanionValues {
 
@@ -45,7 +46,7 @@ final class CompanionValues {
         .anyMatch(key -> key.fullName().startsWith("companion.") && values.given(key));
   }
 
-  /** A path as it was written, or a name in lower case. */
+  /** Reads {@code companion.of}: a path as it was written, or a name in lower case. */
   static String of(ValueParser values, Key<?> key) {
     return values.parsed(
         key, "", text -> text.startsWith("/") ? text : text.toLowerCase(Locale.ROOT));

@@ -20,10 +20,11 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 
 /**
- * Compares the current addresses of this machine with an answer of discovery.
+ * Compares the current addresses of this machine with the result of discovery.
  *
- * <p>A node starts with a guess, because providers run only inside the framework. The address that
- * discovery selects is saved, so later starts and commands need no discovery.
+ * <p>A node starts with a guessed address, because discovery providers run only inside the OSGi
+ * framework. The address that discovery selects is saved, so later starts and commands need no
+ * discovery.
  */
 public final class DiscoveredAddress {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveredAddress.class);
@@ -98,9 +99,9 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * Selects the address of a member, which keeps its address. If it had to start without that
-   * address, it returns to it when the interface comes up, or else takes the address that discovery
-   * lists.
+   * Selects the address of a node that is already a member, which keeps its address. If the node
+   * had to start without that address, it returns to it when the interface comes up, or else takes
+   * the address that discovery lists.
    */
   private Optional<String> forMember(List<String> named) {
     Optional<String> saved = read(files.discoveredAddress());
@@ -155,7 +156,10 @@ public final class DiscoveredAddress {
     return hosts.named(literals(peers.stream().filter(peer -> peer.port() == gossip.port())));
   }
 
-  /** Discovery has resolved the names already, except those that nodes advertise or that failed. */
+  /**
+   * Returns the peers' IP addresses. Names are skipped: discovery has already resolved all but
+   * those that nodes advertise or that failed to resolve.
+   */
   private static List<String> literals(Stream<HostPort> peers) {
     return peers.map(HostPort::host).filter(Address::isLiteral).toList();
   }

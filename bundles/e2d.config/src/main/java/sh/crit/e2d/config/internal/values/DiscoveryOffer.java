@@ -17,12 +17,13 @@ import java.util.stream.Collectors;
  * dns/a;needs=name;takes=port+server}.
  *
  * @param type the value of {@code discovery.type}
- * @param needs the required keys of its matches; {@code *} for at least one of any name
+ * @param needs the required keys in {@code discovery.matches}; {@code *} for at least one of any
+ *     name
  * @param takes the optional keys; {@code *} for any
  * @param environment variables of which at least one must be set; empty if none is needed
  * @param together variables of which all or none must be set
  * @param names variables that may contain the name of a location, such as a region; the first one
- *     that is set counts
+ *     that is set is used
  */
 record DiscoveryOffer(
     String type,
@@ -34,7 +35,7 @@ record DiscoveryOffer(
   private static final String ANY = "*";
   private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)*");
 
-  /** The declarations by type. If there are two for a type, the one with requirements counts. */
+  /** The declarations by type. If a type has two, the one with requirements wins. */
   static Map<String, DiscoveryOffer> byType(Collection<String> entries) {
     Map<String, DiscoveryOffer> offers = new TreeMap<>();
     for (String entry : entries) {

@@ -27,7 +27,7 @@ public final class DiscoveryValues {
   private static final String FILE = "file";
   private static final String PATH = "path";
 
-  /** The names of the Go version's first releases. */
+  /** Maps the discovery types of the Go version's first releases to the current ones. */
   private static final Map<String, String> OLDER_TYPES =
       Map.of(
           "aws-autoscaling-group", "aws/autoscaling-group",
@@ -64,7 +64,7 @@ public final class DiscoveryValues {
     return Collections.unmodifiableMap(matches);
   }
 
-  /** Reports missing and unknown matches of a type. */
+  /** Reports the keys in discovery.matches that are missing or unknown for a discovery type. */
   private void check(DiscoveryOffer offer, Map<String, String> matches) {
     Optional<Scalar> type = draft.scalar(Keys.DISCOVERY_TYPE);
     if (type.isEmpty()) {
