@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.crypto.ClusterKeys;
 
 /**
  * Derives secrets with HKDF-SHA256 from the CA key. Every node with the key file, in any encoding,
- * gets the same secrets; a certificate of the CA is not sufficient.
+ * gets the same secrets; the CA's certificate is not sufficient.
  */
 @Component(service = ClusterKeys.class)
 public final class BouncyClusterKeys implements ClusterKeys {

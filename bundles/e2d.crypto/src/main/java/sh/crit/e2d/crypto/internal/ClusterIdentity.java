@@ -72,8 +72,8 @@ record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
   }
 
   /**
-   * Computes the public key. The point is normalized here, because BouncyCastle would use random
-   * numbers for that, which takes too long while e2d starts.
+   * Computes the public key. The point is normalized manually, because Bouncy Castle would use
+   * random numbers for that, which would slow down e2d's start.
    */
   private static SubjectPublicKeyInfo publicKey(X9ECParameters curve, BigInteger scalar) {
     ECPoint product = new FixedPointCombMultiplier().multiply(curve.getG(), scalar);

@@ -61,7 +61,7 @@ final class ClusterTrustManager extends X509ExtendedTrustManager {
     check(chain, null);
   }
 
-  /** Empty, because the other side has only one certificate. */
+  /** Returns no issuers, because the peer has only one certificate to choose from. */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return new X509Certificate[0];

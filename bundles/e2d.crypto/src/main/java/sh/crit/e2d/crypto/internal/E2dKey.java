@@ -15,8 +15,8 @@ final class E2dKey {
   private E2dKey() {}
 
   /**
-   * SHA-512/256 of the key in PKCS#1. The Go version hashes the content of its file and only
-   * supports PKCS#1; here the same key in another encoding gives the same result.
+   * Returns SHA-512/256 of the CA key in PKCS#1. The Go version hashes the content of its file and
+   * only supports PKCS#1; this method gives the same result for the key in any encoding.
    */
   static byte[] of(Path caKey) throws E2dException {
     AsymmetricKeyParameter key = PrivateKeyFile.read(caKey);

@@ -10,9 +10,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The identities of the keys in a file: this node uses the first and trusts all. A change of the
- * file takes effect with the next connection, so that the CA can be replaced on running nodes; if
- * the file cannot be read, the previous identities stay valid. Thread-safe.
+ * The TLS identities derived from the keys in a file. This node presents the first and trusts all.
+ * A change of the file takes effect with the next connection, so that the CA can be replaced on
+ * running nodes; if the file cannot be read, the previous identities stay valid. Thread-safe.
  */
 final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);

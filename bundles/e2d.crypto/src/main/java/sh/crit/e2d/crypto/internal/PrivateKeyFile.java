@@ -29,7 +29,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 public final class PrivateKeyFile {
   private static final String OPERATION = "crypto.read-key";
 
-  /** More keys than are ever valid at a time, even while a CA is replaced. */
+  /** The most keys that are read. Fewer are ever valid at a time, even while a CA is replaced. */
   private static final int MAX_KEYS = 8;
 
   private PrivateKeyFile() {}
@@ -95,8 +95,8 @@ public final class PrivateKeyFile {
           ? rsa(RSAPrivateKey.getInstance(info.parsePrivateKey()))
           : PrivateKeyFactory.createKey(info);
     } catch (IOException | RuntimeException e) {
-      // Bouncy Castle passes on any exception of its decoders, whose messages may quote the
-      // content.
+      // Use a fixed message, because Bouncy Castle passes on any exception of its decoders, whose
+      // messages may quote the private key.
       throw bad(file, "contains a damaged private key; copy the file again", e);
     }
   }

@@ -48,7 +48,7 @@ public final class EtcdFlags {
 
   private static final Map<String, String> REFUSED = refused();
 
-  /** The etcd flags that are set through e2d keys instead, each with those keys. */
+  /** Maps each etcd flag that users must set through e2d's configuration keys to those keys. */
   private static final Map<String, List<Key<?>>> REPLACED =
       Map.ofEntries(
           Map.entry("name", List.of(Keys.NAME)),
@@ -136,8 +136,8 @@ public final class EtcdFlags {
 
   /**
    * Adjusts the timer that was not set, because etcd requires at least five heartbeats per election
-   * timeout. If one timer does not fit the other's default (100 ms and 1000 ms), the other is set
-   * to give ten heartbeats.
+   * timeout. If the configured timer conflicts with the other's default (100 ms for the heartbeat,
+   * 1000 ms for the election), the other is set to give ten heartbeats per timeout.
    */
   private static void fitElection(Map<String, String> flags) {
     int heartbeat = number(flags.get(HEARTBEAT));

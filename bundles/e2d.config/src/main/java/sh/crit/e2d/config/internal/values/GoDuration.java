@@ -14,7 +14,7 @@ public final class GoDuration {
   private static final int MAX_LENGTH = 64;
   private static final BigDecimal LARGEST = BigDecimal.valueOf(Long.MAX_VALUE);
 
-  /** Nanoseconds in each unit. Both signs for micro are in use. */
+  /** Nanoseconds in each unit. Micro may be written with the micro sign or the Greek mu. */
   private static final Map<String, Long> UNITS =
       Map.of(
           "ns", 1L,
@@ -47,8 +47,8 @@ public final class GoDuration {
   /**
    * Parses a duration.
    *
-   * @throws IllegalArgumentException with the problem and a correct example, to continue a sentence
-   *     after the value
+   * @throws IllegalArgumentException with the problem and a correct example, worded to follow the
+   *     value in an error message
    */
   public static Duration parse(String text) {
     if (text.equals("0")) {

@@ -66,10 +66,7 @@ final class InterfaceAddresses {
       return new Candidate(device, index, address, prefix, true, outward);
     }
 
-    /**
-     * Whether the prefix covers only this address (/32 or /128), as is usual for a floating
-     * address.
-     */
+    /** Whether the prefix covers only this address (/32 or /128), as is usual for a floating IP. */
     boolean isSingle() {
       return prefix == address.getAddress().length * Byte.SIZE;
     }
@@ -134,8 +131,9 @@ final class InterfaceAddresses {
   }
 
   /**
-   * Like {@code list}, but also flags deprecated IPv4 addresses as passing. These are queried only
-   * if there are several addresses to choose from, because the query takes some milliseconds.
+   * Like {@code list}, but also sets {@code passing} on deprecated IPv4 addresses. These are
+   * queried only if there are several addresses to choose from, because the query takes some
+   * milliseconds.
    */
   static List<Candidate> listForChoice() throws SocketException {
     List<Candidate> found = list();

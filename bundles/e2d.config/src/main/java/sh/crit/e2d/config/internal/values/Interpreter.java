@@ -16,7 +16,10 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.Problems;
 
-/** Converts a draft to a configuration, with every default and address resolved. */
+/**
+ * Converts a draft, which holds the values as written, to a configuration with every default and
+ * address resolved.
+ */
 public final class Interpreter {
   /** The source that is shown for an address that was detected rather than configured. */
   public static final String DETECTED = "default:";
@@ -121,7 +124,7 @@ public final class Interpreter {
             .collect(Collectors.toSet()));
   }
 
-  /** Where each value was given, and why this machine's address was chosen when none was. */
+  /** Returns where each value was set. For a detected host, the origin says why it was chosen. */
   public Map<Key<?>, ValueOrigin> origins() {
     Map<Key<?>, ValueOrigin> origins = new HashMap<>();
     readers

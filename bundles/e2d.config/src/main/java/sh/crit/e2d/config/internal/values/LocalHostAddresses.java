@@ -98,7 +98,7 @@ public final class LocalHostAddresses implements HostAddresses {
 
   private static Optional<AdvertisedAddress> find(Optional<String> recorded) {
     if (recorded.filter(Address::isLoopback).isPresent()) {
-      // The machine had no network when it first started.
+      // Ignore a recorded loopback address: the machine had no network when it first started.
       return Optional.empty();
     }
     try {
@@ -222,7 +222,7 @@ public final class LocalHostAddresses implements HostAddresses {
 
   /**
    * If the configuration lists an address of an interface, drops the other addresses of that
-   * interface, because its first one may be floating.
+   * interface, because the interface's first address may be a floating IP.
    */
   private static List<Candidate> withoutUnnamed(List<Candidate> all, Set<InetAddress> named) {
     Set<String> devices =

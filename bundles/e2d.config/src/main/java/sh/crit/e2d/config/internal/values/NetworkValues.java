@@ -74,7 +74,7 @@ final class NetworkValues {
     this.host = given.orElseGet(() -> detected.orElseThrow().address());
   }
 
-  /** A member keeps the address by which its cluster knows it, as long as the machine has it. */
+  /** Returns the address by which the cluster knows this member, if the machine still has it. */
   private Optional<AdvertisedAddress> previous(NodeFiles files) {
     if (!Files.isDirectory(files.member())) {
       return Optional.empty();
@@ -127,7 +127,7 @@ final class NetworkValues {
     return host;
   }
 
-  /** This machine's address and why it was chosen; empty when the user wrote one. */
+  /** This machine's detected address and why it was chosen; empty if the host is configured. */
   Optional<AdvertisedAddress> detected() {
     return detected;
   }

@@ -32,7 +32,7 @@ public final class PathValues {
     return path;
   }
 
-  /** A file whose absence is only a warning, because it must not keep a node from serving. */
+  /** Reads the path of a file. A missing file is only a warning, so that the node still serves. */
   public static Optional<Path> expectedFile(ValueParser values, Key<?> key) {
     Optional<Path> path = path(values, key);
     path.ifPresent(
@@ -146,7 +146,7 @@ public final class PathValues {
     }
   }
 
-  /** An existing, readable file. */
+  /** Reads the path of a file that must exist and be readable. */
   static Optional<Path> file(ValueParser values, Key<?> key) {
     Optional<Path> path = path(values, key);
     path.ifPresent(file -> check(values, key, file));

@@ -29,8 +29,8 @@ public record RememberedSettings(NodeMemory memory) {
       List.of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_ENCRYPTION);
 
   /**
-   * The keys that identify the store. They are remembered together, because an S3 URL without its
-   * settings would point to another server.
+   * The keys that identify the backup store. They are remembered together, because an S3 URL
+   * without its settings would point to another server.
    */
   private static final List<Key<?>> OF_STORE =
       Stream.concat(Stream.of(Keys.SNAPSHOT_FILE), BackupUrl.S3_KEYS.stream()).toList();

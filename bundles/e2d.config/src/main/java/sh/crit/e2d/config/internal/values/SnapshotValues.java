@@ -31,8 +31,8 @@ public final class SnapshotValues {
   }
 
   /**
-   * Reads {@code restoreFrom}. The copy needs its own backups, or it would revert to the original's
-   * data after each total loss.
+   * Reads {@code restoreFrom}, which creates a copy of another cluster. The copy needs its own
+   * backups, or it would revert to the original's data after each total loss.
    */
   public static Optional<String> restoreFrom(ValueParser values, Key<?> key) {
     Optional<String> file = values.get(Keys.SNAPSHOT_FILE);
@@ -71,7 +71,7 @@ public final class SnapshotValues {
 
   /**
    * Reads the interval of incremental backups. The default is lowered if necessary to stay below
-   * the interval of full backups, and is 0 if that is 0.
+   * the interval of full backups, and is 0 if that interval is 0.
    */
   static Duration deltaInterval(ValueParser values, Key<?> key) {
     Duration deltas = values.read(key, Syntax.DURATION_OR_OFF);
@@ -135,7 +135,9 @@ public final class SnapshotValues {
     return implied ? Compression.ZSTD : values.parsed(key, SnapshotValues::compressionNamed);
   }
 
-  /** In the Go version this is a boolean, and true means gzip. */
+  /**
+   * Parses the compression. Booleans are accepted as in e2d's Go version, where true means gzip.
+   */
   private static Compression compressionNamed(String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "none", "false", "no", "off" -> Compression.NONE;
@@ -167,7 +169,7 @@ public final class SnapshotValues {
 
   public static Optional<URI> endpoint(ValueParser values, Key<?> key) {
     if (values.holds(key, "@")) {
-      // Does not repeat the value, because it may contain a password.
+      // The message omits the value, because it may contain a password.
       values.refuse(
           key, "contains credentials; set them in the environment, for example E2D_AWS_SECRET_KEY");
       return Optional.empty();

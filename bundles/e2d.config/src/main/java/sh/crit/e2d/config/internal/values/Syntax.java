@@ -42,17 +42,17 @@ public record Syntax<T>(
   private static final Duration MIN = Duration.ofMillis(100);
   private static final Duration MAX_DURATION = Duration.ofDays(365);
 
-  /** A value that depends on its text alone. */
+  /** The syntax of a value that depends only on its text. */
   public static <T> Syntax<T> parsed(ValueShape shape, Function<String, T> parser) {
     return new Syntax<>(shape, parser, parser);
   }
 
-  /** A value that also depends on other keys or on the machine. */
+  /** The syntax of a value that also depends on other keys or on the machine. */
   public static <T> Syntax<T> dependent(ValueShape shape) {
     return new Syntax<>(shape, null, null);
   }
 
-  /** A text that has to match a regular expression if it is set. */
+  /** The syntax of a text that must match a regular expression if it is set. */
   public static Syntax<String> matching(String regex, String problem) {
     return new Syntax<>(ValueShape.TEXT, text -> require(text, regex, problem), text -> text);
   }

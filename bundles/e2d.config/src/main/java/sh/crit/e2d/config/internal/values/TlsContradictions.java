@@ -8,7 +8,7 @@ import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Finds keys that need certificates which the node does not have. */
+/** Finds configuration keys that need certificates which the node does not have. */
 final class TlsContradictions {
   private final ValueParser values;
 
@@ -24,8 +24,9 @@ final class TlsContradictions {
   }
 
   /**
-   * Refuses to start an empty node without TLS if it has used TLS before. A member's own data
-   * enforces TLS, but an empty node would restore the data and serve it to anybody.
+   * Refuses to start an empty node without TLS if the node has used TLS before. On a node with
+   * data, the member's data enforces TLS, but an empty node would restore the data and serve it to
+   * anybody.
    */
   private void lostTls(Configuration configuration, NodeMemory.Fact used) {
     if (!values.given(Keys.CA_CERT)

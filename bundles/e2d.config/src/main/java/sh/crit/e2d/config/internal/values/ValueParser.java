@@ -17,8 +17,9 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Parses the values of a draft. A wrong value is reported and replaced by its default, so that the
- * rest is still checked. {@link #isValid} shows whether a value was correct.
+ * Parses the values of a draft, which holds the configuration as written. An invalid value is
+ * reported and replaced by its default, so that the other values are still checked. {@link
+ * #isValid} shows whether a value was valid.
  */
 public final class ValueParser {
 
@@ -111,7 +112,9 @@ public final class ValueParser {
     parsed.put(key, value);
   }
 
-  /** Reports a problem with a scalar key: its value unless that is secret, then the message. */
+  /**
+   * Reports a problem with a scalar key. The message is preceded by the value, unless it is secret.
+   */
   void refuse(Key<?> key, Scalar value, String message) {
     invalid.add(key);
     String shown = key.hidden() ? "" : MessageText.quoted(value.text()) + " ";
@@ -134,8 +137,8 @@ public final class ValueParser {
   }
 
   /**
-   * Returns where a key was set. An unset key also has an origin, because it is reported if its
-   * default contradicts another key.
+   * Returns where a key was set. An unset key also gets an origin, because an error is reported for
+   * it if its default contradicts another key.
    */
   private ValueOrigin origin(Key<?> key) {
     return draft

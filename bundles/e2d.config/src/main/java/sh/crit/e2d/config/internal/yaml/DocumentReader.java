@@ -193,7 +193,7 @@ public final class DocumentReader {
               ? ""
               : new UnknownKeys(hints, sections, names).explain(prefix, name, origin));
     } else if (key != null && value.getTag().equals(Tag.NULL)) {
-      // A template produces this if its variable is empty.
+      // A template produces a key without a value if its variable is empty.
       problems.warn(origin, "has no value and is ignored; write one, or remove the key");
     } else if (key != null) {
       values.read(value, key.shape(), origin).ifPresent(given -> draft.offer(key, given));

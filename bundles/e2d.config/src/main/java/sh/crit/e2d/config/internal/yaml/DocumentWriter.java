@@ -27,7 +27,7 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
-/** Writes a draft as a document, in the order of the keys. Omits everything that was not set. */
+/** Writes the values that are set in a draft as a YAML document, in the order of the keys. */
 public final class DocumentWriter {
   private final Resolver resolver = new Resolver();
 

@@ -67,8 +67,8 @@ final class NodeValues {
       return refuse(
           origin, MessageText.quoted(text) + " is not a value; write one, or remove the entry");
     }
-    // Numbers and dates are accepted as text, as written. A word like "no" is refused, because it
-    // may be meant as a boolean.
+    // Numbers and dates are accepted as text, exactly as written. A word like "no" is rejected,
+    // because it may be meant as a boolean.
     return shape == ValueShape.TEXT && tag.equals(Tag.BOOL)
         ? refuse(origin, text + " is a boolean, not text; put it in quotes: \"" + text + "\"")
         : Optional.of(new GivenValue.Scalar(text, origin));
@@ -182,7 +182,7 @@ final class NodeValues {
         Tag.STR, text, place.getStartMark(), place.getEndMark(), DumperOptions.ScalarStyle.PLAIN);
   }
 
-  /** Entries of the form {@code name=value}, as on a command line. */
+  /** Reads entries of the form {@code name=value}, as on a command line. */
   private Optional<GivenValue> named(GivenValue.Items items, Node node, ValueOrigin origin) {
     return items.items().stream().allMatch(each -> each.text().indexOf('=') > 0)
         ? Optional.of(
@@ -208,7 +208,7 @@ final class NodeValues {
         .ifPresent(value -> pairs.put(name.text(), new GivenValue.Pair(name.text(), value)));
   }
 
-  /** Describes a node for the text before "is not …". */
+  /** Describes a node as the subject of an error message that continues with "is not …". */
   static String describe(Node node) {
     return switch (node.getNodeId()) {
       case scalar -> MessageText.quoted(((ScalarNode) node).getValue());

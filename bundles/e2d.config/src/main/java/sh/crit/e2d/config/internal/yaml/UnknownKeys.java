@@ -12,7 +12,7 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.MessageText;
 
 /**
- * Tells the user what to write instead of a key that the document's version does not have.
+ * Suggests what to write instead of a key that the document's schema version does not have.
  *
  * @param hints the replacements of keys that other versions have
  * @param sections the keys of each section, by the name of the section followed by a dot

@@ -22,9 +22,9 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.model.TypedText;
 
 /**
- * Parses text into a tree of nodes with line numbers. Nothing is constructed from the tree by tag
- * or reflection, and only known keys are visited, so neither a tag nor a self-multiplying alias can
- * do harm.
+ * Parses text into a tree of nodes with line numbers. No objects are constructed from the tree by
+ * tag or reflection, and only known keys are visited, so neither a tag nor an alias that expands
+ * exponentially can do harm.
  */
 public final class YamlReader {
   private static final int DEEPEST = 20;

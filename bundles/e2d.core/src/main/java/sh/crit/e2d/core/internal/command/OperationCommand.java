@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** The operations that core carries out. Each has the name of its {@link Kind}. */
+/** The operator commands that the core module carries out. Each is named after its {@link Kind}. */
 @Component
 @CommandSpec(
     name = "pause",
@@ -106,7 +106,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     timeout = Wait.THREE_MINUTES,
     ownCluster = true)
 public final class OperationCommand implements Command {
-  /** The flag of a command that shows a plan only in some cases. */
+  /** The {@code --confirm} flag of a command that needs a confirmed plan only in some cases. */
   static final String CONFIRM_IF_NEEDED =
       "--confirm PLAN: confirms a plan; if none is needed, the command runs immediately";
 

@@ -29,7 +29,7 @@ import sh.crit.e2d.spi.command.TextStyle;
  * then the details.
  */
 public final class StatusText {
-  /** etcd supports its two newest minor versions. */
+  /** Matches unsupported versions. etcd supports only its two newest minor versions. */
   private static final Pattern UNSUPPORTED = Pattern.compile("3\\.([0-5])\\..*");
 
   private StatusText() {}
@@ -77,7 +77,7 @@ public final class StatusText {
     return page.text();
   }
 
-  /** The lines with which both the status and the health of a node begin. */
+  /** Prints the first lines of both {@code e2d status} and {@code e2d health}. */
   static void assessment(TextBuilder page, Assessment assessment) {
     TextStyle tone =
         switch (assessment.condition()) {
@@ -219,9 +219,9 @@ public final class StatusText {
   }
 
   /**
-   * Returns a hint for an unsupported version. It points to the manual rather than to {@code e2d
-   * upgrade}, which is refused before the manual's first step. A build without the next version is
-   * a trial build, and gets no hint because it has nothing to upgrade to.
+   * Returns a hint for an unsupported version. The hint points to the manual, because {@code e2d
+   * upgrade} is refused until the manual's first step is done. An e2d build that does not include
+   * the next etcd version is a trial build, and shows no hint because it has nothing to upgrade to.
    */
   private static String support(String version, Predicate<String> bundled) {
     Matcher old = UNSUPPORTED.matcher(version);

@@ -31,8 +31,7 @@ final class AccessMistakes {
   private AccessMistakes() {}
 
   /**
-   * Returns the cause of a failure if it is the certificate or the login, which waiting does not
-   * fix.
+   * Explains a failure that is caused by the certificate or the login, which waiting does not fix.
    */
   static Optional<String> of(E2dException failure) {
     String text = failure.getMessage();
@@ -46,15 +45,15 @@ final class AccessMistakes {
           case BAD_CONFIGURATION, STORAGE_UNUSABLE -> true;
           default -> text.contains("certificate") || text.contains("etcd.user");
         };
-    // A companion has no root password.
+    // Remove the advice about etcd.rootPasswordFile, because a companion has no root password.
     return mistake
         ? Optional.of(text.replaceFirst(", or [a-z ]*etcd.rootPasswordFile", ""))
         : Optional.empty();
   }
 
   /**
-   * Adds a hint to use https if a plain connection was closed. A TLS-only port does that, but so
-   * does a member that is stopping.
+   * Adds a hint to use https if a plaintext connection was closed. A TLS-only port closes such
+   * connections, but so does a member that is stopping.
    */
   static String withHint(E2dException failure) {
     String text = failure.getMessage();

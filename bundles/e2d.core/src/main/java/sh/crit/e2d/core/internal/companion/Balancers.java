@@ -15,7 +15,10 @@ import sh.crit.e2d.internal.cluster.Member;
  * there.
  */
 final class Balancers {
-  /** Members on different machines can all advertise the same loopback address, as with k0s. */
+  /**
+   * Matches loopback URLs. These do not indicate a load balancer, because members on different
+   * machines can all advertise the same one, as with k0s.
+   */
   private static final Pattern LOOPBACK =
       Pattern.compile("(?i)https?://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+/?");
 

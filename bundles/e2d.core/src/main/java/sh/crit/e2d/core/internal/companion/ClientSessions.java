@@ -14,7 +14,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** Finds the leases that a client would give up if its keep-alives were not answered. */
 final class ClientSessions {
-  /** The Kubernetes API server sends no keep-alives. It writes these keys again with new leases. */
+  /**
+   * Matches the leased keys of the Kubernetes API server. It sends no keep-alives, but rewrites
+   * these keys with new leases.
+   */
   private static final Pattern API_SERVER_KEY = Pattern.compile("/(master|peerserver)leases/");
 
   private enum Holder {
@@ -25,7 +28,7 @@ final class ClientSessions {
 
   private ClientSessions() {}
 
-  /** Returns the shortest TTL of a session, unless it is above a limit. */
+  /** Returns the shortest TTL of a client's session lease; empty if all are above the limit. */
   static Optional<Duration> shortest(EtcdCluster client, String url, Duration limit)
       throws E2dException {
     Map<Long, Duration> leases = client.leases(url, limit, HealthyCluster.DEADLINE);

@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 /**
  * Saves the cluster that a companion follows in a file, for its next start. Not thread-safe.
  *
- * <p>The file is stored in the data directory, so a new pod of the Helm chart knows only the
- * configured endpoints.
+ * <p>The file is stored in the data directory, so a new pod of the Helm chart starts without it and
+ * knows only the configured endpoints.
  */
 final class ClusterMemory {
 

@@ -23,19 +23,19 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 /**
  * Finds a member of an externally managed cluster to read from. Not thread-safe.
  *
- * <p>The tracker stays with the cluster that it follows, even after a restart, and also uses
- * members known only from the member list. Only when that cluster is gone does it accept the
- * cluster at the configured endpoints. IDs do not distinguish the two, because an initial member
- * that restarts empty gets its previous IDs again. Such a member is recognized by its lower
- * revision, and by not listing the other members.
+ * <p>The tracker keeps following the same cluster, even after a restart, and also uses members
+ * known only from the member list. Only when that cluster is gone does it accept a new cluster at
+ * the configured endpoints. IDs do not distinguish the old cluster from the new one, because an
+ * initial member that restarts empty gets its previous IDs again. Such a member is recognized by
+ * its lower revision, and by not listing the other members.
  */
 final class ClusterTracker {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTracker.class);
 
   /**
-   * If a new configuration shows two clusters within this many rounds, it is refused as a mistake.
-   * Later, two clusters only cause a warning.
+   * If newly configured endpoints lead to two clusters within this many rounds, the configuration
+   * is rejected as a mistake. Later, two clusters only cause a warning.
    */
   private static final int FIRST_ROUNDS = 10;
 
@@ -120,8 +120,8 @@ final class ClusterTracker {
   }
 
   /**
-   * Whether a URL belongs to the previous cluster. That cluster must not count as a continuation of
-   * its successor, although it may list the successor's members.
+   * Whether a URL belongs to the previous cluster. That cluster must not be mistaken for the one
+   * that replaced it, although it may list the same members.
    */
   private boolean isPrevious(EndpointSurvey survey, ClusterReading last, String url) {
     return last.member(survey.answers().get(url).memberId()).isEmpty()
@@ -146,7 +146,8 @@ final class ClusterTracker {
   }
 
   /**
-   * Of the readings whose revision has not decreased, returns the one that keeps the most members.
+   * Finds the continuation of the last reading: of the cluster's readings whose revision has not
+   * decreased, the one that keeps the most members.
    */
   private static Optional<ClusterReading> continued(EndpointSurvey survey, ClusterReading last) {
     List<ClusterReading> changed = new ArrayList<>();
@@ -170,8 +171,8 @@ final class ClusterTracker {
   }
 
   /**
-   * Returns a view that stays with the followed cluster if it is not gone: it may be holding an
-   * election, or a member may have data that the new cluster lacks.
+   * Returns a view of the followed cluster, or empty if that cluster is gone. Without a quorum it
+   * may only be holding an election, or a member may have data that the new cluster lacks.
    */
   private Optional<ClusterView> stay(
       EndpointSurvey survey, ClusterReading last, ClusterReading now) {
@@ -216,7 +217,8 @@ final class ClusterTracker {
       previous = Optional.of(new PreviousCluster(last, breaksWith(last, now), clock.millis()));
     }
     if (now.revision() - last.revision() > RestoreTime.BUMP / 2) {
-      // Only a restore raises the revision so far, so the owner has chosen this cluster.
+      // Only a restore raises the revision this much, so the operator has chosen the new cluster,
+      // and the previous one is not preferred.
       previous = previous.map(left -> new PreviousCluster(left.last(), false, left.seenMillis()));
     }
   }
@@ -246,11 +248,14 @@ final class ClusterTracker {
     return warnings;
   }
 
-  /** A member without a quorum is still backed up, because it may have the last good data. */
+  /**
+   * Returns the view of a cluster without a quorum. A member is still selected for backups, because
+   * it may have the last good data.
+   */
   private ClusterView withoutQuorum(EndpointSurvey survey) {
-    // Certificate errors count only at the configured endpoints, because the other members'
-    // certificates need not match. Login errors count everywhere, because all members have the same
-    // users.
+    // Certificate errors are reported only for the configured endpoints, because the other members'
+    // certificates need not match. Login errors are reported for any member, because all members
+    // have the same users.
     Stream<E2dException> logins =
         survey.failures(urls()).filter(e -> e.getMessage().contains("etcd.user"));
     Optional<String> mistake =

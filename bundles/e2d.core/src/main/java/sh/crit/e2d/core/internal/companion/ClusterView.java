@@ -36,7 +36,7 @@ record ClusterView(
     return last.filter(any -> state == NodeStatus.RUNNING);
   }
 
-  /** A companion waits for nothing but a quorum of its cluster. */
+  /** Returns what the companion is waiting for, which can only be a quorum of its cluster. */
   List<Notice> waits() {
     return state == NodeStatus.DEGRADED
         ? List.of(new Notice(WaitingState.WATCHED_ETCD.code(), reason))

@@ -90,7 +90,8 @@ public final class CompanionDefrag {
       if (space.isEmpty()) {
         return;
       }
-      // etcd fills the pages of its copy to nine tenths, and must still be able to write its log.
+      // The copy is larger than the data, because etcd fills its pages to 90%. etcd must also still
+      // be able to write its log.
       long copy = member.file().inUse() / 8 * 9 + DiskReserve.TO_BEGIN;
       long needed = copy + (member.isUrgent() ? 0 : space.get().threshold());
       if (space.get().free() < needed) {
@@ -185,8 +186,8 @@ public final class CompanionDefrag {
 
   /**
    * Defragments the members that need it, if the maintenance window is open. If several companions
-   * share a store, only the recorder does this, because it knows when a backup is being read. Not
-   * thread-safe, and may block for minutes.
+   * share a backup store, only the one that takes the backups does this, because it knows when a
+   * backup is being read. Not thread-safe, and may block for minutes.
    */
   public void maintain(ClusterReading known) {
     boolean resting = refusedNanos.filter(at -> parts.since(at).compareTo(RETRY) < 0).isPresent();

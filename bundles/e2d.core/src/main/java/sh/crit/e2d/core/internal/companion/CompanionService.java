@@ -274,7 +274,8 @@ public final class CompanionService implements NodeService {
     }
     ClusterReading cluster = withQuorum().view().current().orElseThrow();
     UndeleteTarget targets = new UndeleteTarget(setup.client(), setup.undeletions());
-    // Only the source is known to continue the history that the plan is made from.
+    // Use only the member that this companion reads from, because no other is known to continue the
+    // history that the plan is based on.
     Undeletions.Target target = targets.of(cluster, List.of(cluster.endpoint()));
     PreparedOperation plan =
         targets

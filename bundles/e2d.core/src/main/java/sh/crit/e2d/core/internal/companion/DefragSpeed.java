@@ -7,7 +7,10 @@ import sh.crit.e2d.brain.DatabaseFile;
  * Estimates how long a member blocks its clients, from the last defragmentation if there was one.
  */
 final class DefragSpeed {
-  /** A defragmentation cannot be aborted, and takes several times as long on a busy machine. */
+  /**
+   * The margin on the estimate. A defragmentation cannot be aborted, and takes several times as
+   * long on a busy machine.
+   */
   private static final int SAFETY_FACTOR = 4;
 
   private record Measurement(long inUse, double slowdown) {}
@@ -32,7 +35,7 @@ final class DefragSpeed {
   /**
    * Returns the longest TTL at which a client may lose its lease. A member answers no keep-alives
    * while it defragments, and etcd's Go client does not switch to another member. A third of the
-   * TTL may already have passed.
+   * TTL may already have passed when the pause begins.
    */
   Duration endangeredTtl(DatabaseFile file) {
     return pause(file).multipliedBy(SAFETY_FACTOR * 3).dividedBy(2);

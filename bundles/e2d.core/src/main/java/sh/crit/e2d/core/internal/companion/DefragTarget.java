@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal.companion;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
-/** A voter that a companion can defragment, and the URL at which that very member has answered. */
+/** A voter that a companion can defragment, and a URL at which exactly this member has answered. */
 record DefragTarget(String name, String url, MemberStatus status) {
   long id() {
     return status.memberId();

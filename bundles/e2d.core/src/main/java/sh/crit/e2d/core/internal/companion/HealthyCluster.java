@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 /**
  * A companion's cluster at a moment when every member was healthy and had caught up.
  *
- * <p>A member does not answer while it defragments. So this check also holds back the next
+ * <p>A member does not answer while it defragments. The health check therefore also blocks the next
  * companion if the previous one has died or timed out, and its lock has expired while etcd is still
  * defragmenting.
  *
@@ -26,7 +26,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
   static final Duration DEADLINE = Duration.ofSeconds(5);
 
-  /** A learner serves no linearizable read, so its lag is counted in log entries. */
+  /**
+   * The most log entries that a learner may lag behind. A learner serves no linearizable reads, so
+   * it cannot be checked like a voter.
+   */
   private static final long LEARNER_LAG = 1000;
 
   /**
@@ -117,7 +120,7 @@ record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
     return voters.get(voters.size() - 1);
   }
 
-  /** The voters' URLs. The leader comes first, because it is the last to stop answering. */
+  /** The voters' URLs. The leader comes first, because it is defragmented last. */
   List<String> urls() {
     return Stream.concat(Stream.of(leader()), voters.stream())
         .map(DefragTarget::url)

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.cluster.Member;
 record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) {
 
   /**
-   * How long an unreachable previous cluster is polled. This is limited because machines that are
-   * gone slow down each round.
+   * How long an unreachable previous cluster is polled. The time is limited, because polling
+   * machines that are gone slows down each round.
    */
   private static final Duration AWAITED = Duration.ofDays(1);
 
@@ -28,7 +28,7 @@ record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) 
     Objects.requireNonNull(last);
   }
 
-  /** Returns the voters of a cluster that a later reading has neither by ID nor by address. */
+  /** Returns the voters of {@code last} that {@code now} lists neither by ID nor by peer URL. */
   static List<Member> leftOut(ClusterReading last, ClusterReading now) {
     return last.members().stream()
         .filter(member -> !member.learner() && now.member(member.id()).isEmpty())

@@ -21,7 +21,7 @@ import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock.Lease;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** One pass of a companion over the running members, under the cluster's lock. */
+/** A companion's rolling defragmentation of the running members, under the cluster's lock. */
 final class RollingDefrag {
   private static final Logger LOG = LoggerFactory.getLogger(RollingDefrag.class);
   private static final Duration LOCK_RENEWAL = Duration.ofSeconds(20);
@@ -65,8 +65,9 @@ final class RollingDefrag {
   /**
    * Defragments members, disarms NOSPACE if there is space, and returns what was done.
    *
-   * @param wanted asked again before each member
-   * @param guard called between members, because the last one may have been slower than expected
+   * @param wanted whether to defragment a member; evaluated again before each member
+   * @param guard called between members, because the previous one may have been slower than
+   *     expected
    */
   List<String> run(Predicate<DefragTarget> wanted, Guard guard) throws E2dException {
     try {

@@ -96,8 +96,8 @@ final class Announcement {
   }
 
   /**
-   * Returns the newest backup if the operator has chosen another one. It is announced as rejected,
-   * also by 1.1.0.
+   * Returns the ID of the newest backup if the operator has chosen another one. That backup is
+   * announced as rejected, as e2d 1.1.0 also does.
    */
   private static Optional<String> passedOver(BackupState store) {
     return store
@@ -107,14 +107,17 @@ final class Announcement {
         .filter(id -> store.newest().filter(chosen -> chosen.id().equals(id)).isEmpty());
   }
 
-  /** Recoveries that the data proves to have happened. */
+  /** Returns the saved recoveries that etcd's data shows to have taken place. */
   private static List<RecoveryRecord> recoveries(NodeState state, Observation seen) {
     return seen.etcd().data().value().stream()
         .flatMap(data -> state.recoveries().stream().filter(r -> r.tookPlaceIn(data)))
         .toList();
   }
 
-  /** Announces data that etcd refused as corrupt, so that the other nodes do not count on it. */
+  /**
+   * Describes the local data. Data that etcd has refused is announced as corrupt, so that the other
+   * nodes do not rely on it.
+   */
   private static DataDescriptor data(Observation seen) {
     DataDescriptor read =
         seen.etcd()

@@ -29,7 +29,10 @@ final class DecisionHistory {
 
   private static final int KEPT = 200;
 
-  /** A measured figure in a reason or an error message. */
+  /**
+   * Matches measurements in a reason or an error message, which are ignored when decisions are
+   * compared.
+   */
   private static final Pattern MEASURED =
       Pattern.compile("\\d+\\.\\d{4,}|\\d+ (m?s\\b|%|revisions|times)");
 
@@ -150,7 +153,7 @@ final class DecisionHistory {
         && one.step().equals(other.step());
   }
 
-  /** The awaited condition, without the numbers and reasons that change with each attempt. */
+  /** Returns the awaited conditions without the parts that change with each attempt. */
   private static List<String> settled(List<String> waitingFor) {
     return waitingFor.stream()
         .filter(w -> !w.startsWith(Decision.NEXT_ATTEMPT))

@@ -15,8 +15,8 @@ public interface DecisionMaker {
   Decision decide(ClusterSpec spec, Observation seen, Memory memory, long nowNanos);
 
   /**
-   * Decides on an earlier observation, and includes a step that is only held back by the retry
-   * pause.
+   * Returns the decision for an earlier observation, including a step that is only delayed by the
+   * retry backoff.
    */
   default Decision plan(ClusterSpec spec, EngineState of, long nowNanos) {
     Memory then = of.decision().memory();

@@ -34,9 +34,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.node.ExplanationView;
 
 /**
- * The control loop: observes, lets the brain decide, carries out at most one step, and announces
- * the result to the peers. The scheduler's decision thread owns all state; other threads only see
- * {@link #snapshot}.
+ * The control loop. It observes, lets {@code Brain} decide, carries out at most one step, and
+ * announces the result to the peers. The scheduler's decision thread owns all state; other threads
+ * only see {@link #snapshot}.
  */
 public final class Engine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -159,7 +159,8 @@ public final class Engine implements AutoCloseable {
     memory = decision.memory();
     Decision last = snapshot.map(EngineState::decision).orElse(decision);
     if (observer.isDiscoveryStale() && DiscoveryPace.needsFreshAnswers(last, decision, seen)) {
-      // The decision is neither carried out nor announced. The answers start another round.
+      // Neither carry out nor announce a decision that is based on stale discovery results. The
+      // fresh results trigger another round.
       observer.hurryDiscovery();
       return;
     }
@@ -245,7 +246,7 @@ public final class Engine implements AutoCloseable {
     return done;
   }
 
-  /** Takes over the backup store from its owner, at the operator's request. */
+  /** Takes over the backup store from the cluster that owns it, at the operator's request. */
   public CompletableFuture<Void> takeStore() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     scheduler.execute(() -> observer.owner().takeOver(config, done));
@@ -253,8 +254,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Runs one turn of the store's ownership protocol to find out whether the cluster has a quorum
-   * elsewhere.
+   * Runs one round of the backup store's ownership protocol to find out whether the cluster has a
+   * quorum elsewhere.
    */
   public CompletableFuture<StoreStanding> probeQuorum() {
     CompletableFuture<StoreStanding> done = new CompletableFuture<>();
@@ -263,8 +264,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Runs a task once no step is in progress. Refuses before the saved state has been read, because
-   * saving then would overwrite the recorded promises.
+   * Runs a task once no step is in progress. Fails if the saved state has not been read yet,
+   * because saving would then overwrite the promises that this node has made to other nodes.
    */
   private void whenIdle(CompletableFuture<Void> done, Runnable task) {
     if (!ready || stopping || triggers.isClosed()) {
@@ -339,7 +340,8 @@ public final class Engine implements AutoCloseable {
    * Asks the platform whether this node is stopping because its machine is being terminated, and
    * leaves the cluster if so.
    *
-   * @return completes with that answer when the node has left, or waiting longer is of no use
+   * @return completes with whether the machine is being terminated, once the node has left or
+   *     further waiting is useless
    */
   public CompletableFuture<Boolean> depart() {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -407,8 +409,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Returns what the brain would decide now, including a step that is only held back by the pause
-   * after a failure.
+   * Returns what {@code Brain} would decide at this moment, including a step that is only delayed
+   * by the backoff after a failure.
    */
   public Optional<Decision> plan() {
     return snapshot.map(of -> decisionMaker.plan(config.spec(), of, scheduler.nanos()));
@@ -418,7 +420,7 @@ public final class Engine implements AutoCloseable {
     return FactLines.of(of.seen(), scheduler.nanos());
   }
 
-  /** Asks discovery and the backup store again at once, because a provider was added or removed. */
+  /** Polls discovery and the backup store immediately, because a provider was added or removed. */
   public void providersChanged() {
     scheduler.execute(() -> {
       observer.refreshDiscovery();
@@ -427,7 +429,7 @@ public final class Engine implements AutoCloseable {
     });
   }
 
-  /** Decides again at once, because a measurement cannot wait for the next round. */
+  /** Starts a round immediately, for a measurement that cannot wait for the next regular one. */
   public void wake() {
     scheduler.execute(this::round);
   }

@@ -45,8 +45,8 @@ public record EngineConfig(
   private static final String FILE_SCHEME = "file:";
 
   /**
-   * Returns an ID of the store for other nodes, if every node with this configuration sees the same
-   * store; otherwise empty.
+   * Returns an ID by which other nodes recognize the backup store. Empty unless every node with
+   * this configuration sees the same store.
    */
   public String sharedStore() {
     return backupUrl.isEmpty() || hasDirectoryStore()

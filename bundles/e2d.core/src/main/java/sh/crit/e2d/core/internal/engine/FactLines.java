@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** Prints an observation for people: one line for each fact, with source and age. */
+/** Formats an observation as readable text: one line for each fact, with its source and age. */
 final class FactLines {
   private static final long TENTH = 100_000_000L;
 

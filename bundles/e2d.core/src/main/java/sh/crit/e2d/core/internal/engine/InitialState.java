@@ -12,7 +12,8 @@ import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /**
- * The state that an engine starts with: saved promises, node name and data directory.
+ * The state that an engine starts with: its saved promises to other nodes, the node name and the
+ * data directory.
  *
  * @param state has a name and is already saved
  * @param data empty when etcd runs, because etcd must be asked instead

@@ -66,7 +66,9 @@ final class RoundTriggers implements AutoCloseable {
     }
   }
 
-  /** Adds a round if a learner may retry its promotion before the next regular one. */
+  /**
+   * Schedules an extra round if a learner may retry its promotion before the next regular round.
+   */
   void follow(Decision decision) {
     long due = decision.memory().retries().notBeforeNanos();
     long now = scheduler.nanos();

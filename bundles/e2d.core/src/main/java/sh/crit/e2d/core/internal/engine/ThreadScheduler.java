@@ -32,7 +32,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
   private final ScheduledExecutorService decisions = Loop.scheduler("e2d-engine", 1);
 
-  /** Each caller waits for its answer before it calls again, which bounds the number of threads. */
+  /** The pool needs no limit, because each caller waits for its result before it calls again. */
   private final ExecutorService workers =
       Executors.newCachedThreadPool(DaemonThreads.named("e2d-work"));
 

@@ -131,7 +131,7 @@ public final class CurrentCluster {
   }
 
   /**
-   * Refuses while another member is leaving, because the plan would count on it.
+   * Refuses while another member is leaving, because the plan would rely on that member.
    *
    * @param but the member that the operation is about
    * @throws E2dException PRECONDITION_FAILED when another member is leaving
@@ -279,7 +279,7 @@ public final class CurrentCluster {
     return reading.member(reading.leaderId());
   }
 
-  /** The facts that a plan is based on. A change of them makes it invalid. */
+  /** The facts that a plan is based on. If they change, the plan is invalid. */
   public String basis() {
     return HexId.format(reading.clusterId())
         + " "

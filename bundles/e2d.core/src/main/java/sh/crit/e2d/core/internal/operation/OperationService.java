@@ -37,8 +37,8 @@ import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.internal.standby.StandbyOperations;
 
 /**
- * Receives the operator's operations. Each call makes a new plan, and carries it out if it is the
- * plan that the operator confirmed. Keeps no plan between two calls.
+ * Runs the operations that an operator requests. Each call makes a new plan, and carries it out if
+ * it is the plan that the operator confirmed. No plan is kept between two calls.
  */
 public final class OperationService {
 
@@ -71,7 +71,7 @@ public final class OperationService {
     this(parts, engine, OperationWait.REAL, Optional.of(standby), undeletions, pods);
   }
 
-  /** For simulators: uses a custom way to wait, and has no standbys. */
+  /** Creates the service for simulators, with a custom way to wait and without standby support. */
   public OperationService(EngineParts parts, Engine engine, OperationWait wait) {
     this(parts, engine, wait, PodSetReader.none());
   }
@@ -145,7 +145,7 @@ public final class OperationService {
     defragmentation.close();
   }
 
-  /** Plans to replace the cluster's data by a backup of the store that it follows. */
+  /** Plans to replace this cluster's data with a backup from the primary's store. */
   public PreparedOperation restoreFollowed(String backup, PreparedOperation.Action last)
       throws E2dException {
     return restore.prepare(backup, last);
@@ -195,8 +195,8 @@ public final class OperationService {
   }
 
   /**
-   * Asks through the store whether the cluster has a quorum elsewhere. That takes half a minute, so
-   * the plan is checked before and after it.
+   * Plans a recovery, and checks through the backup store whether the cluster has a quorum
+   * elsewhere. That takes half a minute, so the plan is made both before and after the check.
    */
   private PreparedOperation afterAsking(Operation operation, Consumer<String> progress)
       throws E2dException {

@@ -13,10 +13,10 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Takes the backup before an operation that cannot be undone. It reads the etcd of the node that
- * received the operation, leader or not, because {@code leave} can be requested only there. If the
- * backup fails, nothing is done unless the operator opts out of it: unlike the removal of a dead
- * member, an operation can wait.
+ * Takes the backup before an operation that cannot be undone. The backup is read from the local
+ * etcd, even on a follower, because {@code leave} can be requested only on the leaving node. If the
+ * backup fails, the operation is refused unless the operator skips the backup: unlike the removal
+ * of a dead member, an operation can wait.
  */
 final class PreOperationBackup {
   private static final int ATTEMPTS = 10;
@@ -47,8 +47,8 @@ final class PreOperationBackup {
       return Optional.empty();
     }
     if (!preChangeBackup.configured()) {
-      // A backup is the only way back from another version of etcd, so the operator must know
-      // that there is none.
+      // Only a backup allows rolling back an etcd upgrade, so the operator must know that there is
+      // none.
       return operation.kind() == Operation.Kind.UPGRADE
           ? Optional.of("no backup is taken first, because snapshot.file is not configured")
           : Optional.empty();
@@ -83,7 +83,8 @@ final class PreOperationBackup {
    */
   String make(Operation operation, Consumer<String> progress) throws E2dException {
     try {
-      // Without a quorum it is unknown how far this etcd is behind.
+      // A recovery requires no minimum revision: without a quorum, it is unknown how far this etcd
+      // is behind.
       long revision = operation.kind() == Operation.Kind.RECOVER ? 0 : revision();
       PreChangeBackup.Made made = made(revision, progress);
       return "revision " + made.revision() + " was saved in backup " + made.id();
@@ -101,8 +102,8 @@ final class PreOperationBackup {
   }
 
   /**
-   * Returns advice for a failed backup. The store refuses a backup that is behind it, which would
-   * happen if a majority still serves.
+   * Returns advice for a failed backup. The store refuses a backup that is older than its contents,
+   * which would happen if a majority still serves.
    */
   private static String advice(Operation operation, E2dException failure) {
     return operation.kind() == Operation.Kind.RECOVER

@@ -42,7 +42,7 @@ final class AddressForms {
     return found.stream().map(this::of).distinct().toList();
   }
 
-  /** Converts the host of a machine whose node would have this port. */
+  /** Converts a machine's host in the same way, given the gossip port of its node. */
   CloudMachine of(CloudMachine machine, int port) {
     if (machine.host().isEmpty()) {
       return machine;
@@ -61,10 +61,10 @@ final class AddressForms {
   }
 
   /**
-   * Returns the address that this machine announces, if the given loopback address refers to it. On
-   * Debian a machine's own name resolves to 127.0.1.1 locally, and on other machines to its
-   * reachable address. On a machine with only loopback, the only announced address with that port
-   * is taken.
+   * Returns the address that this machine announces, if the given loopback address refers to this
+   * machine. On Debian a machine's own name resolves to 127.0.1.1 locally, and on other machines to
+   * its reachable address. On a machine with only loopback, the only announced address with the
+   * same port is returned.
    */
   private Optional<HostPort> here(HostPort resolved) {
     if (!isLoopback(resolved)) {

@@ -24,9 +24,7 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeService;
 
-/**
- * Asks the other nodes for their health and for restarts, and answers the same questions from them.
- */
+/** Sends health and restart requests to the other nodes, and answers such requests from them. */
 @Component(service = Nodes.class, immediate = true)
 public final class ClusterNodes implements Nodes {
   private static final String HEALTH = "health";
@@ -78,7 +76,7 @@ public final class ClusterNodes implements Nodes {
     return Gsons.UNESCAPED.toJson(nodeService.healthChecks());
   }
 
-  /** All nodes check themselves at the same time. */
+  /** Runs the health checks of all nodes concurrently. */
   @Override
   public List<NodeHealthView> health() {
     List<CompletableFuture<NodeHealthView>> others =

@@ -46,7 +46,7 @@ import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** Runs a companion. A node has either this component's configuration, or that of core. */
+/** Runs a companion. A node is configured either with this component or with core, never both. */
 @Component(
     service = {},
     immediate = true,

@@ -100,8 +100,8 @@ final class CoreAssembly implements AutoCloseable {
   }
 
   /**
-   * If etcd requires client certificates, backups are sent only to nodes that prove to belong to
-   * the cluster.
+   * Creates the restorer. If etcd requires client certificates, it sends backups only to nodes that
+   * prove that they belong to the cluster.
    */
   private StoreRestorer restorer(NodeFiles files) {
     Asker asker = EngineConfig.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
@@ -215,7 +215,7 @@ final class CoreAssembly implements AutoCloseable {
   }
 
   Optional<Observation> seen() {
-    // Other nodes may ask before an engine exists.
+    // The engine may still be null, because other nodes can send requests before it exists.
     return Optional.ofNullable(engine).flatMap(Engine::snapshot).map(EngineState::seen);
   }
 

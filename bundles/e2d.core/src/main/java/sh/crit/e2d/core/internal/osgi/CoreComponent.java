@@ -103,7 +103,7 @@ public final class CoreComponent {
       @Reference Questions questions,
       CoreConfig config) {
     this.context = context;
-    // A field reference would be injected only after the engine has started.
+    // Use a tracker, because a field reference would be injected only after the engine has started.
     address = new ServiceTracker<>(context, NodeAddress.class, null);
     address.open();
     CoreServices services =

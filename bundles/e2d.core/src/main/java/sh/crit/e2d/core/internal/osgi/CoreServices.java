@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
 
 /**
- * The services of other bundles that core uses. Those behind a supplier may come and go while it
- * runs.
+ * The services of other OSGi bundles that core uses. Services behind a supplier may come and go at
+ * run time.
  *
  * <p>The etcd process is left out on purpose. Core gets it from {@code standbys}, so that it cannot
  * start a writable etcd on the data of a standby or of a fenced primary.

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Builds the warnings about discovery problems that need the operator. */
 final class DiscoveryWarnings {
-  /** The time within which nodes that are started together have reached each other. */
+  /** The time within which nodes that start together are expected to reach each other. */
   private static final long UNSEEN_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final Set<String> STATIC_TYPES = Set.of(STATIC, "file");

@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyHost;
 
-/** Answers the standby's questions about a node from its engine. */
+/** Gives the standby code access to this node's state and actions, through the engine. */
 final class EngineHost implements StandbyHost {
   private final CoreAssembly core;
 

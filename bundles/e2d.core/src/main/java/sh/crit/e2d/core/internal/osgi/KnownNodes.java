@@ -49,7 +49,7 @@ final class KnownNodes {
     this.now = clock.getAsLong();
   }
 
-  /** Every member, the leader last and this node as early as possible. */
+  /** Returns all members: this node first, except that the leader always comes last. */
   List<Node> members() {
     boolean listed = status.members().stream().anyMatch(this::isSelf);
     Node self = new Node(status.node(), true, listed, Optional.empty(), Duration.ZERO);
@@ -105,7 +105,10 @@ final class KnownNodes {
     return names.stream().distinct().collect(Collectors.joining(", "));
   }
 
-  /** An unreachable node counts as long as it is a member, or while the members are unknown. */
+  /**
+   * Whether to list a node. An unreachable node is listed as long as it is a member, or while the
+   * members are unknown.
+   */
   private boolean isRelevant(PeerSighting sighting) {
     if (silence(sighting).isZero()) {
       return true;

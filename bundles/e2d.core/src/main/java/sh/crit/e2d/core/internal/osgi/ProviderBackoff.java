@@ -6,8 +6,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
- * The pause after a provider's failures, during which its last failure is repeated. It doubles each
- * time, because a throttled cloud API would otherwise stay throttled.
+ * The backoff after a provider's failures, during which its last failure is rethrown. The pause
+ * doubles each time, because a throttled cloud API would otherwise stay throttled.
  *
  * @param failure the last failure; null for none
  * @param failures how many there were in a row

@@ -167,7 +167,10 @@ final class ProviderDiscovery implements Discovery {
     news.run();
   }
 
-  /** Asks a failing provider less and less often, and repeats its last failure in between. */
+  /**
+   * Runs discovery. A failing provider is called with backoff, and its last failure is rethrown in
+   * between.
+   */
   @Override
   public List<HostPort> ask() throws E2dException {
     ProviderState before = current.get();
@@ -232,7 +235,7 @@ final class ProviderDiscovery implements Discovery {
     return platform.findings(node);
   }
 
-  /** Asks the configured provider now, even during a pause. */
+  /** Runs discovery immediately, even during a backoff. */
   DiscoveryView askNow() {
     Selection now = current.get().selection();
     long begin = nanos.getAsLong();

@@ -19,8 +19,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 
 /**
- * Calls a provider, one call at a time; only a request for a notice may run concurrently. The
- * provider may be a plugin that hangs, throws anything, or returns null. Thread-safe.
+ * Calls a discovery provider, one call at a time; only a request for this machine's termination
+ * notice may run concurrently. The provider may be a plugin that hangs, throws anything, or returns
+ * null. Thread-safe.
  */
 final class ProviderHandle {
   /** Extra time to wait beyond the deadline that is passed to the provider. */
@@ -92,7 +93,7 @@ final class ProviderHandle {
    */
   Watching watch(Query query, Runnable changed) {
     ProviderSubscription providerWatch = new ProviderSubscription(type);
-    // Starts before the next question if possible, so that no change in between is missed.
+    // Start the watch before the next request if possible, so that no change in between is missed.
     boolean now = turn.tryAcquire();
     begin(
         turn,

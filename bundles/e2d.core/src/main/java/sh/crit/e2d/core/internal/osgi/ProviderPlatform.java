@@ -27,8 +27,8 @@ final class ProviderPlatform implements Platform {
   private static final Duration NOTICE_DEADLINE = Duration.ofSeconds(2);
 
   /**
-   * The deadline for a provider's findings. It may elapse twice, and other nodes wait 25 seconds
-   * for the findings.
+   * The deadline for a provider's findings. A call may take twice this long, and other nodes wait
+   * 25 seconds for the findings.
    */
   private static final Duration DOCTOR_DEADLINE = Duration.ofSeconds(10);
 
@@ -76,7 +76,8 @@ final class ProviderPlatform implements Platform {
     Target target = selector.selected();
     Query query = target.query();
     Set<String> wanted = Set.copyOf(ids);
-    // The list is read within the call, so that an invalid one is a failure of the provider.
+    // Convert the list inside the call, so that an invalid list counts as a failure of the
+    // provider.
     Optional<List<CloudMachine>> found =
         machines.ask(
             target,

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
-/** The discovery providers that bundles offer now. Safe for several threads. */
+/** The discovery providers that OSGi bundles currently offer. Thread-safe. */
 final class ProviderRegistry {
   /** Providers by type. If there are several of a type, the newest comes first. */
   private final Map<String, List<ProviderHandle>> providers = new ConcurrentHashMap<>();

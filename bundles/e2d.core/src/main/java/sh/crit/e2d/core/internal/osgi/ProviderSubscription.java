@@ -24,7 +24,7 @@ final class ProviderSubscription implements Watching {
   private Watching watching;
   private boolean ended;
 
-  /** Watches nothing yet. */
+  /** Creates a subscription whose watch has not started yet. */
   ProviderSubscription(String type) {
     this.type = type;
   }

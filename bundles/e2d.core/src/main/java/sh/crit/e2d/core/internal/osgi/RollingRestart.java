@@ -60,7 +60,7 @@ final class RollingRestart {
     return nodeService.operation(new Operation.Restart(Optional.empty()).operation()).effects();
   }
 
-  /** The leader restarts last, so that leadership moves only once. */
+  /** Restarts all members. The leader restarts last, so that leadership moves only once. */
   List<String> all(Consumer<String> progress) throws E2dException {
     List<KnownNodes.Node> members = knownNodes.get().members();
     requireReached(members);

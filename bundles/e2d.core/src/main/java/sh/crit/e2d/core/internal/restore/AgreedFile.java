@@ -23,19 +23,19 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * A part of a restore's terms that the ballot refers to by hash. Each initial member stores it on
- * disk before it promises, so the restore does not depend on its source staying available.
- * Thread-safe.
+ * A file that the initial members of a restore agree on. The ballot, their proposal for the
+ * restore, contains only its hash. Each initial member stores the file on disk before it votes, so
+ * the restore does not depend on the file's source staying available. Thread-safe.
  */
 final class AgreedFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgreedFile.class);
 
   private static final Duration PIECE = Duration.ofSeconds(10);
 
-  /** The size limit, far above the longest list of leases. */
+  /** The size limit, far above the size of the longest list of leases. */
   private static final int MAX_BYTES = 8 << 20;
 
-  /** The topic for requesting a piece by hash and offset. A short piece is the last. */
+  /** The topic for requesting a chunk of the file by hash and offset. A short chunk is the last. */
   private final String topic;
 
   private final Path file;

@@ -41,8 +41,8 @@ final class OriginMarker {
   }
 
   /**
-   * Writes the marker into a data directory, because clients are served before etcd has the
-   * marker's key.
+   * Writes the marker into a data directory, because clients are served before the marker is
+   * written to etcd as a key.
    */
   void writeTo(Path dataDir) throws E2dException {
     Path file = new NodeFiles(dataDir).restoreMarker();

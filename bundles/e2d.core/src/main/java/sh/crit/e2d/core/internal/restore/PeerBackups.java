@@ -39,8 +39,8 @@ import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /**
- * Gets backups that other nodes can read and this one cannot, as {@link SharedDatabase} serves
- * them.
+ * Downloads backups that other nodes can read and this one cannot. They serve them through {@link
+ * SharedDatabase}.
  */
 final class PeerBackups {
   private static final Logger LOG = LoggerFactory.getLogger(PeerBackups.class);
@@ -99,7 +99,8 @@ final class PeerBackups {
     Description database = holder.database();
     LOG.info("downloading backup {} from {}: {}", backup, holder.node().name(), own.getMessage());
     RestoreSpace.require(to, database.bytes(), backup);
-    // The other node has applied the changes already.
+    // No time is expected for applying incremental backups: the other node has already applied
+    // them.
     progress.expect(Map.of(Phase.CREATING, RestoreMeter.usualCreation(database.bytes())));
     progress.begin(Phase.DOWNLOADING, database.bytes());
     boolean whole = false;

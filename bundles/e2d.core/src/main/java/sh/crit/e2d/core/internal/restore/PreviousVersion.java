@@ -74,8 +74,8 @@ final class PreviousVersion implements AutoCloseable {
   }
 
   /**
-   * Whether a node's store may have backups. That includes a node whose etcd already runs, because
-   * it announces nothing about its store.
+   * Whether a node's store may have backups. This is assumed for a node whose etcd already runs,
+   * because such a node announces nothing about its store.
    */
   private static boolean mayHold(Optional<BackupState> store) {
     return store

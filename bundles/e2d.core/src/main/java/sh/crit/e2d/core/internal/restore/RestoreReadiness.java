@@ -26,10 +26,10 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
  * Asks nodes whether they could restore a backup, before any of them moves its data aside for it.
- * Each has its own access to the store, its own key and its own disk.
+ * Each node has its own access to the store, its own encryption key and its own disk.
  *
  * <p>Each node must have space for at least four times the backup, because it does not know the
- * unpacked size of the changes yet.
+ * unpacked size of the incremental backups yet.
  */
 public final class RestoreReadiness implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreReadiness.class);
@@ -44,7 +44,7 @@ public final class RestoreReadiness implements AutoCloseable {
   /** The topic that asks whether a node's etcd starts on a database of a storage version. */
   private static final String SUPPORT = "storage-version";
 
-  /** Reading a store with a long history takes some seconds. */
+  /** The timeout of a request. Reading a store with a long history takes some seconds. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** A shorter timeout, for information that is useful but not required. */
@@ -56,7 +56,7 @@ public final class RestoreReadiness implements AutoCloseable {
    */
   private static final int MAX_CHECKS = 2;
 
-  /** The last revision in the ID of a backup, or of a state after it. */
+  /** Matches the last revision in the ID of a full backup, or of a later state (ID@REVISION). */
   private static final Pattern REVISION = Pattern.compile("(?:@|Z-)(\\d{1,18})(?:-\\w{8})?$");
 
   private final Questions questions;
@@ -126,7 +126,9 @@ public final class RestoreReadiness implements AutoCloseable {
             _ -> checked("", () -> newest.get().map(o -> o.id() + " " + o.time()).orElse("")));
   }
 
-  /** The ID of the newest backup of each node that reports a later state than this one. */
+  /**
+   * Returns the ID of the newest backup of each node that has a later state than the chosen one.
+   */
   Map<NodeInfo, String> newerThan(Restorer.Known chosen, List<NodeInfo> others) {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
     others.forEach(o -> replies.put(o, questions.ask(o, NEWEST, "", NEWEST_TIMEOUT)));
@@ -188,7 +190,7 @@ public final class RestoreReadiness implements AutoCloseable {
    * Asks all nodes at once whether they could restore the backup. A node that cannot read it passes
    * if it has enough space, because this node has read the backup and will send it.
    *
-   * @throws E2dException PRECONDITION_FAILED, naming the nodes that could not restore it, and why
+   * @throws E2dException PRECONDITION_FAILED with the nodes that could not restore it, and why
    */
   void require(List<NodeInfo> others, String backup, Size size) throws E2dException {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();

@@ -5,7 +5,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DiskReserve;
 
-/** Checks for space for a database that another node sends, and for the data made from it. */
+/**
+ * Checks that the disk has space for a database that another node sends, and for the data directory
+ * that is created from it.
+ */
 final class RestoreSpace {
 
   /**

@@ -33,8 +33,9 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
- * Collects what the nodes and their stores know for the terms of a restore, and answers the same
- * requests from other nodes. Thread-safe.
+ * Collects what the nodes and their backup stores know, to decide the terms of a restore: the
+ * settings that affect the restored database. Also answers these requests from other nodes.
+ * Thread-safe.
  */
 final class RestoreSurvey implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSurvey.class);
@@ -43,8 +44,8 @@ final class RestoreSurvey implements AutoCloseable {
   private static final String SEEN = "restore-revision";
 
   /**
-   * The text of the revision request, and the prefix of its answer. Without it, 1.1.0 would not
-   * raise the Raft index.
+   * The text of the revision request, and the prefix of its answer. Without this marker, e2d 1.1.0
+   * would not raise the Raft index.
    */
   private static final String INDEX = "+";
 
@@ -107,7 +108,10 @@ final class RestoreSurvey implements AutoCloseable {
     this.reading = questions.answer(STORE, Asker.ANYBODY, this::answer);
   }
 
-  /** Remembers a revision that clients may have seen, also in the store if that is possible. */
+  /**
+   * Remembers a revision that clients may have seen. Also tries to record it in the backup store if
+   * {@code inStore} is set.
+   */
   void note(long revision, boolean inStore) {
     highestSeen.accumulateAndGet(revision, Math::max);
     try {
@@ -190,7 +194,10 @@ final class RestoreSurvey implements AutoCloseable {
         : 0;
   }
 
-  /** Adds the findings, and returns why this node's own store has failed. */
+  /**
+   * Adds the stores' findings to the list, and returns the failure of this node's own store, if
+   * any.
+   */
   private Optional<E2dException> read(
       Ballot ballot, boolean own, List<NodeInfo> nodes, List<Finding> findings)
       throws E2dException {

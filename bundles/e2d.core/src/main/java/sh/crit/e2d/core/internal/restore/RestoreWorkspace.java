@@ -15,8 +15,8 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.cluster.Ballot;
 
 /**
- * Holds the files of a restore until they are complete. Leftovers of an earlier attempt can be made
- * again at any time, so they may be deleted.
+ * Holds the files of a restore until they are complete. Leftovers of an earlier attempt can be
+ * recreated at any time, so they may be deleted.
  */
 final class RestoreWorkspace {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreWorkspace.class);

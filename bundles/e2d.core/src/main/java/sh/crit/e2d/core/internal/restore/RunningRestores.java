@@ -18,7 +18,10 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 final class RunningRestores {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRestores.class);
 
-  /** A restore that begins this soon after a search is the one that the search was for. */
+  /**
+   * A restore that begins this soon after a search for the newest backup continues that search's
+   * progress.
+   */
   private static final long SAME_RESTORE = Duration.ofMinutes(1).toNanos();
 
   private final LongSupplier nanos;

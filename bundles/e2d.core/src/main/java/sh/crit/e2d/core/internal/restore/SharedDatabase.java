@@ -35,8 +35,8 @@ import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
  * The database of a backup that this node can read. It is unpacked and verified once, for this
- * node's restore and for the nodes that restore with it but cannot read the backup. They download
- * it in pieces. When they stop asking, the file is deleted.
+ * node's restore and for other nodes that take part in the restore but cannot read the backup. They
+ * download it in pieces, and the file is deleted when their requests stop.
  */
 final class SharedDatabase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedDatabase.class);
@@ -148,8 +148,9 @@ final class SharedDatabase implements AutoCloseable {
   /**
    * Passes a backup's database to the work.
    *
-   * @param ballot the bootstrap that it is for; empty if it is only verified
-   * @return why this node cannot read the backup itself, so that nothing was done; empty on success
+   * @param ballot the proposed bootstrap that the database is for; empty if it is only verified
+   * @return why this node cannot read the backup itself, in which case the work has not run; empty
+   *     on success
    * @throws E2dException from the work, and for problems that no other node can solve
    */
   Optional<E2dException> use(String backup, Optional<Ballot> ballot, Work work)
@@ -177,7 +178,9 @@ final class SharedDatabase implements AutoCloseable {
     }
   }
 
-  /** Whether the problem is the place where the database is written, not the store. */
+  /**
+   * Whether the failure comes from the local disk that the database is written to, not the store.
+   */
   private boolean isOfOwnDisk(E2dException e) {
     return e.code() == ErrorCode.STORAGE_UNUSABLE
         && e.subject().startsWith(file.getParent().toString());
@@ -222,7 +225,7 @@ final class SharedDatabase implements AutoCloseable {
     ready = Optional.empty();
     try {
       Files.deleteIfExists(file);
-      // The temporary files of a process that was killed while unpacking.
+      // Also delete the temporary files of a process that was killed while unpacking.
       for (String suffix : List.of(".base", ".partial")) {
         Files.deleteIfExists(file.resolveSibling("." + file.getFileName() + suffix));
       }
@@ -270,8 +273,8 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns the latest ballot, promised by this node or the asker, in which the asker restores this
-   * backup.
+   * Returns the latest ballot in which the requesting node restores this backup, among those that
+   * either node has voted for.
    */
   private Optional<Ballot> ballotOf(Optional<NodeInfo> asker, String backup) {
     Optional<Ballot> own = seen.get().flatMap(s -> s.state().bootstrap().current());
@@ -306,7 +309,7 @@ final class SharedDatabase implements AutoCloseable {
     return bytes.flip();
   }
 
-  /** Only nodes that bootstrap a cluster from the backup get its content. */
+  /** Refuses unless the requesting node is bootstrapping a cluster from this backup. */
   private void requireFellowInitialMember(Optional<NodeInfo> asker, String backup)
       throws E2dException {
     if (asker.isEmpty()
@@ -316,10 +319,11 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   /**
-   * Whether this node has promised to bootstrap a cluster with the backup and the asker, whose
-   * member has not started yet. A node that is not an initial member promises nothing. It believes
-   * the asker's promise only while it sees no cluster and offers that backup for a restore itself,
-   * because on plain gossip anybody can announce a promise.
+   * Whether this node has promised to bootstrap a cluster from the backup together with the
+   * requesting node, whose member has not started yet. If this node is not an initial member, it
+   * has made no promise. It then trusts the requester's promise only while it sees no cluster and
+   * offers that backup for a restore itself, because on unsecured gossip anybody can announce a
+   * promise.
    */
   private static boolean isFellowInitialMember(Observation seen, NodeInfo asker, String backup) {
     Ballot.InitialMember initialMember = new Ballot.InitialMember(asker.name(), asker.peerUrl());

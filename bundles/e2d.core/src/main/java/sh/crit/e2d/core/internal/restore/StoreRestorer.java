@@ -43,11 +43,11 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
 
-/** Restores backups with the services of the snapshot bundle. One call at a time. */
+/** Restores backups with the services of the OSGi bundle e2d.snapshot. One call at a time. */
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
-  /** The longest time that a recovery waits for the store. */
+  /** The longest time that a recovery waits to read the last known leases from the store. */
   private static final long SESSIONS_SECONDS = 5;
 
   private final RestoreWorkspace directory;
@@ -142,7 +142,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public Optional<BackupState.Offer> newest() throws E2dException {
-    // A node that sees a cluster, or has data, is unlikely to restore what it finds.
+    // Show no search progress on a node that sees a cluster or has data, because it is unlikely to
+    // restore the backup that it finds.
     boolean needless =
         seen.get()
             .filter(s ->
@@ -345,7 +346,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     }
   }
 
-  /** Rejects a backup that looked good when it was fetched, if etcd's tool has refused it. */
+  /**
+   * Marks a backup as rejected if etcd's restore tool has refused it, although it passed the checks
+   * when it was fetched.
+   */
   private void reject(String backup, E2dException e) throws E2dException {
     if (e.code() == ErrorCode.SNAPSHOT_DAMAGED || e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED) {
       backups().reject(backup, e.getMessage());
@@ -355,7 +359,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   @Override
   public Known find(String backup) throws E2dException {
     if (Standbys.isFollowed(backup)) {
-      // Skip the lookup: a caller that specifies a backup of the followed store has just found it
+      // Skip the lookup: a caller that specifies a backup in the primary's store has just found it
       // there.
       return new Known(backup, Instant.EPOCH.toString(), 0, 0, true, "", "", Optional.empty());
     }

@@ -21,8 +21,8 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.standby.Standbys;
 
 /**
- * Decides the {@link RestoreTerms} of a ballot before this node promises it. The proposer decides
- * them for all.
+ * Decides the {@link RestoreTerms} of a ballot, the proposal for a restore, before this node votes
+ * for it. The proposing node decides the terms for all nodes.
  */
 record TermsDecider(
     RestoreSurvey survey,
@@ -33,9 +33,9 @@ record TermsDecider(
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
 
   /**
-   * Returns the ballot that this node promises. If an initial member did not support its question,
-   * 1.1.0 proposes terms that do not bind all nodes. The promise then differs from the proposal, so
-   * the proposal is made again.
+   * Returns the ballot that this node votes for. e2d 1.1.0 proposes terms that do not bind all
+   * nodes if an initial member did not support its request. This node's vote then differs from the
+   * proposal, so the proposal is made again.
    */
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
@@ -63,15 +63,17 @@ record TermsDecider(
             .state()
             .map(s ->
                 new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases(), 0, ""))
-            // No store has reported the state, but a node may still send its database.
+            // Use fallback terms if no store has reported the backup's state, because a node may
+            // still send its database.
             .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, "", 0, ""));
     return terms.forClients(agreedLogin(ballot, known, initialMembers));
   }
 
   /**
-   * Returns the hash of the login to keep, or empty. The nodes keep their password only in a
-   * restore that an operator has requested, which is always the case for a backup with previous
-   * users. Otherwise a regenerated secret would lock out the clients.
+   * Returns the hash of the etcd login to keep in the restored cluster, or empty. The nodes keep
+   * their password only in a restore that an operator has requested, which is always the case for a
+   * backup with previous users. In an automatic restore, a regenerated secret would otherwise lock
+   * out the clients.
    */
   private String agreedLogin(
       Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> initialMembers) {

@@ -8,10 +8,10 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.internal.standby.Standbys;
 
-/** How a restore makes up for what has happened since its backup. */
+/** Compensates a restored cluster's revision and leases for the time since its backup. */
 final class TimeShift {
 
-  /** More revisions than a cluster makes in a millisecond. */
+  /** The revision bump per millisecond, more than a cluster can write in that time. */
   private static final long BUMP_PER_MILLI = 100;
 
   private TimeShift() {}
@@ -19,7 +19,7 @@ final class TimeShift {
   /**
    * Returns the revision of a restored cluster.
    *
-   * @param highest about the highest revision that any node or store knows of
+   * @param highest approximately the highest revision that any node or store knows of
    * @param restored the revision of the backup
    */
   static long revision(Ballot ballot, long highest, long restored) {
@@ -50,7 +50,10 @@ final class TimeShift {
     return agesLeases(ballot) ? new RestoreTime(ballot.time()).age(asOf) : Duration.ZERO;
   }
 
-  /** Returns the agreed age, or else the one that follows from the database. */
+  /**
+   * Returns the age of the backup that the nodes have agreed on, or else computes it from {@code
+   * asOf}.
+   */
   static Duration agreedAge(Ballot ballot, Optional<Instant> asOf) {
     long agreed = ballot.terms().ageMillis();
     return agreed == RestoreTerms.DERIVED ? age(ballot, asOf) : Duration.ofMillis(agreed);

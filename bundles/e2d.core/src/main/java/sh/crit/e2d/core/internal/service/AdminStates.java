@@ -37,7 +37,7 @@ final class AdminStates {
             .toList();
   }
 
-  /** If a node was restarted, only its newest instance counts. */
+  /** Whether {@code other} is a newer instance of the same node, after a restart. */
   private static boolean succeeds(PeerSighting other, PeerSighting than) {
     return other.info().gossip().equals(than.info().gossip())
         && other.lastSeenNanos() > than.lastSeenNanos();

@@ -33,7 +33,7 @@ public final class BackupReport {
                 b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
   }
 
-  /** Whether the store protects the cluster with this ID, which is empty if it is not known. */
+  /** Returns the health of the backups of a cluster. The ID is empty if it is unknown. */
   public BackupHealth of(String clusterId) {
     if (!configured.getAsBoolean()) {
       return BackupHealth.NOT_CONFIGURED;
@@ -64,7 +64,7 @@ public final class BackupReport {
         .orElse(0L);
   }
 
-  /** Empty where no backups are configured, because then there is nothing to check. */
+  /** Returns the health check of the backups; empty if none are configured. */
   public Optional<HealthChecksView.Check> health() {
     if (!configured.getAsBoolean()) {
       return Optional.empty();

@@ -201,8 +201,9 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * The monitor calls this every few seconds. Each call records the cluster's revision, so that
-   * even an operator's first request has an earlier revision to compare with.
+   * Returns the health problems. The monitor calls this every few seconds. Each call records the
+   * cluster's revision, so that even an operator's first request has an earlier revision to detect
+   * lagging members with.
    */
   @Override
   public List<HealthProblem> healthProblems() {
@@ -323,8 +324,8 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Restarts etcd if the configuration requires it and it is this node's turn. Blocks until then.
-   * Called by one thread at a time.
+   * Restarts etcd if the configuration requires it and no other node is restarting. Blocks during
+   * the restart. Called by one thread at a time.
    */
   public void followConfiguration() {
     reconciler.reconcile();
@@ -360,7 +361,8 @@ public final class ClusterManagerService implements ClusterManager {
   public void shutdown() throws E2dException {
     boolean machineGoes = NodeShutdown.depart(engine);
 
-    // Store the changes first, because a node that reports that it is stopping does not record any.
+    // Take the incremental backup first, because a node that reports that it is stopping takes
+    // none.
     snapshots.get().ifPresent(Snapshots::storeChanges);
     stopping = true;
     operations.close();
@@ -380,8 +382,8 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Whether the member may have writes that are not backed up. A node that has only waited took no
-   * writes, and its data may be outdated.
+   * Whether the member may have writes that are not backed up. A node that has only waited has
+   * accepted no writes, and its data may be outdated.
    */
   private boolean mayHaveUnsavedWrites() {
     return parts.process().state().lastExit().isPresent()

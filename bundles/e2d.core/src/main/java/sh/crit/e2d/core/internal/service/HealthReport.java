@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Checks the node now instead of reporting the last observation. */
+/** Runs the node's health checks on demand, instead of reporting the last observation. */
 public final class HealthReport {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
@@ -92,8 +92,8 @@ public final class HealthReport {
   }
 
   /**
-   * Lists all health problems of the cluster. Supervisors restart a node that fails a check, so the
-   * check passes despite slowness, warnings and the health problems of other members.
+   * Lists all health problems of the cluster. The check passes despite slowness, warnings and the
+   * problems of other members, because supervisors restart a node that fails a check.
    */
   public static HealthChecksView.Check healthProblems(NodeStatusView status) {
     List<String> all = status.ailments().stream().map(HealthProblem::summary).toList();
@@ -143,7 +143,10 @@ public final class HealthReport {
         "member", status.state() == NodeStatus.RUNNING, status.reason());
   }
 
-  /** A pause is intended, so it is shown but does not make a node unhealthy. */
+  /**
+   * Returns the checks of the peer address and of maintenance mode. A pause is intentional, so it
+   * is shown but does not make a node unhealthy.
+   */
   private static List<HealthChecksView.Check> of(PeerRelations standing, boolean unlisted) {
     Optional<String> address = standing.address();
     List<String> notices = standing.notices();
@@ -205,8 +208,8 @@ public final class HealthReport {
   }
 
   /**
-   * Certificates that must be renewed soon are warnings in the status. Only unusable ones make the
-   * node unhealthy.
+   * Checks the certificates. Only unusable ones make the node unhealthy; those that must be renewed
+   * soon are warnings in the status.
    */
   public static Optional<HealthChecksView.Check> certificates(List<CertificateView> all) {
     if (all.isEmpty()) {
@@ -223,8 +226,8 @@ public final class HealthReport {
   }
 
   /**
-   * Rejected connections of unknown nodes are warnings in the status. They do not make this node
-   * unhealthy.
+   * Checks that gossip has joined. Rejected connections of unknown nodes are only warnings in the
+   * status, and do not make this node unhealthy.
    */
   private HealthChecksView.Check gossip(NodeStatusView status) {
     Gossip.State state = parts.gossip().state();

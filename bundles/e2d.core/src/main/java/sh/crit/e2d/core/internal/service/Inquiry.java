@@ -21,7 +21,7 @@ public final class Inquiry {
 
   private Inquiry() {}
 
-  /** A call that ends at about its deadline. */
+  /** A call that returns or fails by about its deadline. */
   public interface Call<T> {
     T until(Duration deadline) throws E2dException;
   }

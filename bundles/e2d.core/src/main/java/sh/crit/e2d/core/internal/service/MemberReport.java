@@ -100,7 +100,7 @@ public final class MemberReport {
           view(member, leaderId, stance, MemberView.Status.UNSTARTED, Optional.empty()));
     }
     return Inquiry.start(DEADLINE, time -> cluster.status(member.clientUrls().get(0), time))
-        // Another member may have started at its address.
+        // Check the member ID, because another member may have started at this address.
         .thenApply(answer -> answer.filter(status -> status.memberId() == member.id()))
         .thenApply(answer ->
             view(
@@ -172,8 +172,8 @@ public final class MemberReport {
   }
 
   /**
-   * Describes the effect on the quorum. On a standby, e2d serves the client port, so no answer
-   * there says nothing about the quorum.
+   * Describes the effect on the quorum. On a standby, e2d serves the client port, so a missing
+   * answer there says nothing about the quorum.
    */
   private static String consequence(long answering, long voters, boolean cutOff, boolean standby) {
     if (standby) {

@@ -45,7 +45,7 @@ final class NodeShutdown {
   }
 
   /**
-   * Stores the last writes of the stopped member. A stop may be requested twice, by a command and
+   * Backs up the last writes of the stopped member. A stop may be requested twice, by a command and
    * by a signal, so a second call only waits for the first.
    */
   synchronized void storeLastWrites(EngineParts parts, EngineState last) {

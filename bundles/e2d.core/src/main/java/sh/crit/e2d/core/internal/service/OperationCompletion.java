@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /**
- * Waits until the node has done what it accepted. The engine carries out some operations after they
- * were accepted, together with other nodes.
+ * Waits until an accepted operation has finished. The engine carries out some operations
+ * asynchronously, together with other nodes.
  */
 final class OperationCompletion {
   private static final long LOOK_MILLIS = 250;
@@ -56,7 +56,7 @@ final class OperationCompletion {
   }
 
   /**
-   * How an operation ends.
+   * How to detect the end of an operation.
    *
    * @param begun whether the engine has begun to carry it out
    * @param done whether it has ended, once it has begun

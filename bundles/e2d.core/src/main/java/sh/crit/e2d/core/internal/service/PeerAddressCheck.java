@@ -33,7 +33,7 @@ final class PeerAddressCheck {
         .map(m -> line(m, configured));
   }
 
-  /** The address in the cluster's member list or, without a quorum, in that of the local data. */
+  /** Returns this member as the cluster lists it or, without a quorum, as the local data does. */
   private static Optional<Member> listed(Observation seen, DataDescriptor data) {
     List<Member> members =
         seen.cluster()

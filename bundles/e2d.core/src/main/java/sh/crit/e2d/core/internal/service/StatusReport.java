@@ -257,8 +257,8 @@ final class StatusReport {
   }
 
   /**
-   * Warns for a day after this member's data differed. The difference is healed within seconds, but
-   * its cause remains.
+   * Warns for a day after this member's data differed from the majority's. The data is repaired
+   * within seconds, but the cause remains.
    */
   static Optional<String> healedData(List<ExplanationView> decisions, Instant now) {
     return HealingCause.DATA_DIFFERS

@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 
 /**
- * Finds members that are far behind by their revisions alone, so it also finds those whose node
- * measures nothing or is down. The lag is measured in time, because under load a healthy member
- * briefly trails by many revisions. Thread-safe.
+ * Finds members that are far behind. It compares only revisions, so it also works for members whose
+ * node reports no measurements or is down. The lag is measured in time, because under load a
+ * healthy member briefly trails by many revisions. Thread-safe.
  */
 public final class Stragglers {
   private static final Duration MAX_LAG = Duration.ofSeconds(10);
@@ -36,7 +36,7 @@ public final class Stragglers {
   }
 
   /**
-   * @param remedy continues the advice to check a member's disk and network
+   * @param remedy text that is appended to the advice to check a member's disk and network
    */
   public Stragglers(String remedy) {
     this.remedy = remedy;
@@ -66,7 +66,8 @@ public final class Stragglers {
   synchronized void judge(ClusterReading reading, List<MemberView> members, long asked, long now) {
     long best =
         members.stream().mapToLong(MemberView::revision).reduce(reading.revision(), Math::max);
-    // A recovered cluster keeps its ID, and may continue from an earlier revision.
+    // Forget higher revisions: a recovered cluster keeps its ID, and may continue from an earlier
+    // revision.
     reached.values().removeIf(revision -> revision > best);
     note(reading.clusterId(), best, now);
     Map.Entry<Long, Long> due = reached.floorEntry(asked - MAX_LAG.toNanos());

@@ -14,8 +14,9 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Stores what the node knows about its store's owner in a file with one value per line. The file
- * exists only while a store is configured. A file written by 1.0.0 has only the first five lines.
+ * Saves what the node knows about the cluster that owns its backup store, in a file with one value
+ * per line. The file exists only while a store is configured. A file written by e2d 1.0.0 has only
+ * the first five lines.
  */
 public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(FileOwnerMemory.class);

@@ -24,7 +24,10 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
  * Keeps {@link NodeState} as a JSON file, which is synced to disk and then replaced by a rename.
  */
 public final class FileStateStore implements StateStore {
-  /** Older schemas only lack fields of ballots: 2 added the time, 3 the terms, and 4 the index. */
+  /**
+   * The file's schema version. Older versions only lack fields of ballots: 2 added the time, 3 the
+   * terms, and 4 the index.
+   */
   private static final int SCHEMA = 4;
 
   private final Path file;
@@ -37,7 +40,7 @@ public final class FileStateStore implements StateStore {
     this.file = file;
   }
 
-  /** The file's content. The schema number prevents misreading the promises of a newer version. */
+  /** The file's content. The schema number keeps e2d from misreading a file of a newer version. */
   private record Document(
       int schema,
       String name,

@@ -12,8 +12,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Detects that files of the running node were deleted, or that the disk is nearly full. It writes
- * the node's state again. For deleted etcd data it warns the operator: etcd keeps serving as if
+ * Detects that files of the running node were deleted, or that the disk is nearly full. A deleted
+ * state file is written again. Deleted etcd data causes a warning, because etcd keeps serving as if
  * nothing had happened, and loses everything when it stops.
  *
  * <p>{@link #check} blocks on the disk and is called by one thread at a time; {@link #warnings} may

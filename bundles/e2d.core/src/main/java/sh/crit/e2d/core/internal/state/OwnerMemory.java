@@ -2,7 +2,10 @@ package sh.crit.e2d.core.internal.state;
 
 import java.util.Set;
 
-/** What a node must know of its store's owner before it can read the store. Calls block. */
+/**
+ * Saves what a node must know, before it can read its backup store, about the cluster that owns
+ * that store. Calls block.
+ */
 public interface OwnerMemory {
   /**
    * The saved knowledge.
@@ -11,14 +14,15 @@ public interface OwnerMemory {
    * @param cluster the cluster ID of this node's data
    * @param servedMillis see {@link sh.crit.e2d.internal.owner.Claimant.Past}
    * @param startedMillis likewise
-   * @param replacedBy the owner that keeps this data from starting until an operator intervenes; or
-   *     empty
+   * @param replacedBy the cluster that has replaced this one as the owner, which keeps this data
+   *     from starting until an operator intervenes; or empty
    * @param stopped whether a majority of the voters has found that the cluster must stop
    * @param home the address and fingerprint with which this data last owned the store; or empty
    * @param outranked the other clusters whose nodes were reachable while this cluster served as the
    *     owner
    * @param coldStartMillis when etcd last started without a running quorum, if the store is a
-   *     directory; or 0. A directory that has allowed the start may have been an empty mount point
+   *     directory; or 0. It is kept because the directory that allowed the start may have been an
+   *     empty mount point
    */
   record Content(
       String store,

@@ -10,7 +10,7 @@ import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
  * Keeps {@link NodeState#heldData} outside the data directory too. Otherwise a node whose directory
- * was emptied would take itself for a new one, and could serve an empty cluster.
+ * was emptied would consider itself new, and could serve an empty cluster.
  */
 public record RememberingStateStore(StateStore store, NodeMemory.Fact data) implements StateStore {
   private static final Logger LOG = LoggerFactory.getLogger(RememberingStateStore.class);

@@ -119,10 +119,10 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   }
 
   /**
-   * Bars a client certificate from the peer port by adding an address from which nobody connects.
-   * etcd's peer port compares the caller's address with those in its certificate, but admits a
-   * certificate without any. The client port does not compare. This is skipped under a CA with name
-   * constraints, where the address could make the certificate invalid.
+   * Bars a client certificate from the peer port by adding the IP address 0.0.0.0, from which
+   * nobody connects. etcd's peer port compares the caller's address with those in its certificate,
+   * but admits a certificate without any. The client port makes no such check. The address is not
+   * added under a CA with name constraints, where it could make the certificate invalid.
    */
   private void barFromPeerPort(X509v3CertificateBuilder builder) {
     if (certificate.getExtensionValue(Extension.nameConstraints.getId()) == null) {

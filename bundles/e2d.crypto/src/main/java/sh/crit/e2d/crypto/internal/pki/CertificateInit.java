@@ -111,8 +111,8 @@ public final class CertificateInit implements CertificateFiles {
   }
 
   /**
-   * Returns the CA of an existing certificate, and fails if it is missing. A new CA in the same
-   * directory would look like the certificate's issuer.
+   * Returns the CA of an existing certificate, and fails if the CA is missing. A new CA is not
+   * created, because in the same directory it would be mistaken for the certificate's issuer.
    */
   private static CertificateAuthority signer(
       Optional<CertificateAuthority> found, CertificatePair pair, CertificatePair ca)

@@ -16,8 +16,8 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.crypto.CertificateView;
 
 /**
- * Issues and renews the certificates of a node, if they are its own, and reports the state of all.
- * One update at a time; any thread may read the state.
+ * Issues and renews the certificates that this node manages, and reports the state of all its
+ * certificates. One update at a time; any thread may read the state.
  *
  * <p>A certificate is also renewed if it lacks an address of the node, if the CA has changed, or if
  * it was issued while the clock was ahead.
@@ -40,8 +40,8 @@ final class CertificateKeeper {
   private static final int PARTS = 3;
 
   /**
-   * Explains why a certificate is not renewed: members and clients would reject one from the new CA
-   * at once.
+   * The message for a certificate that is not renewed because members and clients would immediately
+   * reject one from the new CA.
    */
   private static final String UNKNOWN_CA =
       "is not renewed, although caKey belongs to another CA: etcd was started without"

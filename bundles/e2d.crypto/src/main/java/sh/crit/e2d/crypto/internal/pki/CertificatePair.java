@@ -78,7 +78,7 @@ record CertificatePair(Path certificate, Path key) {
     }
   }
 
-  /** Reads the certificate only, without those that signed it. */
+  /** Reads only the first certificate, without the rest of its chain. */
   X509Certificate readCertificate() throws E2dException {
     return readChain(certificate).get(0);
   }
@@ -96,7 +96,7 @@ record CertificatePair(Path certificate, Path key) {
     }
   }
 
-  /** Converts a failure of {@link PemFile}, whose message names the file. */
+  /** Converts a failure of {@link PemFile}, whose message already contains the file's path. */
   static E2dException unreadable(Path file, Exception e) {
     ErrorCode code =
         e instanceof IOException ? ErrorCode.STORAGE_UNUSABLE : ErrorCode.BAD_CONFIGURATION;

@@ -16,7 +16,7 @@ enum CertificateProfile {
   private final String file;
   private final boolean hosts;
 
-  @SuppressWarnings("ImmutableEnumChecker") // a private copy
+  @SuppressWarnings("ImmutableEnumChecker") // The array is a private copy, so it never changes.
   private final KeyPurposeId[] purposes;
 
   /**

@@ -45,12 +45,15 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
 
   /**
-   * The number of checks in the life of a certificate, so that there are several attempts in its
-   * last third.
+   * The number of checks in the lifetime of a certificate, so that there are several renewal
+   * attempts in its last third.
    */
   private static final int CHECKS = 15;
 
-  /** Registered soon after this component; until then it is unknown which CAs etcd trusts. */
+  /**
+   * This service is registered soon after this component; until then it is unknown which CAs etcd
+   * trusts.
+   */
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   private volatile EtcdProcess etcd;
 
@@ -100,7 +103,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     long lifeMillis();
   }
 
-  /** Starts at once in the background; {@link #await} waits for the certificates. */
+  /** Starts the checks in the background and returns; {@link #await} waits for the certificates. */
   @Activate
   public CertificatesComponent(Config config) {
     Duration life = Duration.ofMillis(config.lifeMillis());

@@ -19,7 +19,7 @@ public interface Discovery {
    * Checks this node's address before the cluster records it. A cluster may contact a new node
    * before that node's discovery has answered.
    *
-   * @throws E2dException if the node takes another address
+   * @throws E2dException if the node is switching to another address
    */
   default void confirmAddress() throws E2dException {}
 
@@ -34,8 +34,8 @@ public interface Discovery {
   }
 
   /**
-   * Returns the platform, without blocking and always the same one; empty if there is no provider
-   * to ask about machines.
+   * Returns the platform, which reports the states of machines; empty if there is no provider for
+   * that. Does not block, and always returns the same instance.
    */
   default Optional<Platform> platform() {
     return Optional.empty();

@@ -18,16 +18,16 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
  * Keeps a waiting node within its cloud's rate limit. The node polls every five seconds for a
- * minute after each change, and then at the provider's longer interval. Without a quorum it never
- * acts on an answer that is stale because of this slowdown. Used on the decision thread only.
+ * minute after each change, and then at the provider's longer interval. A node without a quorum
+ * never acts on a result that is stale because of this slowdown. Used on the decision thread only.
  */
 public final class DiscoveryPace {
   public static final Duration BUSY = Duration.ofSeconds(5);
   public static final Duration IDLE = Duration.ofMinutes(1);
 
   /**
-   * The longest polling interval, because the decision rules ignore a list that is older than 30
-   * seconds.
+   * The longest polling interval, because the decision rules ignore a discovery result that is
+   * older than 30 seconds.
    */
   private static final Duration LONGEST = Duration.ofSeconds(25);
 
@@ -92,14 +92,17 @@ public final class DiscoveryPace {
     slow = false;
   }
 
-  /** The interval to use now in place of a waiting node's usual one. */
+  /** Returns the interval to use instead of a waiting node's usual one: longer while throttled. */
   public Duration stretch(Duration usual) {
     return slow && isLimited()
         ? usual.multipliedBy(waitingInterval.toMillis()).dividedBy(BUSY.toMillis())
         : usual;
   }
 
-  /** Whether a node without a quorum would take a step, promise a recovery, or claim the store. */
+  /**
+   * Whether the next decision needs fresh discovery results, because a node without a quorum would
+   * take a step, promise a recovery, or claim the backup store.
+   */
   public static boolean needsFreshAnswers(Decision last, Decision next, Observation seen) {
     if (seen.cluster().value().isPresent()) {
       return false;

@@ -21,8 +21,9 @@ public final class MachineId {
   private MachineId() {}
 
   /**
-   * Distinguishes this machine from another with the same address, which may come from the same
-   * image. If the result changes, the node has to ask the store's owner first.
+   * Returns a hash that distinguishes this machine from another with the same address, which may
+   * come from the same image. If the hash changes, the node must first check with the cluster that
+   * owns the backup store.
    */
   public static String fingerprint() {
     String card = "";

@@ -14,8 +14,8 @@ import sh.crit.e2d.core.internal.engine.observe.FactPoller;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Looks up the machines that are in the store's owner record but not in the platform's list. Used
- * on the decision thread only.
+ * Looks up the machines that the backup store lists for the cluster that owns it, but that are
+ * missing from the platform's list. Used on the decision thread only.
  */
 final class MachineLookups {
   /**
@@ -23,14 +23,17 @@ final class MachineLookups {
    */
   private static final Duration INTERVAL_PER_MACHINE = Duration.ofSeconds(30);
 
-  /** Shorter than the time that the store's owner has to answer, which runs concurrently. */
+  /**
+   * How long a lookup counts as pending. Shorter than the concurrent timeout for the answer of the
+   * cluster that owns the store.
+   */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
 
   /**
    * The time allowed for booting. A platform reports a machine as running long before its node can
-   * answer in the store.
+   * answer through the backup store.
    */
   private static final Duration BOOT_TIME = Duration.ofMinutes(5);
 
@@ -60,8 +63,8 @@ final class MachineLookups {
     lookups.keySet().retainAll(ids);
     boolean free = store.verdict() == StoreStanding.Verdict.FREE;
     if (free && !storeWasFree) {
-      // Look up running machines again: the owner may have stopped answering because they were
-      // stopped after the last lookup.
+      // Look up running machines again: the cluster that owns the store may have stopped answering
+      // because they were stopped after the last lookup.
       lookups.values().removeIf(lookup -> lookup.state == State.RUNNING && !lookup.mayReturn());
     }
     storeWasFree = free;

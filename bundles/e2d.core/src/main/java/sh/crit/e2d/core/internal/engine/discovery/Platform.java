@@ -26,6 +26,6 @@ public interface Platform {
 
   boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) throws E2dException;
 
-  /** Reports a node that is busy because it copies or restores data. */
+  /** Reports to the platform that the node is still busy copying or restoring data. */
   boolean progress(String id) throws E2dException;
 }

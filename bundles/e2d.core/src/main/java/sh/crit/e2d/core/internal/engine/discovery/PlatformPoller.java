@@ -32,7 +32,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 public final class PlatformPoller {
   private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(2);
 
-  /** How long a stopping node waits for the platform to report the reason. */
+  /**
+   * How long a stopping node waits for the platform to report whether its machine is terminating.
+   */
   private static final Duration LAST_QUESTION = Duration.ofSeconds(3);
 
   /**
@@ -235,9 +237,9 @@ public final class PlatformPoller {
   }
 
   /**
-   * The machines in the store's record, if that lacks this machine's ID. New credentials can change
-   * all IDs, and this machine's old ID then shows the provider that the others are of the same
-   * account.
+   * Returns the machines in the backup store's owner record if this machine's ID is not among them.
+   * New credentials can change all IDs, and this machine's old ID then shows the provider that the
+   * other machines belong to the same account.
    */
   private static Set<String> recordedUnderOtherIds(Observation seen) {
     Set<String> recorded =
@@ -247,7 +249,10 @@ public final class PlatformPoller {
     return unrecorded && seen.cluster().value().isEmpty() ? recorded : Set.of();
   }
 
-  /** Returns the machines of the store's owner. If they are gone, the owner need not be asked. */
+  /**
+   * Returns the machines of the cluster that owns the backup store. If they are gone, that cluster
+   * need not be asked.
+   */
   private static Set<String> ownerMachines(Observation seen) {
     return seen.peers()
         .signs()
@@ -258,10 +263,7 @@ public final class PlatformPoller {
         .orElse(Set.of());
   }
 
-  /**
-   * Lists the machines again when the store's record has an owner's machine that it did not have
-   * before.
-   */
+  /** Lists the machines again when a new machine appears in the backup store's owner record. */
   private void refreshForNews(Set<String> owners) {
     if (!knownOwners.containsAll(owners)) {
       knownOwners = owners;

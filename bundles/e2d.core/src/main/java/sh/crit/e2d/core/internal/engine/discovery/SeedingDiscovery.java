@@ -10,11 +10,11 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Seeds gossip with the peers of a partial discovery answer, in addition to those of the last
- * complete one, so that a node can join their cluster. If discovery has never answered, the members
- * in this node's data are seeds too, because discovery may depend on their cluster. The request
- * still fails, so the decision rules treat the set of peers as unknown. Only one request may run at
- * a time.
+ * Seeds gossip with the peers of a partial discovery result, in addition to those of the last
+ * complete one, so that a node can join their cluster. If discovery has never succeeded, the
+ * members in this node's data are seeds too, because discovery may depend on their cluster. A
+ * request with a partial result still fails, so the decision rules treat the set of peers as
+ * unknown. Only one request may run at a time.
  */
 public final class SeedingDiscovery implements Discovery {
   private final Discovery discovery;

@@ -30,7 +30,7 @@ final class ClusterPoller {
   private final FactPoller<ClusterReading> watch;
   private volatile boolean patient;
 
-  /** Whether the local etcd has given a reading since it was started. */
+  /** Whether the local etcd has served a quorum read since it was started. */
   private boolean hasServed;
 
   private boolean knowsMember;
@@ -89,8 +89,8 @@ final class ClusterPoller {
   }
 
   /**
-   * A learner cannot answer for the cluster, and does not answer at all while it starts. So the
-   * local etcd is skipped until the others list it as a voter.
+   * Reads the cluster, but skips the local etcd until the other members list it as a voter. A
+   * learner cannot serve a quorum read, and does not answer at all while it starts.
    */
   private ClusterReading readAfter(List<Member> before, List<String> endpoints, boolean reconnects)
       throws E2dException {
@@ -114,9 +114,9 @@ final class ClusterPoller {
   }
 
   /**
-   * Reads the cluster, with a longer deadline when reconnecting. A late answer closes the
-   * connection. On a busy machine a new connection takes longer than one member's share of the
-   * usual deadline, so the node would stay unready although its etcd is healthy.
+   * Reads the cluster, with a longer deadline when reconnecting after a timeout has closed the
+   * connection. On a busy machine, connecting takes longer than one member's share of the usual
+   * deadline, so the node would stay unready although its etcd is healthy.
    */
   private ClusterReading read(List<String> endpoints, boolean reconnects) throws E2dException {
     if (endpoints.isEmpty()) {

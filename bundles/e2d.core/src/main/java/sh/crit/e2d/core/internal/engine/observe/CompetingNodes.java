@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Finds a node that should continue a cluster instead of this one. Of any two nodes that can reach
- * each other, at most one may continue, which prevents split brain.
+ * Finds a node that should recover a cluster from its data instead of this node. Of any two nodes
+ * that can reach each other, at most one may do so, which prevents split brain.
  */
 public final class CompetingNodes {
   private CompetingNodes() {}
@@ -24,11 +24,11 @@ public final class CompetingNodes {
   }
 
   /**
-   * Finds a node that forbids this node to continue the cluster. Does not compare the logs, which
-   * is possible only after the local etcd has stopped.
+   * Finds a node whose state prevents this node from recovering the cluster. Does not compare the
+   * Raft logs, which is possible only after the local etcd has stopped.
    *
    * @param peerUrl this node's peer URL
-   * @return one line with what to do; empty if there is no such node
+   * @return a one-line message with what to do; empty if there is no such node
    */
   public static Optional<String> findBlocker(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
@@ -36,12 +36,11 @@ public final class CompetingNodes {
   }
 
   /**
-   * Finds a node that forbids this node to continue the cluster, and also compares the logs. The
-   * local data must be read from disk, because a running etcd does not report the term of its last
-   * entry.
+   * Like {@code findBlocker}, but also compares the Raft logs. The local data must be read from
+   * disk, because a running etcd does not report the term of its last entry.
    *
    * @param peerUrl this node's peer URL
-   * @return one line with what to do; empty if there is no such node
+   * @return a one-line message with what to do; empty if there is no such node
    */
   public static Optional<String> fresher(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
@@ -109,8 +108,8 @@ public final class CompetingNodes {
   }
 
   /**
-   * The last log entry in words. A running etcd reports its current term instead of that of its
-   * last entry.
+   * Describes the last log entry. A running etcd reports its current term instead of the term of
+   * that entry.
    */
   public static String entry(DataDescriptor data) {
     long term = data.lastTerm() == 0 ? data.term() : data.lastTerm();

@@ -78,7 +78,7 @@ public final class DataPoller {
     return corruptionReported;
   }
 
-  /** Makes the next poll ask again. */
+  /** Makes the next poll read the data again. */
   void refresh() {
     watch.refresh();
   }
@@ -133,9 +133,9 @@ public final class DataPoller {
   }
 
   /**
-   * Returns the members that the local etcd knows. Without a quorum these count, because etcd waits
-   * for their votes. The membership that the cluster last reported may have been decided by members
-   * that are lost.
+   * Returns the members that the local etcd knows. Without a quorum this list is the relevant one,
+   * because etcd waits for their votes. The membership that the cluster last reported may have been
+   * decided by members that are lost.
    */
   private List<Member> ownMembers(DataDescriptor before) {
     try {
@@ -146,9 +146,10 @@ public final class DataPoller {
   }
 
   /**
-   * Detects a new member that got the ID of a previous one, because the member that it asked had
-   * missed the last changes. Its etcd would hang forever. In the files of a running etcd only the
-   * IDs are reliable: they are written once, before anything else.
+   * Returns the local data if the cluster does not list its member ID. A new member gets the ID of
+   * a previous one if the member that it asked had missed the last changes, and its etcd would then
+   * hang forever. In the files of a running etcd only the IDs are reliable: they are written once,
+   * before anything else.
    */
   private Optional<DataDescriptor> unlisted(List<Member> members) {
     if (members.isEmpty()) {

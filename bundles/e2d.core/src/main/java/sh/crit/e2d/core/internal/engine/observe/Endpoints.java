@@ -38,8 +38,8 @@ public final class Endpoints {
   }
 
   /**
-   * Adds the URL at which this node reaches its own etcd. When the machine's address changes, the
-   * cluster lists the previous, unreachable address until etcd restarts.
+   * Adds this node's own client URL to its member in the reading. After the machine's address has
+   * changed, the cluster lists the previous, unreachable address until etcd restarts.
    */
   public static ClusterReading withOwn(
       ClusterReading read, boolean running, Optional<DataDescriptor> data, String ownUrl) {
@@ -70,7 +70,8 @@ public final class Endpoints {
   }
 
   /**
-   * The local etcd first, then peers that announce a running etcd, then the members last listed.
+   * Returns the client URLs to try: the local etcd first, then peers that announce a running etcd,
+   * then the last known members.
    */
   public static List<String> of(
       boolean running,

@@ -49,10 +49,9 @@ public final class FactPoller<T> {
   }
 
   /**
-   * Asks if the interval has passed.
+   * Starts a request if the interval has passed.
    *
-   * @param interval the current interval since the last question; a shorter one takes effect at
-   *     once
+   * @param interval the minimum time since the last request; a shorter one takes effect at once
    */
   public void poll(Duration interval, Callable<T> question) {
     long now = scheduler.nanos();
@@ -72,7 +71,7 @@ public final class FactPoller<T> {
     askedNanos = now;
   }
 
-  /** Asks at a longer interval than usual, to stay within a rate limit. */
+  /** Polls at the longer interval {@code stretched}, to stay within a rate limit. */
   public void poll(Duration usual, Duration stretched, Callable<T> question) {
     if (!asking && !isDue(stretched)) {
       postponed = isDue(usual);

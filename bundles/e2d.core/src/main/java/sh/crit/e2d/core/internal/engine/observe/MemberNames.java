@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
  * able to vote.
  */
 public final class MemberNames {
-  /** The question whether a node can resolve a host name; the answer is yes or no. */
+  /** The topic of the request whether a node can resolve a host name. The answer is yes or no. */
   public static final String TOPIC = "resolves";
 
   private static final String NO = "no";

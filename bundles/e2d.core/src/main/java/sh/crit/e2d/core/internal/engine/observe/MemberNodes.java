@@ -16,7 +16,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** The members of this node's cluster, and what their nodes announce about the store's owner. */
+/**
+ * The members of this node's cluster, and what their nodes announce about the ownership of the
+ * backup store.
+ */
 public final class MemberNodes {
   private final EngineState at;
   private final long cluster;

@@ -4,7 +4,7 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.step.Recoveries;
 
-/** What a node saves because it observed it, not because it decided it. */
+/** Derives the state that a node saves from its observations, rather than from its decisions. */
 public final class ObservationNotes {
   private ObservationNotes() {}
 

@@ -30,8 +30,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Keeps everything that an engine observes up to date in the background. Used on the decision
- * thread only.
+ * Polls, in the background, all facts that the engine decides on. Used on the decision thread only.
  */
 public final class Observer {
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(500);
@@ -64,7 +63,7 @@ public final class Observer {
   private volatile boolean storeFailed;
 
   /**
-   * Observes nothing but the process at first.
+   * Creates an observer that at first knows only the state of the etcd process.
    *
    * @param onNews called on the decision thread after each answer that a decision waits for
    */
@@ -216,8 +215,8 @@ public final class Observer {
   }
 
   /**
-   * Rereads the store when its owner has just stopped answering, because the owner may have stored
-   * more since the last reading.
+   * Rereads the backup store when the cluster that owns it has just stopped answering, because that
+   * cluster may have stored more backups since the last read.
    */
   private void rereadAfterOwner(Fact<StoreStanding> standing) {
     boolean lived = ownerLives;

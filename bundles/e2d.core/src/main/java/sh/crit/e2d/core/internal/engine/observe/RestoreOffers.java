@@ -19,14 +19,14 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
  * Verifies the restore operations that other nodes announce. Such an operation stops this node's
- * etcd, and on unsecured gossip anybody can announce one. There it counts only while the cluster's
- * lock is held for it, which requires write access to etcd.
+ * etcd, and on unsecured gossip anybody can announce one. It is then accepted only while the
+ * cluster's lock is held for it, which requires write access to etcd.
  *
- * <p>Without a caKey, a node accepts only restore, follow and defrag --all from other nodes, and an
- * outsider can still interfere with a real operation. A cluster with an alarm cannot record the
- * operation. With TLS, it is then refused. Without TLS, or in a fenced cluster, the nodes obey it
- * unchecked. A node that restarts in the meantime may be unable to check the operation, which is
- * then withdrawn after a minute.
+ * <p>Without a caKey, a node accepts only the commands restore, follow and defrag --all from other
+ * nodes, and an attacker can still interfere with a real operation. A cluster with an alarm cannot
+ * record the operation in the lock. With TLS, the operation is then refused. Without TLS, or in a
+ * fenced cluster, the nodes carry it out unverified. A node that restarts in the meantime may be
+ * unable to verify the operation, which is then withdrawn after a minute.
  */
 public final class RestoreOffers {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreOffers.class);
@@ -40,22 +40,22 @@ public final class RestoreOffers {
   /**
    * Used on the decision thread only.
    *
-   * @param onNews called there after an answer of etcd
+   * @param onNews called on that thread after etcd has answered
    */
   RestoreOffers(EngineParts parts, Runnable onNews) {
     this.parts = parts;
     this.confirmed = new FactPoller<>(parts.scheduler(), "restore order", onNews);
   }
 
-  /** The change that the lock is taken for. */
+  /** Describes the restore of a backup, as it is recorded in the cluster's lock. */
   public static String change(String backup) {
     return "restore " + backup;
   }
 
   /**
-   * Whether an operation may proceed without the lock, because the cluster cannot write one. A
-   * fenced cluster must be able to follow its successor, and without TLS etcd's ports are as open
-   * as gossip.
+   * Whether an operation may proceed without the lock, because the cluster rejects writes. This is
+   * allowed for a fenced cluster, which must be able to follow its successor, and for a cluster
+   * with an alarm and without TLS, whose etcd ports are as open as gossip.
    */
   public static boolean needsNoLock(EtcdCluster cluster, EngineConfig config) throws E2dException {
     List<String> problems = cluster.status(config.clientUrl(), DEADLINE).problems();

@@ -10,8 +10,8 @@ import sh.crit.e2d.core.internal.engine.step.Restorer;
  */
 final class StoreReading {
   /**
-   * How long a read may make no progress. Generous, because continuing without the store may lose
-   * writes that exist only there.
+   * How long a read may make no progress. The limit is generous, because continuing without the
+   * store may lose writes that exist only there.
    */
   static final Duration SILENCE = Duration.ofMinutes(30);
 

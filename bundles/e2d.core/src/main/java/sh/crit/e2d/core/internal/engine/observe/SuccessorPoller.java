@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Probes for signs of a successor cluster while the start of etcd waits for that check. Used on the
- * decision thread only.
+ * Probes for a successor, a cluster that has replaced this node's cluster, while the start of etcd
+ * waits for that check. Used on the decision thread only.
  */
 public final class SuccessorPoller {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -52,7 +52,8 @@ public final class SuccessorPoller {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
-    // Class loading can delay discovery, a probe and gossip, but it does not make a probe time out.
+    // Pause the timeout for class loading only while an answer is outstanding. Class loading can
+    // delay discovery, a probe and gossip, but it does not make a probe time out.
     boolean pending =
         !answered
             || found.size() < addresses.size()
@@ -63,7 +64,7 @@ public final class SuccessorPoller {
         found, store, since.orElse(parts.scheduler().nanos()), outranked, startedFirst);
   }
 
-  /** Asks the addresses that are due, if the decision depends on them. */
+  /** Probes the addresses that are due, if the decision depends on them. */
   void poll(EngineConfig config, EngineState at) {
     if (!at.decision().reason().equals(SuccessorSigns.AWAITED)) {
       if (at.decision().status() != NodeStatus.STARTING && since.isPresent()) {

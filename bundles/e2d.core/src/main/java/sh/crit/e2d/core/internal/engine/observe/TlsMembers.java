@@ -17,7 +17,7 @@ public final class TlsMembers {
 
   private TlsMembers() {}
 
-  /** Whether a member answers with TLS, whatever its list of URLs says. */
+  /** Whether a member answers with TLS, even if it advertises http URLs. */
   public static boolean answers(EtcdCluster client, Member member) {
     return member.clientUrls().stream()
         .map(url -> url.replaceFirst("^http:", "https:"))

@@ -24,12 +24,12 @@ import sh.crit.e2d.internal.owner.Claimant.Intent;
 import sh.crit.e2d.internal.owner.Claimant.Role;
 import sh.crit.e2d.internal.owner.Party;
 
-/** Describes this node to the owner of its store. */
+/** Describes this node for the protocol that decides which cluster owns the backup store. */
 record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
   /**
-   * Describes this node as a claimant of the store.
+   * Describes this node as a claimant: a participant in the ownership protocol.
    *
-   * @param lastTerm the term to use while an etcd without a quorum does not report one
+   * @param lastTerm the Raft term to use while an etcd without a quorum does not report one
    */
   Claimant of(OwnerKnowledge known, long lastTerm) {
     long cluster = known.saved().cluster();
@@ -57,8 +57,8 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
   }
 
   /**
-   * Chooses the intent of the next turn. A node that is about to join must not mistake its own
-   * cluster's answer for that of a competing cluster.
+   * Chooses what this node does in the next round of the protocol. A node that is about to join
+   * must not mistake its own cluster's answer for that of a competing cluster.
    */
   private Intent intent(OwnerMemory.Content known) {
     if (known.stopped()) {

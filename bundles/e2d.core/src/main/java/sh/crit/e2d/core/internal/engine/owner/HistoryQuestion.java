@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
  * Lets a joining node ask whether its cluster {@link BinaryManager#keepsHistory keeps its history}.
- * A single member that compacts would do so for the whole cluster once it becomes the leader.
+ * Even one member that compacts would compact the whole cluster once it becomes the leader.
  */
 public final class HistoryQuestion {
   private static final String TOPIC = "keeps-history";
@@ -25,7 +25,7 @@ public final class HistoryQuestion {
 
   private HistoryQuestion() {}
 
-  /** Answers the other nodes until the result is closed. */
+  /** Answers the other nodes until the returned subscription is closed. */
   public static Gossip.Subscription answer(EngineParts parts) {
     return parts
         .questions()
@@ -35,7 +35,7 @@ public final class HistoryQuestion {
             text -> String.valueOf(parts.process().binaryManager().keepsHistory()));
   }
 
-  /** Asks the nodes that have the data of a member. */
+  /** Asks the members' nodes whether the cluster keeps its history. */
   public static boolean ask(EngineParts parts, ClusterReading cluster) throws E2dException {
     List<CompletableFuture<Reply>> asked =
         parts.gossip().sightings().stream()
@@ -52,7 +52,7 @@ public final class HistoryQuestion {
   }
 
   /**
-   * Evaluates the replies. A node that does not support the question is taken to compact.
+   * Evaluates the replies. A node that does not support the question is assumed to compact.
    *
    * @throws E2dException REFUSED_FOR_NOW if all nodes fail to answer
    */

@@ -5,9 +5,9 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 
 /**
- * Pauses a timeout while this node loads classes. Under a CPU limit, loading a cloud's client takes
- * minutes. A timeout that counted this time would start a replaced cluster before the node has
- * looked for its successor. Used on the decision thread only.
+ * Pauses a timeout while this node loads classes. Under a CPU limit, loading a cloud's client
+ * library takes minutes. If the timeout counted this time, the node could start its old cluster
+ * before checking whether another one has replaced it. Used on the decision thread only.
  */
 public final class LoadingPause {
   /**
@@ -36,7 +36,7 @@ public final class LoadingPause {
   /**
    * Returns the nanoseconds since the last call that the timeout must not count.
    *
-   * @param pending whether an answer is missing that the loading may delay
+   * @param pending whether an answer is outstanding that class loading may delay
    */
   public long take(boolean pending) {
     long now = scheduler.nanos();

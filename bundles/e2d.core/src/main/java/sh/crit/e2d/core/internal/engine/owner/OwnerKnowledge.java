@@ -18,13 +18,13 @@ import sh.crit.e2d.internal.owner.Claimant;
 import sh.crit.e2d.internal.owner.Claimant.Mark;
 
 /**
- * What a node knows about a replacement of its cluster, and how each event changes that. All
- * methods are pure.
+ * What a node knows about whether another cluster has replaced its own as the owner of the backup
+ * store, and how each event changes that knowledge. All methods are pure.
  *
  * @param saved the part that survives a restart
- * @param unlisted whether etcd was started based on the owner's record alone, without a listing of
- *     the backups
- * @param outdated whether this node has found that it started after the replacement
+ * @param unlisted whether etcd was started based on the store's owner record alone, without a
+ *     listing of the backups
+ * @param outdated whether this node has found that it started after its cluster was replaced
  */
 record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   /**
@@ -41,7 +41,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return new OwnerKnowledge(next, unlisted, outdated);
   }
 
-  /** Whether both the owner's record and the listing of backups show this cluster as the owner. */
+  /** Whether both the owner record and the listing of backups show this cluster as the owner. */
   static boolean isOwner(StoreStanding standing) {
     return standing.verdict() == Verdict.OWNER && standing.finding() != Finding.UNLISTED;
   }
@@ -60,8 +60,9 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns fresh knowledge for another store or other data. The home is kept for the same store,
-   * because a clone that restores in place is still a clone.
+   * Returns fresh knowledge after the store or the data has changed. The home (address and
+   * fingerprint) is kept for the same store, because a disk clone that restores in place is still a
+   * clone.
    */
   OwnerKnowledge startingOver(String store, long cluster) {
     boolean keepsHome =
@@ -79,7 +80,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return with(saved.servedAt(home, saved.outranked()));
   }
 
-  /** Returns the knowledge after a turn of the ownership protocol in the store. */
+  /** Returns the knowledge after a round of the store's ownership protocol. */
   OwnerKnowledge after(StoreStanding standing) {
     if (isOwner(standing)) {
       return cleared();
@@ -134,8 +135,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns the knowledge after the launcher has started etcd. That start counts as later than any
-   * replacement that the next turn finds.
+   * Returns the knowledge after e2d's launcher has started etcd ahead of the engine. That start
+   * counts as later than any replacement that the next round of the protocol finds.
    */
   OwnerKnowledge startedFirst() {
     return new OwnerKnowledge(saved.withTimes(0, Long.MAX_VALUE), true, outdated);
@@ -169,7 +170,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
           : with(saved.withTimes(0, saved.startedMillis()).withSuccessor(successor, true));
     }
     if (saved.stopped()) {
-      // This node may have missed the command with which the others have started again.
+      // This node may have missed the operator's command that started the other members again.
       return nodes.isMajority(Set.of(State.OWNER), State.NONE) ? ordered() : this;
     }
     Content next = hasJoinedUnchecked(nodes) ? saved.withColdStart(0) : saved;
@@ -207,8 +208,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns this node's history for the ownership protocol. A node that joined an unchecked
-   * majority does not know when that majority started, and assumes the worst.
+   * Returns this node's history for the ownership protocol. A node that joined a majority which
+   * started without checking the store does not know when that was, and assumes the worst.
    */
   Claimant.Past past(MemberNodes nodes, String home) {
     Set<Mark> marks = EnumSet.noneOf(Mark.class);

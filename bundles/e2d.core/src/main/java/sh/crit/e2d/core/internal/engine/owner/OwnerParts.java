@@ -11,9 +11,9 @@ import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /**
- * The dependencies that the engine needs to find out which cluster owns its store.
+ * The dependencies that the engine needs to find out which cluster owns its backup store.
  *
- * @param service empty until the bundle for backups has started
+ * @param service empty until the OSGi bundle for backups has started
  * @param site distinguishes networks that have the same addresses; may be empty
  * @param fingerprint identifies this machine if there is no site; may be empty
  * @param boot identifies the running kernel; may be empty
@@ -42,7 +42,7 @@ public record OwnerParts(
         () -> ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount());
   }
 
-  /** The address of a peer URL in the owner's record. */
+  /** Converts a peer URL to the address that is written to the store's owner record. */
   String address(String peerUrl) {
     return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
   }

@@ -27,16 +27,18 @@ import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 import sh.crit.e2d.internal.owner.Claimant;
 
 /**
- * Feeds the store's answers, the members' messages and {@code e2d takeover} into the {@link
- * OwnerKnowledge}, and saves it. Used on the decision thread only.
+ * Tracks which cluster owns the backup store. Feeds the store's answers, the members' messages and
+ * {@code e2d takeover} into the {@link OwnerKnowledge}, and saves it. Used on the decision thread
+ * only.
  */
 public final class OwnerPoller {
-  /** A larger difference between the two clocks means that the wall clock was set. */
+  /** If the wall clock and the monotonic clock drift apart by more, the wall clock was set. */
   private static final long CLOCK_STEP_MILLIS = 2000;
 
   /**
-   * How long to listen for a successor after the launcher's start: as long as an ordinary start
-   * waits for discovery, and then for the discovered nodes.
+   * How long to listen for a cluster that has replaced this one, after e2d's launcher has started
+   * etcd early. An ordinary start waits equally long, for discovery and then for the discovered
+   * nodes.
    */
   private static final Duration LISTENING = Duration.ofSeconds(20);
 
@@ -56,12 +58,14 @@ public final class OwnerPoller {
 
   private OptionalLong startedNanos = OptionalLong.empty();
 
-  /** Whether e2d takeover overrides the store, until the cluster serves. */
+  /**
+   * Whether {@code e2d takeover} overrides the store's answers. Reset once the cluster has a
+   * quorum.
+   */
   private boolean ordered;
 
   /**
-   * The ID of the takeover of the store that this node received directly. The other members repeat
-   * it once.
+   * The ID of the takeover command that was run on this node. Each other member repeats it once.
    */
   private String ownStoreTakeover = "";
 
@@ -186,7 +190,9 @@ public final class OwnerPoller {
         ownStoreTakeover);
   }
 
-  /** Records the results of a round, and takes a turn in the store if one is due. */
+  /**
+   * Records the results of an engine round, and runs the store's ownership protocol if it is due.
+   */
   public void poll(EngineConfig config, EngineState at) {
     if (startedFirst) {
       noteEarlyStart(config, at);
@@ -276,8 +282,8 @@ public final class OwnerPoller {
   }
 
   /**
-   * Whether the start has a real time. The launcher's start gets one when the owner's record has
-   * confirmed the serving cluster.
+   * Whether the start time is a real timestamp. A start by the launcher gets one when the cluster
+   * has a quorum and the store's owner record has confirmed it.
    */
   private boolean isStartDated() {
     return known.startMillis() == Long.MAX_VALUE
@@ -333,7 +339,7 @@ public final class OwnerPoller {
   }
 
   /**
-   * Takes over the store at the operator's request. The takeover counts even if the store fails.
+   * Takes over the store at the operator's request. The takeover applies even if the store fails.
    */
   public void takeOver(EngineConfig config, CompletableFuture<Void> done) {
     order(() -> {
@@ -353,7 +359,7 @@ public final class OwnerPoller {
         });
   }
 
-  /** Takes one turn with {@link Claimant.Intent#PROBE}. */
+  /** Runs one round of the ownership protocol with {@link Claimant.Intent#PROBE}. */
   public void probe(CompletableFuture<StoreStanding> done) {
     turns.once(
         Claimant.Intent.PROBE,

@@ -20,19 +20,24 @@ import sh.crit.e2d.internal.owner.Claimant;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /**
- * Runs this node's turns of the ownership protocol in its store, and decides when the store counts
- * as unreachable. Used on the decision thread only.
+ * Runs this node's turns (rounds) of the protocol that decides which cluster owns the backup store,
+ * and decides when the store counts as unreachable. Used on the decision thread only.
  */
 final class OwnerTurns {
   static final String SOURCE = "owner of the store";
 
-  /** A start waits this long for a store that fails, because the store may have lost power too. */
+  /**
+   * How long etcd's start waits for a store that returns errors. The store may have lost power too.
+   */
   private static final Duration FAILING = Duration.ofSeconds(10);
 
-  /** A start waits this long for a store that does not respond. */
+  /** How long etcd's start waits for a store that does not respond. */
   private static final Duration HANGING = Duration.ofSeconds(30);
 
-  /** A start waits this long for the backup bundles, which start slowly when a whole site boots. */
+  /**
+   * How long etcd's start waits for the OSGi bundles for backups, which start slowly when a whole
+   * site boots.
+   */
   private static final Duration UNASKED = Duration.ofMinutes(2);
 
   private final OwnerParts parts;

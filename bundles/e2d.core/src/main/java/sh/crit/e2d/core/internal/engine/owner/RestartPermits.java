@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 
 /**
- * Permits the member to restart at once after an interruption, as long as the cluster is healthy.
- * Every step and every operation revokes the permit before it does anything.
+ * Grants a permit, while the cluster is healthy, for the member to restart immediately after an
+ * interruption. Every step and every operation revokes the permit before it does anything.
  */
 public final class RestartPermits {
   private static final Logger LOG = LoggerFactory.getLogger(RestartPermits.class);
@@ -75,8 +75,8 @@ public final class RestartPermits {
 
   /**
    * Returns the permit for a healthy voter whose node waits for nothing; otherwise empty. A node
-   * that continued without its cluster's majority gets none, because it must first check whether
-   * that majority has come back.
+   * that has recovered without its cluster's majority gets none, because it must first check
+   * whether that majority has come back.
    */
   static Optional<RestartPermit> of(EngineState at) {
     Observation seen = at.seen();

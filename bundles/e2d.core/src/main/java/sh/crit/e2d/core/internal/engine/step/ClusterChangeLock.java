@@ -13,12 +13,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /**
  * Allows one change of the cluster at a time, whichever node makes it. Each change is planned for
- * the current members: two changes that are safe one after the other could together cost the
- * quorum.
+ * the current members, so two changes that are safe in sequence could break the quorum if they
+ * overlap.
  *
  * <p>The lock is the key {@code /_e2d/lock/orders} with a lease. etcd's lock service is unsuitable,
  * because it queues its callers instead of reporting that the lock is taken. A full database
- * refuses writes, so most operations then proceed without the lock: {@code defrag} must work.
+ * rejects writes, so most operations then proceed without the lock, because {@code defrag} must
+ * still work.
  */
 public final class ClusterChangeLock {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterChangeLock.class);
@@ -35,7 +36,7 @@ public final class ClusterChangeLock {
    */
   public static final Duration A_RESTART = Duration.ofSeconds(90);
 
-  /** For changes that continue without the lock. */
+  /** A lease that does nothing, for changes that proceed without the lock. */
   public static final Lease NO_LEASE = () -> {};
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -88,7 +89,8 @@ public final class ClusterChangeLock {
           "order",
           what,
           "refused: another change of the cluster is in progress, "
-              // Any client can write this key, so its value may have several lines.
+              // Collapse whitespace: any client can write this key, so its value may have several
+              // lines.
               + other.claim().replaceAll("\\s+", " ")
               + "; nothing was changed. Try again when it is done. If"
               + " that node died, the lock expires within "

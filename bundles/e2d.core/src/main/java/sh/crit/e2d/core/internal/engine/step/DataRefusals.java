@@ -8,10 +8,10 @@ import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 /**
- * Decides when data that etcd refuses counts as corrupt. A disk, or the network to it, may fail
- * briefly, and etcd then exits as it does on corrupt data. If that happened to a majority of the
- * members, the rest would continue without them and could lose acknowledged writes. So data counts
- * as corrupt only if etcd refuses it a second time, and after an I/O error only if the error
+ * Decides when data that etcd refuses to load counts as corrupt. A disk, or the network to it, may
+ * fail briefly, and etcd then exits as it does on corrupt data. If that happened to a majority of
+ * the members, the rest would recover without them and could lose acknowledged writes. So data
+ * counts as corrupt only if etcd refuses it a second time, and after an I/O error only if the error
  * persists. Not thread-safe.
  */
 public final class DataRefusals {

@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
 /**
- * Stops etcd and starts it again. A new version is watched until it serves. If it exits instead,
- * the same step starts the previous version again. Otherwise the next decision would treat the data
- * as corrupt, only because the new version cannot read it.
+ * Stops etcd and starts it again. A new version is monitored until it serves. If it exits instead,
+ * the same step starts the previous version again. Without this rollback, the next decision would
+ * treat the data as corrupt only because the new version cannot read it.
  */
 final class EtcdRestart {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdRestart.class);

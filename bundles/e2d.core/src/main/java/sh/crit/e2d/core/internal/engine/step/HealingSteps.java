@@ -20,8 +20,8 @@ final class HealingSteps {
   private static final Duration MOVE_DEADLINE = Duration.ofSeconds(10);
 
   /**
-   * A short deadline, because leases expire in the meantime, and an etcd that can transfer
-   * leadership needs only a fraction of it.
+   * A short deadline, because leases expire during the wait. A working etcd transfers leadership in
+   * a fraction of this time.
    */
   private static final Duration HURRIED = Duration.ofSeconds(1);
 
@@ -38,8 +38,8 @@ final class HealingSteps {
   }
 
   /**
-   * Requests the transfer only from the unhealthy leader, so that a late successor cannot depose an
-   * earlier one.
+   * Requests the leadership transfer only from the unhealthy leader, so that a late request cannot
+   * take the leadership from a member that has already taken over.
    */
   private void takeLeadership(Step.TakeLeadership take) throws E2dException {
     EtcdCluster.MemberStatus own = parts.cluster().status(take.clientUrl(), STATUS_DEADLINE);

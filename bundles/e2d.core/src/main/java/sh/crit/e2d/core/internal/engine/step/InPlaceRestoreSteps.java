@@ -37,8 +37,8 @@ final class InPlaceRestoreSteps {
   }
 
   /**
-   * Saves the decision to restore, and then moves the data aside. Saving drops the promises for the
-   * old cluster, so that no node can bootstrap it again.
+   * Saves the decision to restore, and then moves the data aside. Saving also drops this node's
+   * promises to bootstrap the old cluster, so that no node can bootstrap it again.
    */
   private void moveDataAside(InPlaceRestoreRecord inPlaceRestore, StepRun run) throws E2dException {
     Optional<InPlaceRestoreRecord> before = run.state().inPlaceRestore();
@@ -63,7 +63,7 @@ final class InPlaceRestoreSteps {
    * Checks that the restore is already decided, or that all other members have just announced that
    * they accept it and have stopped their etcds.
    *
-   * @throws E2dException PRECONDITION_FAILED, naming a member that has not
+   * @throws E2dException PRECONDITION_FAILED with the member that has not accepted it
    */
   static void confirm(InPlaceRestoreRecord inPlaceRestore, List<NodeInfo> reachable)
       throws E2dException {

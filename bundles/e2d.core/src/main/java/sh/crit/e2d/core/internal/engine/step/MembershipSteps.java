@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Carries out membership changes. Each one reads the cluster again right before it acts. Joins take
- * no lock, so that a start never waits; no operation relies on a stale member.
+ * no lock, so that a start never waits. This is safe because no operation relies on a stale member.
  */
 final class MembershipSteps {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
@@ -59,8 +59,8 @@ final class MembershipSteps {
   }
 
   /**
-   * Runs an action under the cluster's lock, so that a removal and an operator's operation cannot
-   * both rely on the same voters.
+   * Runs an action under the cluster's lock, so that an automatic removal and an operator's command
+   * cannot both rely on the same voters.
    */
   private <S extends Step.MembershipChange> StepTable.Action<S> locked(StepTable.Action<S> action) {
     return (step, run) ->
@@ -154,7 +154,7 @@ final class MembershipSteps {
 
   /**
    * Reads the cluster again, and requires the same cluster with the same members in the same roles.
-   * Members may have got their names in the meantime.
+   * Names are not compared, because a new member may have received its name in the meantime.
    */
   private ClusterReading confirm(Step.MembershipChange change) throws E2dException {
     ClusterReading basis = change.basis();

@@ -26,8 +26,8 @@ public interface PreChangeBackup {
   record Made(String id, long revision) {}
 
   /**
-   * Backs up the writes that the stopped local member has and the store lacks. Blocks until it is
-   * done.
+   * Backs up the writes that the stopped local member has and the backup store lacks. Blocks until
+   * it is done.
    */
   void storeRemains() throws E2dException;
 }

@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * The recoveries that a node's data has gone through. A member that joined later learns them from
- * the others, so that they stay known as long as the cluster exists.
+ * Tracks the recoveries from quorum loss that a node's data has gone through. A member that joined
+ * later learns them from the others, so that they stay known as long as the cluster exists.
  */
 public final class Recoveries {
   private Recoveries() {}
@@ -28,7 +28,8 @@ public final class Recoveries {
 
   /**
    * Returns all known recoveries if the other members know more than this node; otherwise empty. A
-   * member that no quorum lists learns only of the recoveries that abandoned it.
+   * member that is not listed by a cluster with a quorum learns only of the recoveries that
+   * abandoned it.
    */
   public static Optional<List<RecoveryRecord>> newlyReported(NodeState state, Observation seen) {
     Optional<ClusterReading> cluster = seen.cluster().value();
@@ -61,8 +62,8 @@ public final class Recoveries {
   }
 
   /**
-   * Updates the saved promise. It is dropped when the data that it refers to is gone, or serves
-   * again.
+   * Updates this node's saved promise to support a recovery. The promise is dropped when the data
+   * that it refers to is gone, or belongs to a cluster with a quorum again.
    */
   public static NodeState withPromise(NodeState state, Observation seen, QuorumLossState loss) {
     Optional<ClusterReading> cluster = seen.cluster().value().filter(c -> seen.etcd().running());

@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Carries out the steps of a node that has lost its cluster: it continues alone, or gives up its
- * data.
+ * Carries out the steps of a node whose cluster has lost its quorum: the node recovers as a single
+ * member, or gives up its data.
  */
 final class RecoverySteps {
 
@@ -65,7 +65,8 @@ final class RecoverySteps {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
-      // The store has a history that takes precedence over this member's, so no retry can succeed.
+      // The backup store has a history that takes precedence over this member's, so no retry can
+      // succeed.
       LOG.warn("{}", e.getMessage());
     }
   }
@@ -95,8 +96,9 @@ final class RecoverySteps {
 
   /**
    * Whether the data of a majority of the voters is reachable, as after a change of addresses. The
-   * freshest copy then has everything that clients have seen, so their watches can continue. A
-   * repeated recovery has only one voter left, and keeps what its first attempt has prepared.
+   * most recent copy then has everything that clients have seen, so their watches can continue.
+   * This is also true when a recovery is repeated, because only one voter is left, so the
+   * preparation of the first attempt is kept.
    */
   private boolean isMajorityHere(DataDescriptor own) {
     List<DataDescriptor> copies =
@@ -151,8 +153,8 @@ final class RecoverySteps {
   /**
    * First saves that the node has no data, and then moves the data aside. After a crash in between,
    * the data is found again; in the opposite order, the node would wait for data that it had moved
-   * aside itself. A node that was removed by a cluster that still exists records that, so that it
-   * does not bootstrap another one.
+   * aside itself. If a cluster that still exists has removed the node, the removal is saved
+   * instead, so that the node does not bootstrap another cluster.
    */
   private void moveAside(Step.MoveAside aside, StepRun run) throws E2dException {
     NodeState next =
@@ -160,8 +162,8 @@ final class RecoverySteps {
             ? run.state().withRemovedBy(aside.removedBy())
             : run.state().withHeldData(false);
     if (aside.reason().equals(Step.MoveAside.BEHIND_BACKUP)) {
-      // Drop the promises, because the initial members of the lost cluster may have been replaced
-      // long ago.
+      // Drop the bootstrap promises, because the initial members of the lost cluster may have been
+      // replaced long ago.
       next = next.withoutPromises();
     }
     if (!next.equals(run.state())) {

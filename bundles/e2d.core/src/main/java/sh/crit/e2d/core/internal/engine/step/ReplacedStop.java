@@ -12,9 +12,9 @@ import sh.crit.e2d.core.internal.engine.EngineErrors;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 
 /**
- * Stops the etcd of a replaced cluster after an attempt to back it up. Clients keep writing to
- * outdated data meanwhile, so the wait for that backup is short. The data directory keeps all
- * writes in any case.
+ * Stops etcd when another cluster has replaced this one, after an attempt to back it up. Clients
+ * keep writing to outdated data meanwhile, so the wait for that backup is short. The data directory
+ * keeps all writes in any case.
  */
 final class ReplacedStop {
   private static final Duration BOUND = Duration.ofSeconds(30);

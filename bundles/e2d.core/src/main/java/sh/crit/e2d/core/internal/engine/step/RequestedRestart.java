@@ -10,9 +10,9 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * What the nodes report while one of them restarts its etcd on purpose. Its engine decides nothing
- * until the step ends, which can take minutes, and load balancers must not send clients to the
- * stopped etcd meanwhile.
+ * The status that nodes report while one of them restarts its etcd on purpose. That node's engine
+ * makes no decisions until the step ends, which can take minutes, and load balancers must not send
+ * clients to the stopped etcd meanwhile.
  */
 public final class RequestedRestart {
   // The other nodes recognize these reasons in gossip.

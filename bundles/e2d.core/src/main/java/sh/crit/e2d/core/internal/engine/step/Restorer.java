@@ -26,9 +26,9 @@ public interface Restorer {
   Optional<RestoreView> underWay();
 
   /**
-   * Returns the backup that {@link #newest} holds back until an operator's command releases it.
-   * This may be an unencrypted backup. If some changes cannot be applied, it may be the last state
-   * before those changes, written as ID@REVISION.
+   * Returns the backup that {@link #newest} withholds until an operator's command releases it. This
+   * may be an unencrypted backup. If some incremental backups cannot be applied, it may be the last
+   * state before them, written as ID@REVISION.
    */
   Optional<String> withheld();
 
@@ -44,12 +44,12 @@ public interface Restorer {
    */
   void release(String backup) throws E2dException;
 
-  /** Whether backups can be read at all; false until the backup bundle has started. */
+  /** Whether backups can be read at all; false until the OSGi bundle for backups has started. */
   boolean isReady();
 
   /**
-   * Returns the restore's ballot with its terms filled in. The terms are all settings that affect
-   * the restored database. This node promises the returned ballot.
+   * Completes the ballot, the proposal for a restore, with its terms: all settings that affect the
+   * restored database. This node then votes for the returned ballot.
    *
    * @throws E2dException if the terms cannot be decided now, or the restore would do harm
    */
@@ -121,7 +121,7 @@ public interface Restorer {
   List<String> effectsOnClients(List<NodeInfo> members);
 
   /**
-   * Prepares this member to continue alone, so that the cluster's clients keep working.
+   * Prepares this member to recover as a single member, so that the cluster's clients keep working.
    *
    * @param ordered whether the operator has requested the recovery
    */
@@ -134,7 +134,7 @@ public interface Restorer {
    * Asks other nodes whether they could restore a backup as well. The answers may soon be outdated,
    * but nothing better can be known in advance.
    *
-   * @throws E2dException PRECONDITION_FAILED, naming the nodes that could not, and why
+   * @throws E2dException PRECONDITION_FAILED with the nodes that could not, and their reasons
    */
   void requireReady(List<NodeInfo> others, String backup) throws E2dException;
 

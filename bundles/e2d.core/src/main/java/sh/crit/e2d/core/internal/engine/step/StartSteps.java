@@ -52,8 +52,8 @@ final class StartSteps {
   }
 
   /**
-   * Bootstraps the cluster. The commitment is saved before etcd can write anything, and saving it
-   * completes a request to bootstrap an empty cluster.
+   * Bootstraps the cluster. The node saves its commitment before etcd can write anything. The same
+   * save clears any request to bootstrap an empty cluster.
    */
   private void bootstrap(Ballot ballot, StepRun run) throws E2dException {
     NodeState before = run.state();
@@ -79,7 +79,7 @@ final class StartSteps {
       throw e;
     }
     if (ballot.restores()) {
-      // From here on this node has data, whether or not etcd starts.
+      // The restored data stays even if etcd fails to start, so the commitment is not undone.
       restart(run);
     }
   }
@@ -104,8 +104,8 @@ final class StartSteps {
   }
 
   /**
-   * An etcd that stopped before it created its log leaves empty files, on which the next one fails.
-   * Moves them aside, after checking again that there is no data.
+   * Moves leftover files aside, after checking again that there is no data. An etcd that stopped
+   * before it created its log leaves empty files, on which the next start fails.
    */
   private void moveLeftoversAside() throws E2dException {
     DataDescriptor found = parts.data().inspect();

@@ -11,9 +11,9 @@ import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.step.StepRunner.Outcome;
 
 /**
- * Holds the single step, or change of the saved state, that an engine has in progress. Even if the
- * heap runs out at any point, the slot is occupied only by work that really runs, and that work's
- * outcome is not lost. Used on the decision thread only.
+ * Holds the one step, or change of the saved state, that an engine has in progress. Even after an
+ * OutOfMemoryError at any point, the slot is occupied only by work that really runs, and that
+ * work's outcome is not lost. Used on the decision thread only.
  */
 public final class StepSlot {
   private final Scheduler scheduler;
@@ -47,7 +47,7 @@ public final class StepSlot {
     return current.flatMap(Work::step).isPresent();
   }
 
-  /** Completes when the work that is in progress now has been settled. */
+  /** Completes when the current work has ended and {@code settle} has passed on its outcome. */
   public CompletableFuture<Void> whenFree() {
     return current.map(Work::over).orElseGet(() -> CompletableFuture.completedFuture(null));
   }

@@ -25,7 +25,7 @@ final class StepTable {
     }
   }
 
-  /** Throws an IllegalStateException that names the steps without an action, if there are any. */
+  /** Throws an IllegalStateException that lists the steps without an action, if there are any. */
   void requireComplete() {
     List<String> missing =
         cases(Step.class)

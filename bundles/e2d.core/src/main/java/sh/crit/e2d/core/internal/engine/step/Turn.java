@@ -34,7 +34,7 @@ public final class Turn {
     T run() throws E2dException;
   }
 
-  /** Answers the other nodes until the result is closed. */
+  /** Answers the other nodes until the returned subscription is closed. */
   public Gossip.Subscription answer() {
     return questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> taken.toString());
   }
@@ -52,11 +52,11 @@ public final class Turn {
   }
 
   /**
-   * Refuses if the node of any of these members is taking its own turn. Called inside {@link
+   * Refuses if the node of any of these members reports that it is busy. Called inside {@link
    * #during}.
    *
-   * @param locked whether this node holds the lock. It still asks, because another node may have
-   *     begun during an alarm, but it does not require an answer
+   * @param locked whether this node holds the cluster's lock. If so, it still asks, because another
+   *     node may have begun during an alarm, but it does not require an answer
    */
   public void requireFree(List<NodeInfo> present, List<Member> others, boolean locked)
       throws E2dException {

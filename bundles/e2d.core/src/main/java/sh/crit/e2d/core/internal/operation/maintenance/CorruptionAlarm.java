@@ -27,7 +27,7 @@ public final class CorruptionAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionAlarm.class);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** A member reads its whole database for a hash. */
+  /** The deadline for a hash. It is long, because the member reads its whole database. */
   private static final Duration HASH_DEADLINE = Duration.ofMinutes(5);
 
   private static final Duration PAUSE = Duration.ofMinutes(1);
@@ -44,7 +44,8 @@ public final class CorruptionAlarm {
   }
 
   /**
-   * Checks, and disarms if it is time to. Called by one thread at a time; may block for minutes.
+   * Checks the alarm, and disarms it if possible. Called by one thread at a time; may block for
+   * minutes.
    */
   public void maintain() {
     if (!engine.isCorruptionReported() || !isInCharge()) {
@@ -90,8 +91,8 @@ public final class CorruptionAlarm {
 
   /**
    * Returns the voters to compare. A voter that is down is left out, so that it does not keep all
-   * clients from writing; it is compared within seconds of its return. A voter whose etcd is known
-   * to run is waited for.
+   * clients from writing; it is compared within seconds of its return. The list is empty while a
+   * voter whose etcd is known to run does not answer.
    */
   private List<Member> answering(CurrentCluster cluster) throws E2dException {
     List<Member> voters = new ArrayList<>();

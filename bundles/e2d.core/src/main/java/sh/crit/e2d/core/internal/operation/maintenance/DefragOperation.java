@@ -41,8 +41,8 @@ public final class DefragOperation implements AutoCloseable {
   private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * Effectively unlimited, because the other node gives up when it makes no progress, and the
-   * request ends if that node stops.
+   * The timeout for another node's defragmentation. It is effectively unlimited, because that node
+   * gives up when it makes no progress, and the request ends if the node stops.
    */
   private static final Duration RUN_TIMEOUT = Duration.ofDays(1);
 
@@ -170,8 +170,8 @@ public final class DefragOperation implements AutoCloseable {
               lease,
               progress);
     }
-    // Pause before the next member. The longer a member was away, the later clients retry it, and
-    // they must have reconnected to it before they lose their last connected member.
+    // Pause before the next member. The longer this member was down, the later clients retry it,
+    // and they must have reconnected to it before they lose their last connected member.
     Duration rest = last ? Duration.ZERO : Duration.ofNanos(back - begin).dividedBy(4);
     while (!control.isOver(back, rest)) {
       renewal.run();
@@ -229,7 +229,7 @@ public final class DefragOperation implements AutoCloseable {
 
   /**
    * Whether the request to defragment can be trusted. A full database has no space for the lock, so
-   * there it is enough that the database is fragmented.
+   * in that case it is enough that the database is fragmented.
    */
   private boolean isRequested() throws E2dException {
     String url = control.config().clientUrl();

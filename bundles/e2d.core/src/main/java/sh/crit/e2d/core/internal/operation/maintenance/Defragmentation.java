@@ -26,9 +26,9 @@ import sh.crit.e2d.internal.etcd.process.BinaryManager;
  * that stops makes its clients move to the other members.
  *
  * <p>This is not done at every start, because it would delay etcd when it is needed most. A member
- * is defragmented online if the quorum needs it, etcd's tool is missing, its node is paused or does
- * not answer, or a restart is pending. If the operator requested the work, so is a member that was
- * away for so long that it received the leader's file with all its free space.
+ * is defragmented online if the quorum needs it, etcd's offline tool is missing, its node is paused
+ * or does not answer, or a restart is pending. At the operator's request, a member is also
+ * defragmented online if it was down for so long that it received the leader's fragmented file.
  */
 public final class Defragmentation {
   private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
@@ -126,9 +126,10 @@ public final class Defragmentation {
   }
 
   /**
-   * Describes a lease that its client may give up. etcd's Go client gives up a lease when it gets
-   * no response for the lease's TTL. A third of the TTL may have passed when the pause begins, and
-   * after the pause the client waits nearly as long again before it reconnects.
+   * Describes a lease that its client may give up during the outage. etcd's Go client gives up a
+   * lease when it gets no response for the lease's TTL. A third of the TTL may have passed when the
+   * outage begins, and afterwards the client waits nearly as long as the outage before it
+   * reconnects.
    */
   Optional<String> endangeredLease() throws E2dException {
     Duration longest = outage().multipliedBy(3);
@@ -167,9 +168,9 @@ public final class Defragmentation {
   }
 
   /**
-   * Stops etcd and defragments, when the lock is taken already.
+   * Stops etcd and defragments. The cluster's lock must already be taken.
    *
-   * @param lease {@link ClusterChangeLock#NO_LEASE} unless this node holds it
+   * @param lease {@link ClusterChangeLock#NO_LEASE} unless this node holds the lock
    */
   String locked(Lease lease, Consumer<String> progress) throws E2dException {
     RollingChange.Others others = check();

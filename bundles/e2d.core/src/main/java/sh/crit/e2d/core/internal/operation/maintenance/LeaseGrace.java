@@ -47,7 +47,10 @@ public final class LeaseGrace {
     return leases.values().stream().min(Duration::compareTo);
   }
 
-  /** Renews the leases until their clients have had time to return from a pause of this length. */
+  /**
+   * Renews the leases until their clients have had time to reconnect after an outage of this
+   * length.
+   */
   public void grant(Duration pause) throws E2dException {
     long begin = control.nanos();
     Duration grace = pause.compareTo(MAX) < 0 ? pause.plusSeconds(1) : MAX;

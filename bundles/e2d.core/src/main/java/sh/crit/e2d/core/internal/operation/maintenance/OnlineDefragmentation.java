@@ -34,7 +34,10 @@ public final class OnlineDefragmentation {
     this.turn = turn;
   }
 
-  /** The voters that answer. Refuses unless all do, or the database is full and cannot wait. */
+  /**
+   * Returns the voters that answer. Fails if any does not, unless the database is full and cannot
+   * wait.
+   */
   List<Member> voters(CurrentCluster cluster) throws E2dException {
     List<Member> all = cluster.reading().members().stream().filter(m -> !m.learner()).toList();
     List<Member> answering = all.stream().filter(cluster::answers).toList();

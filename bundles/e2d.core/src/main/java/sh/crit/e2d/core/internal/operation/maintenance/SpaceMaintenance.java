@@ -38,15 +38,15 @@ public final class SpaceMaintenance implements CodedWarnings {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /**
-   * How long to wait for members that are ahead in line but do nothing, because their nodes may be
+   * How long to wait for members that should defragment first but do not. Their nodes may be
    * paused.
    */
   private static final long TURN_NANOS = Duration.ofMinutes(10).toNanos();
 
   /**
-   * How long the leader waits before it defragments. Members free their space at nearly the same
-   * time, and the others need this long to count theirs. The only member of a cluster announces its
-   * plan this far in advance.
+   * How long the leader waits before it defragments. All members free their pages at nearly the
+   * same time, and the followers need this long to count theirs. In a single-member cluster, the
+   * defragmentation is announced this far in advance.
    */
   private static final long NOTICE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -54,7 +54,9 @@ public final class SpaceMaintenance implements CodedWarnings {
       "etcd's database is not defragmented before it has %d %% of its quota, because %s;"
           + " e2d defrag does it at a time of your choice";
 
-  /** Members of these versions could differ after a crash during defragmentation. */
+  /**
+   * Matches the etcd versions in which a crash during defragmentation can corrupt a member's data.
+   */
   public static final String UNSAFE = "3\\.5\\.[0-5]";
 
   private final EngineParts parts;
@@ -82,8 +84,8 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * What the only member is about to do, or why a member waits, in one line; empty if there is
-   * nothing to report.
+   * A line about the planned defragmentation of the only member, or about why a member postpones
+   * it; empty if there is nothing to report.
    */
   public List<String> plan() {
     return planned.stream().toList();
@@ -94,7 +96,10 @@ public final class SpaceMaintenance implements CodedWarnings {
     return view;
   }
 
-  /** Checks, and acts if it is time to. Called by one thread at a time; may block for minutes. */
+  /**
+   * Checks the database's space, and acts if needed. Called by one thread at a time; may block for
+   * minutes.
+   */
   public void maintain() {
     Optional<Observation> seen = control.lastSeen().filter(s -> s.etcd().running());
     if (seen.isEmpty()) {
@@ -117,7 +122,7 @@ public final class SpaceMaintenance implements CodedWarnings {
   private void note(MemberStatus own) {
     long now = parts.scheduler().nanos();
     if (own.clusterId() != clusterId) {
-      // What was tried on the previous database says nothing about a restored one.
+      // Forget earlier attempts, because they say nothing about a restored database.
       clusterId = own.clusterId();
       attemptNanos = Optional.empty();
       alarm.reset();
@@ -129,7 +134,8 @@ public final class SpaceMaintenance implements CodedWarnings {
       // A new member gets the leader's file with all its free space.
       turnover.noteArrival(now);
     }
-    // A restored database has another size, and other members.
+    // Reset the growth estimate when the member ID changes, as after a restore, which also changes
+    // the database's size.
     growth =
         (own.memberId() == memberId ? growth : DatabaseGrowth.UNKNOWN).with(now, own.dbInUse());
     memberId = own.memberId();
@@ -143,8 +149,9 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Defragments or disarms the alarm if that is due. A member whose machine is leaving defragments
-   * only if it is full, because it needs the remaining time to hand over its voting membership.
+   * Defragments or disarms the alarm if that is due. A member whose machine is about to be
+   * terminated defragments only if its database is full, because it needs the remaining time to
+   * hand over its voting membership.
    */
   private void act(MemberStatus own, boolean leaving) throws E2dException {
     boolean full = NodeControl.isFull(own);
@@ -239,9 +246,9 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether it is this member's turn: no other member comes first, or those that do have done
-   * nothing for a long time. A member near its quota does not wait for smaller ones, which may be
-   * waiting for leases.
+   * Whether this member is next to defragment: no other member comes first, or those that do have
+   * done nothing for a long time. A member near its quota does not wait for members with smaller
+   * files, which may be postponing because of their clients' leases.
    */
   private boolean isTurn(
       CurrentCluster cluster, Map<Member, MemberStatus> healthy, DatabaseFile own) {
@@ -309,7 +316,8 @@ public final class SpaceMaintenance implements CodedWarnings {
   private boolean defragment(boolean full) {
     Optional<Long> before = attemptNanos;
     try {
-      // Only an attempt that got as far as reporting progress is followed by a pause.
+      // Record the attempt only when it reports progress, so that an earlier failure causes no
+      // retry pause.
       String done =
           defragmentation.run(full, line -> attemptNanos = Optional.of(parts.scheduler().nanos()));
       LOG.info("defragmented the database of this member: {}", done);

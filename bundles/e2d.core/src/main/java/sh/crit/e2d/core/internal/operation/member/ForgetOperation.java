@@ -17,8 +17,9 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Gives up the unreachable nodes and stopped machines that hold up a restore, where no platform
- * proves that their machines are gone. The other nodes learn of it by gossip.
+ * The {@code forget} operation. It abandons the unreachable nodes and stopped machines that block a
+ * restore, when no platform can confirm that the machines are gone. The other nodes learn of this
+ * by gossip.
  */
 public final class ForgetOperation {
   private final NodeControl control;

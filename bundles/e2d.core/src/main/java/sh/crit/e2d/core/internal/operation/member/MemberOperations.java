@@ -106,8 +106,9 @@ public final class MemberOperations {
   }
 
   /**
-   * etcd refuses a removal until all voters have been connected for five seconds. Another operator
-   * may remove another member meanwhile, which makes the plan invalid.
+   * Removes a member with retries, because etcd refuses a removal until all voters have been
+   * connected for five seconds. Each attempt checks the members again: another operator may remove
+   * a member meanwhile, which invalidates the plan.
    */
   private void removeWithRetries(
       CurrentCluster cluster, List<String> urls, Member member, Lease lease) throws E2dException {
@@ -166,9 +167,9 @@ public final class MemberOperations {
   }
 
   /**
-   * Transfers the leadership if this node's etcd has it. A stopping etcd does that only while it
-   * disconnects its clients, so their watches would reach the other members during the election,
-   * and be canceled.
+   * Transfers the leadership if this node's etcd has it. A stopping etcd would transfer it only
+   * while disconnecting its clients, so their watches would reach the other members during the
+   * election, and be canceled.
    */
   public void handOverBeforeStop() {
     String url = control.config().clientUrl();

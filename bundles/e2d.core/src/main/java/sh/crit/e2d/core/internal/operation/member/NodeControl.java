@@ -40,8 +40,7 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * What all operations work with: the node's observations, its steps, and the lock on cluster
- * changes.
+ * Gives operations access to the node's observations, its steps, and the lock on cluster changes.
  */
 public final class NodeControl {
   private static final Logger LOG = LoggerFactory.getLogger(NodeControl.class);
@@ -101,12 +100,12 @@ public final class NodeControl {
     return CurrentCluster.read(client, engine);
   }
 
-  /** Whether a member answers a read through the quorum. */
+  /** Whether a member answers a quorum read. */
   public boolean serves(String clientUrl, Duration deadline) {
     return serves(List.of(clientUrl), deadline);
   }
 
-  /** Whether any of these members answers a read through the quorum. */
+  /** Whether any of these members answers a quorum read. */
   public boolean serves(List<String> clientUrls, Duration deadline) {
     try {
       return !client.read(clientUrls, deadline).members().isEmpty();
@@ -176,8 +175,8 @@ public final class NodeControl {
   }
 
   /**
-   * Returns the observation after a short wait for the data, which is read again whenever etcd
-   * starts or stops.
+   * Returns the observation, after waiting briefly until it includes the data directory. The
+   * directory is read again whenever etcd starts or stops.
    */
   public Observation seenWithData() throws E2dException {
     for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {
@@ -307,7 +306,9 @@ public final class NodeControl {
     await(engine.takeStore());
   }
 
-  /** Whether the node refuses to start or to restore because another cluster owns its store. */
+  /**
+   * Whether the node refuses to start or to restore because another cluster owns its backup store.
+   */
   public boolean waitsForOwner() {
     return engine
         .snapshot()

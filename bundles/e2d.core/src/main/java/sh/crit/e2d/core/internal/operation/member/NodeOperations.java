@@ -133,7 +133,7 @@ public final class NodeOperations {
         cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
   }
 
-  /** The only voter leaves after a spare has joined. */
+  /** Plans for the only voter to leave, after a spare node has joined. */
   private PreparedOperation handOver(CurrentCluster cluster, Member own) throws E2dException {
     ClusterSpec spec = control.config().spec();
     if (spec.requiredClusterSize() > 1
@@ -213,9 +213,9 @@ public final class NodeOperations {
   }
 
   /**
-   * Plans a bootstrap on a node whose data is permanently lost. If a backup may exist, a node that
-   * was removed only forgets that cluster, because with this node there may be enough nodes for a
-   * restore.
+   * Plans a bootstrap on a node whose data is permanently lost. If the node was removed from its
+   * cluster and a backup may exist, it only forgets that cluster, because with this node there may
+   * be enough nodes for a restore.
    */
   public PreparedOperation bootstrap() throws E2dException {
     Observation seen = control.seenWithData();

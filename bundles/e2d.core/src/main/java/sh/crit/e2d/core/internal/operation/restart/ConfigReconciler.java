@@ -43,8 +43,8 @@ public final class ConfigReconciler {
   private volatile List<String> unkept = List.of();
 
   /**
-   * Whether a restart is in progress. An etcd that is stopped, or does not serve yet, already shows
-   * no difference from the configuration.
+   * Whether a restart is in progress. The flag is needed because an etcd that is stopped, or does
+   * not serve yet, already shows no difference from the configuration.
    */
   private volatile boolean restarting;
 
@@ -79,8 +79,8 @@ public final class ConfigReconciler {
   }
 
   /**
-   * Checks, and restarts etcd if it is time to. Called by one thread at a time; may block for
-   * minutes.
+   * Restarts etcd if the configuration requires it and the restart is due. Called by one thread at
+   * a time; may block for minutes.
    */
   public void reconcile() {
     unkept = preserve();

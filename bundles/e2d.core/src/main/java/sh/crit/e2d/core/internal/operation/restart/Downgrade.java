@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * Downgrades the first member of a cluster to the previous minor version. All members must first
- * convert their data for it. As soon as one member runs that version, etcd keeps the cluster at it,
- * like any cluster of mixed versions. So etcd's downgrade mode is canceled right then, because no
- * node can join while it is enabled.
+ * convert their data for that version. As soon as one member runs it, etcd keeps the cluster at
+ * that version, like any cluster of mixed versions. etcd's downgrade mode is canceled at that
+ * point, because no node can join while it is enabled.
  */
 final class Downgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Downgrade.class);

@@ -107,15 +107,16 @@ public final class EtcdOperations {
   }
 
   /**
-   * The operation that a change of the configuration requires.
+   * Returns the operation that a change of the configuration requires.
    *
    * @throws E2dException PRECONDITION_FAILED if the whole cluster would be downgraded, which a
-   *     single outdated configuration must not cause, or if nobody has asked for the other minor
-   *     version
+   *     single outdated configuration must not cause, or if the minor version would change although
+   *     {@code etcd.binary} has not
    */
   public Operation.Intent forConfiguration() throws E2dException {
     String next = binaryManager.nextVersion();
-    // A status request that fails must not turn an upgrade into a plain restart.
+    // Fall back on the process's version, so that a failed status request does not turn an upgrade
+    // into a plain restart.
     if (Lineage.isSameLine(version().orElse(process.version()), next)) {
       return new Operation.Restart(Optional.empty());
     }
@@ -197,7 +198,7 @@ public final class EtcdOperations {
   }
 
   /**
-   * Checks that a version may follow in this cluster.
+   * Checks that the cluster allows a change to the next version.
    *
    * @return whether the whole cluster must be downgraded for it
    */

@@ -33,7 +33,7 @@ final class PeerTls {
 
   /**
    * Returns this node's member if it is configured with TLS but the others still connect to it
-   * without. If its etcd has no certificates yet, it is first restarted with them.
+   * without TLS. Empty until its etcd has been restarted with certificates.
    *
    * @throws E2dException PRECONDITION_FAILED while another member has no TLS, or while this one is
    *     a learner that etcd would treat as a voter afterwards
@@ -78,8 +78,8 @@ final class PeerTls {
   }
 
   /**
-   * Changes the member list, and waits until the etcd here has it on disk, because etcd starts with
-   * the list in its data.
+   * Updates the member's peer URL, and waits until the local etcd has the change on disk, because
+   * etcd starts with the member list in its data.
    */
   void announce(CurrentCluster cluster, Member own) throws E2dException {
     String url = control.config().peerUrl();

@@ -69,7 +69,7 @@ public final class PodSetReader {
     warnings = List.of();
   }
 
-  /** For how long each pod has been seen as it is now. */
+  /** Returns how long each pod has been unchanged. */
   synchronized Map<Pod, Duration> unchanged() {
     Map<Pod, Duration> times = new HashMap<>();
     since.forEach((pod, begin) -> times.put(pod, Duration.ofNanos(nanos.getAsLong() - begin)));
@@ -102,7 +102,7 @@ public final class PodSetReader {
         .evict(query(), pod);
   }
 
-  /** Why the set could not be read the last time, if so. */
+  /** Why the last read of the StatefulSet failed; empty if it succeeded. */
   public List<String> warnings() {
     return warnings;
   }

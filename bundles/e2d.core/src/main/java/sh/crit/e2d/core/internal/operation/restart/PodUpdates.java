@@ -22,14 +22,15 @@ import sh.crit.e2d.internal.cluster.PodSet.Pod;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * Carries out what {@link Rollout} decides. A move is decided again under the cluster's lock, which
- * excludes restarts, defragmentations and the moves of other nodes. After the eviction, the
- * terminating pod holds those back, and the PodDisruptionBudget holds back drains.
+ * Carries out the moves that {@link Rollout} decides on: evicting an outdated pod, or removing a
+ * surplus member. Each move is decided again under the cluster's lock, which excludes restarts,
+ * defragmentations and the moves of other nodes. After an eviction, the terminating pod blocks
+ * these actions, and the PodDisruptionBudget blocks drains.
  *
  * <p>Each node reads the StatefulSet and its pods about every 10 seconds, and every 2 seconds
  * during an update.
  *
- * <p>Changing the StatefulSet's {@code partition} is no alternative: that needs permission to
+ * <p>Changing the StatefulSet's {@code partition} would not work instead: that needs permission to
  * modify the StatefulSet, and the controller then ignores the budget.
  */
 public final class PodUpdates {
@@ -40,8 +41,8 @@ public final class PodUpdates {
   private static final Duration REST = Duration.ofSeconds(10);
 
   /**
-   * The longest delay of a stop. It leaves etcd time to shut down gracefully within a grace period
-   * of 90 seconds.
+   * The longest time that a stop is delayed. It leaves etcd time to shut down gracefully within a
+   * grace period of 90 seconds.
    */
   private static final Duration LINGER = Duration.ofSeconds(45);
 
@@ -99,8 +100,9 @@ public final class PodUpdates {
   }
 
   /**
-   * Keeps a stopping node's vote in the cluster while the set shrinks, and removes its member if
-   * that is surplus. Kubernetes stops all surplus pods at once, and they may be the majority.
+   * Keeps a stopping node's etcd voting while the StatefulSet scales down, and removes its member
+   * if that member is surplus. Kubernetes stops all surplus pods at once, and they may be the
+   * majority.
    */
   public void beforeStop() {
     long begin = control.nanos();

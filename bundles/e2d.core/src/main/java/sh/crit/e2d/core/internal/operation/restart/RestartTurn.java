@@ -10,8 +10,8 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * This node's {@link Turn} for the restart of an etcd, which also takes terminating pods into
- * account.
+ * Keeps this node's etcd restart from overlapping with those of other nodes, using {@link Turn}.
+ * Also takes terminating pods into account.
  */
 public final class RestartTurn implements AutoCloseable {
   private final NodeControl control;
@@ -38,7 +38,8 @@ public final class RestartTurn implements AutoCloseable {
    */
   public void requireFree(List<Member> others, boolean locked) throws E2dException {
     turn.requireFree(control.present(), others, locked);
-    // This comes last, because a node gives up its turn only after it has evicted a pod.
+    // Check the pods last: another node reports itself busy until it has evicted a pod, so this
+    // order cannot miss an eviction.
     Optional<String> threat = pods.threatTo(others);
     if (threat.isPresent()) {
       throw Turn.refused(threat.get());

@@ -33,11 +33,11 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
  * leadership away, makes the change, restarts etcd, and holds the lock until etcd serves again.
  * This requires that all other voters answer and have a quorum without this one.
  *
- * <p>The leader restarts last, and a paused node restarts nothing. With members before 3.5.26, etcd
- * 3.6 may treat voters that once joined as learners as if they had never been promoted, or bring
- * back members that an old restore left behind. A binary that has failed to start is tried again
- * when its file changes. If a package manager has overwritten the old binary, the node uses its own
- * copy until e2d upgrade.
+ * <p>The leader restarts last, and a paused node restarts nothing. If members run a version before
+ * 3.5.26, etcd 3.6 may treat voters that once joined as learners as if they had never been
+ * promoted, or bring back members that an old restore left behind. A binary that has failed to
+ * start is tried again when its file changes. If a package manager has overwritten the old binary,
+ * the node uses its own copy until the operator runs {@code e2d upgrade}.
  */
 public final class RollingChange {
   private static final Duration MOVE_LEADER = Duration.ofSeconds(10);
@@ -45,8 +45,8 @@ public final class RollingChange {
   private static final long POLL_MILLIS = 200;
 
   /**
-   * How long etcd may show no progress. Loading a database of gigabytes takes minutes, and some
-   * phases show no progress.
+   * How long a starting etcd may show no progress. Loading a database of gigabytes takes minutes,
+   * and some phases show no progress.
    */
   private static final Duration STALL = Duration.ofMinutes(15);
 
@@ -292,13 +292,14 @@ public final class RollingChange {
             renewal.run();
           });
     } catch (E2dException e) {
-      // A node that stops must release the lock while it can.
+      // Fail without waiting for etcd. A stopping node must release the lock while it still can.
       if (turn.isClosed()
           || !process.state().running()
           || (e.code() != ErrorCode.FAILED && !step.defragment())) {
         throw e;
       }
-      // etcd runs as it did before, and must serve before another node gets the lock.
+      // etcd is running again as before. Report the failure only once it serves, so that no other
+      // node gets the lock earlier.
       failure = Optional.of(e);
     }
     awaitServing(renewal);

@@ -48,8 +48,8 @@ final class RolloutSurvey implements AutoCloseable {
   }
 
   /**
-   * Lists the members that this node cannot reach. A node that etcd has locked out lists none: it
-   * cannot check, and the update may be what brings its password.
+   * Lists the members that this node cannot reach. A node to which etcd denies access lists none:
+   * it cannot check, and the update may be what supplies its password.
    */
   private String unreached() throws E2dException {
     if (control.seen().lockout().isPresent()) {
@@ -60,7 +60,7 @@ final class RolloutSurvey implements AutoCloseable {
         "\n", members.stream().filter(m -> !answers(m)).map(Rollout::podOf).toList());
   }
 
-  /** Asks the members and their nodes now. */
+  /** Collects the current facts from the members and their nodes. */
   Rollout of(PodSet set, boolean stopping) throws E2dException {
     Optional<ClusterReading> cluster = cluster();
     Observation seen = control.seen();
@@ -109,8 +109,8 @@ final class RolloutSurvey implements AutoCloseable {
   }
 
   /**
-   * Returns the state of the peers. A node that is asked counts only if it replies. A node that is
-   * starting cannot report its connectivity.
+   * Returns the state of the peers. A node that is asked is included only if it replies, except
+   * that a starting node cannot report its connectivity and is included without it.
    */
   private Map<String, Rollout.Peer> peers(Set<String> asked) throws E2dException {
     List<NodeInfo> present = control.present();

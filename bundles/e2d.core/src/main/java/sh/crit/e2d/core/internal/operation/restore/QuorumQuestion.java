@@ -13,9 +13,7 @@ public record QuorumQuestion(NodeControl control) {
   private static final Duration HANGING = Duration.ofSeconds(20);
   private static final Duration FAILING = Duration.ofSeconds(3);
 
-  /**
-   * The overall time limit, because each intermittent failure of the store restarts the question.
-   */
+  /** The overall time limit, because each intermittent failure of the store restarts the check. */
   private static final Duration AT_MOST = Duration.ofMinutes(3);
 
   /**

@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Continues a cluster with this node's data alone, when the operator knows that the others are
- * lost.
+ * Recovers a cluster from this node's data alone, when the operator knows that the other members
+ * are lost.
  */
 public final class RecoverOperation {
   private final NodeControl control;
@@ -98,8 +98,8 @@ public final class RecoverOperation {
   }
 
   /**
-   * An etcd that has started without a quorum does not answer, so its files are read. As for any
-   * running etcd, the term of the last entry counts as unknown.
+   * Reads the data from the files, because an etcd that has started without a quorum does not
+   * answer. As for any running etcd, the term of the last entry is treated as unknown.
    */
   private DataDescriptor ofUnresponsiveEtcd() {
     DataDescriptor read = parts.data().inspect();
@@ -188,8 +188,9 @@ public final class RecoverOperation {
   }
 
   /**
-   * Whether the other node's member was removed. It cannot be a new member that this node does not
-   * know yet, because that would have later log entries than this node.
+   * Whether the other node's member was removed. An unlisted member whose log is shorter than this
+   * node's cannot be a new one that this node does not know yet, because a new member would have
+   * later entries.
    */
   private static boolean wasRemoved(DataDescriptor other, DataDescriptor own) {
     return !own.members().isEmpty()

@@ -90,7 +90,9 @@ public final class RestoreOperation {
     return restorer.newerElsewhere(control.present(), restorer.find(backup));
   }
 
-  /** All members must take part, because one that does not could continue with the old data. */
+  /**
+   * Requires all members to take part, because one that does not could continue with the old data.
+   */
   private void requireWhole(CurrentCluster cluster) throws E2dException {
     List<Member> members = cluster.reading().members();
     int size = control.config().spec().requiredClusterSize();
@@ -159,7 +161,10 @@ public final class RestoreOperation {
         .anyMatch(url -> member.isAt(url) && !member.peerUrls().contains(url));
   }
 
-  /** A node that is paused or leaving would not stop its etcd for a restore. */
+  /**
+   * Requires all nodes to be active. A paused or leaving node would not stop its etcd for a
+   * restore.
+   */
   private static void requireAllActive(
       CurrentCluster cluster, Observation seen, List<NodeInfo> present) throws E2dException {
     if (seen.state().stance() != Stance.ACTIVE) {
@@ -192,7 +197,7 @@ public final class RestoreOperation {
    * it.
    */
   private long quota() {
-    // A quota that still waits for a restart takes effect with the restore.
+    // Prefer a configured quota that is waiting for a restart, because the restore applies it.
     List<String> pending = process.binaryManager().difference().wanted();
     if (pending.stream().anyMatch(line -> line.contains(EtcdQuota.FLAG))) {
       return EtcdQuota.among(
@@ -246,8 +251,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Describes what the restore loses. The revisions of another history say nothing about this
-   * cluster's writes.
+   * Describes which writes the restore loses. No revision is given for a backup of another history,
+   * because its revisions say nothing about this cluster's writes.
    */
   private static String lost(Restorer.Known backup, ClusterReading cluster) {
     if (backup.found().filter(state -> !state.otherStore().isEmpty()).isPresent()) {
@@ -272,7 +277,8 @@ public final class RestoreOperation {
     if (!Lineage.isSameLine(now, kept)) {
       return "etcd %s replaces %s, as it is configured".formatted(kept, now);
     }
-    // An earlier etcd version will not be run, so it is not checked against the flags.
+    // Look up only a later version: an earlier one will not be run, so it must not be checked
+    // against the flags.
     if (Lineage.isLaterLine(ofBackup, now)
         && Lineage.isLaterLine(process.binaryManager().versionToJoin(ofBackup), now)) {
       return "etcd changes from %s to the backup's version %s, unless the backup was taken during an upgrade"
@@ -300,8 +306,8 @@ public final class RestoreOperation {
   private List<String> offer(Restorer.Known backup, PreparedOperation.Action last)
       throws E2dException {
     if (backup.problem().endsWith(BackupProblems.NOT_ENCRYPTED)) {
-      // The plan has warned of this. The other nodes have not received the command, so they get the
-      // backup from this node.
+      // Allow the unencrypted backup, which the plan has warned of. The other nodes have not
+      // received the command, so they get the backup from this node.
       restorer.release(backup.id());
     }
     restorer.prove(backup.id());
@@ -364,8 +370,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Returns the restore that this node has accepted, if no reachable node has decided it or still
-   * can.
+   * Returns the restore that this node has accepted, if no reachable node has decided it or can
+   * still decide it.
    */
   public static Optional<InPlaceRestoreRecord> inDoubt(Observation seen, List<NodeInfo> present) {
     return seen.state()

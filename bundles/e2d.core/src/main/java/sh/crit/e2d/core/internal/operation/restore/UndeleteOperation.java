@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 
 /**
- * Checks that the cluster takes writes, and lets another bundle plan which keys come back. It takes
- * no lock, because each write has its own condition.
+ * Checks that the cluster accepts writes, and lets another OSGi bundle plan which keys to restore.
+ * The operation takes no lock, because each write is conditional.
  */
 public final class UndeleteOperation {
 

@@ -15,7 +15,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.operation.Undeletions;
 
 /**
- * Checks that a cluster takes the writes of {@code undelete}, and lets another bundle plan them.
+ * Checks that a cluster accepts the writes of {@code undelete}, and lets another OSGi bundle plan
+ * them.
  */
 public record UndeleteTarget(EtcdCluster client, Supplier<Optional<Undeletions>> undeletions) {
 

@@ -9,7 +9,10 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** Lets nodes without a cluster restore a backup that they refuse until an operator requests it. */
+/**
+ * Plans the restore of a backup that nodes without a cluster do not restore automatically, but only
+ * at an operator's request.
+ */
 final class WithheldBackups {
   private static final String ONE_COMMAND_SUFFICES =
       "nothing is deleted in the store, and you do not need"
@@ -39,7 +42,8 @@ final class WithheldBackups {
   }
 
   /**
-   * Lets the nodes restore any state, if there are doubts about the newest or it cannot be read.
+   * Lets the nodes restore the state that the operator has chosen, when the newest one is doubtful
+   * or unreadable.
    */
   private PreparedOperation answer(Restorer.Known chosen, Choice asked) throws E2dException {
     control.requireNoCluster(control.seen());
@@ -62,7 +66,8 @@ final class WithheldBackups {
   }
 
   /**
-   * Only offers the backup: the rules for a lost cluster decide whether and when it is restored.
+   * Permits an unencrypted backup. The rules for a lost cluster still decide whether and when it is
+   * restored.
    */
   private PreparedOperation release(String backup) throws E2dException {
     control.requireNoCluster(control.seen());
@@ -80,7 +85,7 @@ final class WithheldBackups {
   /**
    * Lets waiting nodes restore an earlier state than the newest stored one.
    *
-   * @param works the last state before the changes that cannot be applied
+   * @param works the last state before the incremental backups that cannot be applied
    */
   private PreparedOperation choose(Restorer.Known chosen, Restorer.Known works)
       throws E2dException {
