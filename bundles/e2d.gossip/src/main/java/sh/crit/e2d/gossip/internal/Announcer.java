@@ -22,10 +22,13 @@ import sh.crit.e2d.internal.runtime.Loop;
 final class Announcer {
   private static final Logger LOG = LoggerFactory.getLogger(Announcer.class);
 
-  /** A node that has just joined may drop its first message, so it gets a second one. */
+  /** The delay of a second message to a node that has just joined, which may drop the first. */
   private static final Duration REPEAT = Duration.ofMillis(80);
 
-  /** A message may be lost when two nodes connect to each other at the same time. */
+  /**
+   * How often the state is resent to nodes outside the group. A message may be lost when two nodes
+   * connect to each other at the same time.
+   */
   private static final Duration UNJOINED_INTERVAL = Duration.ofMillis(250);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -97,7 +100,7 @@ final class Announcer {
     worker.runIn(REPEAT, this::sendToAll);
   }
 
-  /** This node has begun to listen. */
+  /** Called when this node starts listening. */
   void listening() {
     worker.run(() -> {
       unjoinedPeers.reset();
@@ -105,12 +108,12 @@ final class Announcer {
     });
   }
 
-  /** Addresses have become known. */
+  /** Called when new addresses have become known. */
   void addressesChanged() {
     worker.run(this::sendToUnjoined);
   }
 
-  /** Sends to one peer, which may not be in view. */
+  /** Sends the state to one peer, which may not be in the JGroups view. */
   void announceTo(Group.Peer peer) {
     worker.run(() ->
         membership
@@ -157,7 +160,10 @@ final class Announcer {
     }
   }
 
-  /** Omits the nodes in view, which receive the messages to the group. */
+  /**
+   * Returns the addresses to send to individually. Omits the nodes in the JGroups view, which
+   * receive the group's messages.
+   */
   private List<InetSocketAddress> unjoined() {
     Set<InetSocketAddress> known = new HashSet<>(membership.addresses());
     List<InetSocketAddress> selected = unjoinedPeers.select(known, active());
@@ -194,8 +200,8 @@ final class Announcer {
     if (info.isEmpty()) {
       return Optional.empty();
     }
-    // The sequence must also grow across restarts of this bundle, because the node's instance stays
-    // the same then.
+    // Base the sequence on the clock, so that it also grows across restarts of this bundle, which
+    // keep the node's instance ID.
     lastSequence = Math.max(lastSequence + 1, clock.getAsLong());
     byte[] message = written.encode(lastSequence, info.get());
     if (message.length > GossipMessage.MAX_BYTES) {

@@ -42,8 +42,8 @@ final class CaKeyCredentials implements GossipCredentials {
   /**
    * {@inheritDoc}
    *
-   * <p>A file without any of the previous keys does not count, because it was replaced too early:
-   * peers still have those keys, so existing connections are kept.
+   * <p>Returns false if the file has none of the previous keys, because it was then replaced too
+   * early: peers still use those keys, so existing connections are kept.
    */
   @Override
   public boolean isWithdrawn() {
@@ -56,7 +56,8 @@ final class CaKeyCredentials implements GossipCredentials {
       checked = now;
       return !left.containsAll(accepted) && left.stream().anyMatch(accepted::contains);
     } catch (E2dException e) {
-      // The next call reads it again; new connections are made with the keys that were read last.
+      // The next call reads the file again. Until then, new connections use the keys that were read
+      // last.
       return false;
     }
   }

@@ -11,7 +11,10 @@ import org.jgroups.util.MaxOneThreadPerSender;
 final class DirectDelivery extends MaxOneThreadPerSender {
   private DirectDelivery() {}
 
-  /** To be called when the transport is initialized, which chooses a policy by its name. */
+  /**
+   * Installs this policy. Call it after the transport is initialized, because initialization
+   * chooses a policy by name.
+   */
   static void install(TP transport) {
     DirectDelivery policy = new DirectDelivery();
     policy.init(transport);
@@ -20,7 +23,8 @@ final class DirectDelivery extends MaxOneThreadPerSender {
 
   @Override
   public boolean process(Message message, boolean oob) {
-    // Messages of JGroups' protocols have another header in addition to that of the transport.
+    // Leave JGroups' own protocol messages to the default policy. They have a second header besides
+    // that of the transport.
     if (!oob || !message.isFlagSet(Message.Flag.NO_RELIABILITY) || message.getNumHeaders() > 1) {
       return super.process(message, oob);
     }

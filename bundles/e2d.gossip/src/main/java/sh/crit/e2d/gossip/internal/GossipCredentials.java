@@ -19,8 +19,8 @@ interface GossipCredentials {
   Optional<SSLContext> load() throws E2dException;
 
   /**
-   * Whether the context that was loaded last accepts a key that is no longer valid. Connections
-   * that are open, and sessions that can be resumed, would outlive it.
+   * Whether the last loaded context accepts a key that has since been withdrawn. Open connections
+   * and resumable sessions would outlive that key.
    */
   default boolean isWithdrawn() {
     return false;

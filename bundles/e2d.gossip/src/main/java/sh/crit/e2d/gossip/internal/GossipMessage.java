@@ -33,10 +33,15 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
  * @param node the sender's state
  */
 record GossipMessage(int schema, long sequence, NodeInfo node) {
-  /** The schema that this version writes. 1.1.0 sends no questions to a node with a lower one. */
+  /**
+   * The schema that this version writes. e2d 1.1.0 sends no requests to a node with a lower one.
+   */
   static final int SCHEMA = 2;
 
-  /** Far more than a node's state needs; limits the memory that a peer can use up here. */
+  /**
+   * The size limit of a message. It is far above what a node's state needs, and bounds the memory
+   * that a peer can consume here.
+   */
   static final int MAX_BYTES = 256 * 1024;
 
   private static final Type RECOVERY = new TypeToken<Optional<RecoveryBallot>>() {}.getType();
@@ -107,7 +112,10 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
     return (json, type, context) -> Optional.ofNullable(context.deserialize(json, content));
   }
 
-  /** Measurements that cannot be read are unknown. They must not make a node look absent. */
+  /**
+   * Reads invalid measurements as absent, so that they do not invalidate the message and make the
+   * node look unreachable.
+   */
   private static JsonDeserializer<Optional<Measurements>> measurements() {
     return (json, type, context) -> {
       try {
@@ -165,7 +173,10 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
     return read;
   }
 
-  /** The parser leaves absent and unknown values null, which no later code expects. */
+  /**
+   * Rejects a value that contains null. The parser leaves absent and unknown values null, which no
+   * other code expects.
+   */
   private static void requireComplete(String path, Object value) throws IOException {
     if (value == null) {
       throw new IOException(path + " is missing or unknown");

@@ -176,7 +176,8 @@ final class GossipNode implements Gossip, AutoCloseable {
 
     @Override
     public void send(Group.Peer peer, byte[] bytes) throws IOException {
-      // A question may arrive while this node is still joining, and its reply must not be lost.
+      // Use the group as soon as it listens: a request may arrive while this node is still joining,
+      // and the reply must not be lost.
       Optional<Group> group = membership.listening();
       if (group.isEmpty()) {
         throw new IOException("this node is not in the gossip group");

@@ -19,7 +19,10 @@ import sh.crit.e2d.api.model.HostPort;
  */
 record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, boolean plaintext) {
 
-  /** Does no name lookup, so any name but "localhost" counts as open to other machines. */
+  /**
+   * Whether gossip listens only on loopback. Names are not resolved, so any name but "localhost"
+   * counts as open to other machines.
+   */
   boolean isOnLoopback() {
     return bind.host().matches("localhost|127(\\.\\d{1,3}){3}|::1|(0:){7}1");
   }

@@ -28,8 +28,8 @@ import sh.crit.e2d.gossip.internal.link.Security;
  */
 final class Group implements AutoCloseable {
   /**
-   * A later version that cannot understand this one needs another name. The cluster token is not
-   * part of it: nodes with different tokens must see each other to report that.
+   * The group name. An incompatible later version needs another name. The cluster token is not part
+   * of it, because nodes with different tokens must see each other to report the mismatch.
    */
   private static final String NAME = "e2d-gossip-1";
 
@@ -51,7 +51,7 @@ final class Group implements AutoCloseable {
     this.merger = merger;
   }
 
-  /** All peers in view. */
+  /** Addresses all peers in the current JGroups view. */
   static final Peer ALL = new Peer(null);
 
   /**
@@ -69,10 +69,10 @@ final class Group implements AutoCloseable {
     /** A node has joined or left. */
     void viewChanged();
 
-    /** From now on this node can send to addresses, though it is in no group yet. */
+    /** Called once this node can send to addresses, before it has joined a group. */
     void listening();
 
-    /** There are addresses that were not known before. */
+    /** Called when new addresses have become known. */
     void addressesChanged();
   }
 
@@ -113,8 +113,8 @@ final class Group implements AutoCloseable {
   }
 
   /**
-   * Listens, and joins the peers that it finds or forms a group of one. This takes well below a
-   * second unless peers hang. Meanwhile {@link #sendTo} works already.
+   * Starts listening, and joins the peers that it finds or forms a group of one. This takes well
+   * below a second unless peers hang. {@link #sendTo} already works in the meantime.
    *
    * @throws Exception what JGroups throws; nothing is left open
    */
@@ -127,7 +127,7 @@ final class Group implements AutoCloseable {
     }
   }
 
-  /** Asks the seeds at once, because they have changed. */
+  /** Queries the seeds immediately, because they have changed. */
   void seedsChanged() {
     discovery.seedsChanged();
     checkComplete();
@@ -139,8 +139,8 @@ final class Group implements AutoCloseable {
   }
 
   /**
-   * Sends to an address where a node may be, in view or not, on another thread. Returns at once and
-   * reports no failure.
+   * Sends asynchronously to an address at which a node may be, whether or not it is in the view.
+   * Reports no failure.
    */
   void sendTo(InetSocketAddress address, byte[] bytes) {
     discovery.send(address, bytes);

@@ -30,10 +30,16 @@ import sh.crit.e2d.gossip.internal.link.Security;
 final class GroupJoiner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupJoiner.class);
 
-  /** Name servers that do not answer take many seconds for each peer. */
+  /**
+   * How long a worker may take before it counts as stalled. An unresponsive name server costs many
+   * seconds per peer.
+   */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Seeds usually arrive at once; waiting for them briefly avoids a merge of groups. */
+  /**
+   * The delay before the first join. Seeds usually arrive immediately, and waiting for them avoids
+   * a later merge of groups.
+   */
   private static final Duration JOIN_DELAY = Duration.ofMillis(300);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -53,7 +59,7 @@ final class GroupJoiner {
   private volatile List<HostPort> seeds = List.of();
 
   /**
-   * Caches resolved addresses, because they are needed at once and resolving a name may take long.
+   * Caches resolved addresses, because callers need them without delay and a lookup may be slow.
    */
   private volatile Map<HostPort, InetSocketAddress> resolved = Map.of();
 
@@ -79,7 +85,7 @@ final class GroupJoiner {
     this.listener = listener;
   }
 
-  /** Begins to join shortly after this. */
+  /** Starts joining after a short delay. */
   void start() {
     worker.runIn(JOIN_DELAY, this::ensureJoined);
     worker.runEvery(() -> group().isPresent() ? CHECK : RETRY, this::ensureJoined);

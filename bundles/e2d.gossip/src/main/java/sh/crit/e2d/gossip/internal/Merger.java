@@ -9,14 +9,14 @@ import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.MERGE3;
 
 /**
- * Merges groups that have formed separately. They find each other within about three seconds,
- * unless each seems to have all nodes: then it takes thirty times as long.
+ * Merges groups that have formed separately. Groups find each other within about three seconds, or
+ * thirty times as slowly if each seems to contain all nodes.
  */
 final class Merger extends MERGE3 {
   private static final long INTERVAL_MILLIS = 1_000;
   private static final int SLOWER_AT_REST = 30;
 
-  /** How long the other groups have to send their views, also from another continent. */
+  /** How long the other groups may take to send their views, even from another continent. */
   private static final long ANSWER_MILLIS = 1_000;
 
   private boolean resting;
@@ -27,7 +27,10 @@ final class Merger extends MERGE3 {
     rest(false);
   }
 
-  /** Slows the search down, or resumes it at once. A new view resumes it too. */
+  /**
+   * Slows the search down if the group is complete, or else resumes it immediately. A new view
+   * resumes it too.
+   */
   synchronized void rest(boolean complete) {
     boolean resumes = resting && !complete;
     resting = complete;
@@ -63,8 +66,8 @@ final class Merger extends MERGE3 {
   }
 
   /**
-   * Resumes the search when a node reports another view, because it needs this group to take part
-   * in the merge now.
+   * Resumes the search when a node reports a different view, because that node needs this group to
+   * take part in the merge now.
    */
   @Override
   protected void addInfo(Address sender, ViewId theirs, String name, PhysicalAddress address) {

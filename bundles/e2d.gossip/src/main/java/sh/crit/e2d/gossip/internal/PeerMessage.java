@@ -12,25 +12,28 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * A question or a reply. It uses the same connections as {@link GossipMessage} and differs from one
- * in its first byte.
+ * A question from one node to another, or the reply. It uses the same connections as {@link
+ * GossipMessage}, and is distinguished by its first byte.
  *
  * <p>Later versions only add fields; a reader ignores those that it does not know. In a binary
- * answer the bytes follow the fields, separated by a zero byte. Only a node that asks for bytes
- * receives this format.
+ * answer the bytes follow the fields, separated by a zero byte. Only a node that has requested a
+ * binary answer receives this format.
  *
  * @param kind a question, or the outcome of one
- * @param id the asker's number of the question
- * @param heard of a question: the sequence number of the last gossip message that the asker has
- *     received from the peer, which shows the peer how old the question can be at most
- * @param topic of a question: what it is about; otherwise empty
+ * @param id the number that the asking node gave the question
+ * @param heard for a question, the sequence number of the last gossip message that the asking node
+ *     has received from the peer, which gives the peer an upper bound for the question's age
+ * @param topic the subject of a question; otherwise empty
  * @param text the question, the answer, or why there is none
  * @param bytes the answer, if it is binary; otherwise empty
  */
 record PeerMessage(Kind kind, long id, long heard, String topic, String text, ByteBuffer bytes) {
   private static final byte MARK = '?';
 
-  /** JSON needs up to six bytes for a character, for example for a control character. */
+  /**
+   * The size limit of an encoded message. JSON needs up to six bytes per character, for example for
+   * a control character.
+   */
   private static final int MAX_BYTES = 6 * Questions.MAX_BYTES + 1_024;
 
   private static final JsonSerializer<ByteBuffer> OMITTED =
@@ -71,8 +74,8 @@ record PeerMessage(Kind kind, long id, long heard, String topic, String text, By
   }
 
   /**
-   * Reads a question or a reply. Characters that could forge a line of a log or steer a terminal
-   * are replaced; only answers keep their line ends.
+   * Reads a question or a reply. Characters that could forge a log line or control a terminal are
+   * replaced; only answers keep their line breaks.
    *
    * @throws IOException with the problem in one line
    */

@@ -48,9 +48,9 @@ final class PeerSightings {
 
   /** What a message has changed. */
   enum Effect {
-    /** Nothing: it is older than the last one. */
+    /** Nothing: the message is older than the last one. */
     STALE,
-    /** Only the time. */
+    /** Only the time at which the peer was last seen. */
     RENEWED,
     /** The state of the peer. */
     CHANGED,
@@ -58,7 +58,7 @@ final class PeerSightings {
     NEW
   }
 
-  /** Takes a message of a peer, unless it is older than the last one. */
+  /** Records a peer's message, unless it is older than the last one. */
   synchronized Effect update(NodeInfo info, long sequence) {
     long now = clock.getAsLong();
     Key key = Key.of(info);
@@ -100,7 +100,9 @@ final class PeerSightings {
     return since != null && now - since <= RETIRED.toNanos();
   }
 
-  /** An address belongs to one node, so a new instance there replaces the previous one. */
+  /**
+   * Retires the previous instance at the same address, because an address belongs to only one node.
+   */
   private void retireOthersAt(NodeInfo info, long now) {
     Iterator<Map.Entry<Key, Entry>> all = entries.entrySet().iterator();
     while (all.hasNext()) {

@@ -37,7 +37,8 @@ final class ProtocolStacks {
         new FD_ALL3().setTimeout(8_000).setInterval(2_000),
         new SuspectCheck(1_000),
         new NAKACK2().useMcastXmit(false).setXmitInterval(2_000),
-        // Acknowledge each message at once: until then the sender keeps it, and many are large.
+        // Acknowledge each message immediately, because the sender keeps it in memory until then,
+        // and many messages are large.
         new UNICAST3().setAckThreshold(1).setXmitInterval(1_000),
         new STABLE().setDesiredAverageGossip(30_000),
         membership());
@@ -72,7 +73,10 @@ final class ProtocolStacks {
     return tcp;
   }
 
-  /** Short timeouts, so that a single node starts soon; groups that form apart are merged. */
+  /**
+   * Uses short timeouts, so that a single node starts quickly. Groups that form separately are
+   * merged later.
+   */
   private static GMS membership() {
     GMS gms = new GMS();
     gms.setJoinTimeout(300);

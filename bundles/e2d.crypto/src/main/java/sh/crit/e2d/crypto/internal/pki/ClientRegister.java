@@ -160,7 +160,10 @@ final class ClientRegister implements ClientCertificates {
     return named.get(0);
   }
 
-  /** Does not wait a second time for an etcd that has just failed. */
+  /**
+   * Merges a change with etcd and publishes it. Skips etcd if it has just failed, to avoid a second
+   * wait.
+   */
   private void finish(Optional<String> failure, Consumer<String> notes) throws E2dException {
     forgetAutoRenewed();
     failure.or(this::exchange).ifPresent(notes);
@@ -212,8 +215,8 @@ final class ClientRegister implements ClientCertificates {
   }
 
   /**
-   * A record that was only discovered is not stored until the other nodes have to warn of its
-   * expiry, so that a new cluster stays empty.
+   * Whether a record must be written to etcd. A record that no operator registered is written only
+   * when the other nodes have to warn of its expiry, so that a new cluster stays empty.
    */
   private boolean needsStoring(ClientRecord record) {
     return !stored.contains(record) && (record.version() != ClientRecord.FOUND || endsSoon(record));
@@ -292,8 +295,8 @@ final class ClientRegister implements ClientCertificates {
   }
 
   /**
-   * Replaces a record with a higher version. The clock is only used to order changes by nodes that
-   * have not seen each other's.
+   * Replaces a record with a higher version of it. The version uses the clock only to order
+   * concurrent changes on different nodes.
    */
   private void supersede(ClientRecord record, boolean forgotten) {
     long known = find(record.id()).map(ClientRecord::version).orElse(ClientRecord.FOUND);
@@ -318,7 +321,10 @@ final class ClientRegister implements ClientCertificates {
     }
   }
 
-  /** Returns a function from the ID of a CA to the problem of the certificates that it signed. */
+  /**
+   * Returns a function that maps a CA's ID to the problem, if any, of the certificates that this CA
+   * signed.
+   */
   private UnaryOperator<String> problemsOfCas() {
     try {
       TrustedCas all = TrustedCas.read(caCert);

@@ -24,16 +24,16 @@ import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.crypto.OwnHosts;
 
 /**
- * A certificate that this node issues to itself. A renewed certificate keeps its key and replaces
- * the old one by a rename: etcd reads both files at each handshake, and they always belong
- * together.
+ * A certificate that this node issues to itself. A renewal keeps the key and replaces only the
+ * certificate, by a rename, so the two files that etcd reads at each handshake always match.
  *
- * <p>Switching a symbolic link to a new directory would not allow a new key either, because that
- * could also happen between etcd's two reads.
+ * <p>Switching a symbolic link to a new directory would not allow a new key either, because the
+ * switch could also happen between etcd's two reads.
  *
- * @param leaf its purpose
+ * @param leaf the certificate's purpose
  * @param pair its files
- * @param exclusive whether only this node uses the files, so that they need no addresses of others
+ * @param exclusive whether only this node uses the files, so that the certificate needs no
+ *     addresses of other nodes
  * @param hosts names and addresses of this node
  * @param life how long a new certificate is valid
  */
@@ -121,8 +121,8 @@ record IssuedLeaf(
   }
 
   /**
-   * Returns all addresses, also those only used for outgoing connections, because members compare a
-   * client's address with its certificate.
+   * Returns all of this node's hosts, including addresses used only for outgoing connections,
+   * because members compare a client's address with its certificate.
    */
   private Set<String> allHosts() {
     Set<String> all = normal(OwnHosts.find());

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 
-/** A certificate that this node makes if it is missing, and renews. */
+/** A certificate that this node creates if it is missing, and renews automatically. */
 interface KeptCertificate {
   /** A certificate is renewed in the last third of its lifetime. */
   int PARTS = 3;
@@ -19,7 +19,7 @@ interface KeptCertificate {
   /** How long a new certificate is valid. */
   Duration life();
 
-  /** Reads the certificate; empty if it has to be made. */
+  /** Reads the certificate; empty if it has to be created. */
   Optional<X509Certificate> find() throws E2dException;
 
   /** Whether this node may replace a certificate that it has found. */
@@ -40,7 +40,7 @@ interface KeptCertificate {
     return "";
   }
 
-  /** Returns when a certificate is renewed; empty if a new one would not be valid longer. */
+  /** Returns when a certificate is due for renewal; empty if the CA does not outlive it. */
   default Optional<Instant> renewal(X509Certificate certificate, X509Certificate ca) {
     Instant end = certificate.getNotAfter().toInstant();
     return ca.getNotAfter().toInstant().isAfter(end)
@@ -55,7 +55,7 @@ interface KeptCertificate {
       return Optional.of("it was issued by another CA");
     }
     Instant begin = certificate.getNotBefore().toInstant();
-    // If the clock is before the start of the CA, a new certificate would not be valid either.
+    // If the CA is not valid yet either, a new certificate would not help.
     if (now.isBefore(begin) && !now.isBefore(ca.certificate().getNotBefore().toInstant())) {
       return Optional.of("it is not valid before " + begin);
     }

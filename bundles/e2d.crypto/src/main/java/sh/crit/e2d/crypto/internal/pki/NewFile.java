@@ -22,7 +22,7 @@ final class NewFile {
 
   private NewFile() {}
 
-  /** Writes a private key, readable for the owner alone from its first byte on. */
+  /** Writes a private key to a file that only its owner can read, even while it is written. */
   static void key(Path file, byte[] encoded) throws E2dException {
     write(file, "PRIVATE KEY", encoded, OWNER, false);
   }

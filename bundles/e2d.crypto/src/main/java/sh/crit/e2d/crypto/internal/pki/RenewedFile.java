@@ -109,7 +109,10 @@ final class RenewedFile {
     }
   }
 
-  /** Follows no link, because root may work in the directory of another user. */
+  /**
+   * Writes the temporary file without following links, because root may be working in another
+   * user's directory.
+   */
   private static void fill(Path draft, byte[] content) throws IOException {
     PosixFileAttributeView view =
         Files.getFileAttributeView(draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -23,7 +23,7 @@ final class Subjects {
     return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
   }
 
-  /** The name is never parsed, so it cannot add attributes. */
+  /** Builds a client's subject. The name is never parsed, so it cannot inject attributes. */
   static X500Name ofClient(String name) {
     return new X500NameBuilder()
         .addRDN(BCStyle.O, "e2d")
@@ -31,7 +31,7 @@ final class Subjects {
         .build();
   }
 
-  /** The last common name, which is the one that etcd takes, made printable; empty for none. */
+  /** Returns the last common name, which etcd uses, in printable form; empty if there is none. */
   static String commonName(X509Certificate certificate) {
     return Stream.of(of(certificate).getRDNs())
         .flatMap(part -> Stream.of(part.getTypesAndValues()))

@@ -67,9 +67,9 @@ record TrustedCas(Path file, List<X509Certificate> certificates) {
   }
 
   /**
-   * Returns the CA of a key, which issues new certificates.
+   * Returns the CA that a private key belongs to, for issuing new certificates.
    *
-   * @throws E2dException if the key cannot be read or does not belong to any of them
+   * @throws E2dException if the key cannot be read or belongs to no trusted CA
    */
   CertificateAuthority of(Path caKey) throws E2dException {
     PrivateKey key = PrivateKeyFile.forSigning(caKey);

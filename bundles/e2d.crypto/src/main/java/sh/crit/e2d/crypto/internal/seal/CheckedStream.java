@@ -36,8 +36,8 @@ abstract class CheckedStream extends OpenedInputStream {
   }
 
   /**
-   * For formats that cannot distinguish damage from a wrong key. It is reported as a wrong key,
-   * because that can be corrected.
+   * Returns the error for formats that cannot distinguish damage from a wrong key. Its code is
+   * WRONG_KEY, because a wrong key can be corrected.
    */
   final UnusableObjectException otherKeyOrDamaged() {
     return new UnusableObjectException(

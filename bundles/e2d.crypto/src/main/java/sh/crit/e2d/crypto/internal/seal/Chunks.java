@@ -17,8 +17,8 @@ interface Chunks {
   /**
    * Decrypts the next chunk.
    *
-   * @param chunk word, encrypted bytes and code
-   * @param length of the encrypted bytes
+   * @param chunk the length word, the encrypted bytes and the authentication code
+   * @param length the number of encrypted bytes
    * @param plain receives the decrypted bytes; must not be used if this returns false
    * @return whether the chunk is authentic
    */

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
-/** The header of the Go version's format. */
+/** The header of the encrypted backup format that the Go implementation of e2d uses. */
 final class E2dFormat {
   static final int IV_BYTES = 16;
   private static final int MAX_VARINT_BYTES = 10;

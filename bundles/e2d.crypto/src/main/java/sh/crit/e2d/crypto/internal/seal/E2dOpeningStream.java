@@ -7,9 +7,9 @@ import javax.crypto.Cipher;
 import javax.crypto.Mac;
 
 /**
- * Reads the Go version's format. Its only authentication code is at the end, so the data is
- * authentic only if the stream ends without an exception. The last piece is returned after the code
- * was checked.
+ * Reads the encrypted format of the Go implementation of e2d. The only authentication code is at
+ * the end, so the data is authentic only if the stream ends without an exception. The last piece is
+ * returned only after the code has been checked.
  */
 public final class E2dOpeningStream extends CheckedStream {
   private static final int BUFFER_BYTES = 64 << 10;

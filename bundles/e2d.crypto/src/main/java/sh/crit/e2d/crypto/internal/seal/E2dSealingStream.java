@@ -8,7 +8,10 @@ import javax.crypto.Mac;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 
-/** Writes the Go version's format, which uses one key for encryption and authentication. */
+/**
+ * Writes the encrypted format of the Go implementation of e2d, which uses one key for encryption
+ * and authentication.
+ */
 public final class E2dSealingStream extends FinishingOutputStream {
   private static final int BUFFER_BYTES = 64 << 10;
 

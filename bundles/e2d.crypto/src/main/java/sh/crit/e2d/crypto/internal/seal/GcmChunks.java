@@ -8,8 +8,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The chunks of versions 2 and 3: AES-256-GCM, which needs a tenth of the time of a hash on CPUs
- * without SHA instructions. The nonce is the chunk's number, because each object has its own key.
+ * The chunk cipher of format versions 2 and 3: AES-256-GCM, which is ten times as fast as a hash on
+ * CPUs without SHA instructions. The chunk's number is a safe nonce, because each object has its
+ * own key.
  */
 final class GcmChunks implements Chunks {
   private static final int TAG_BYTES = 16;
@@ -38,7 +39,8 @@ final class GcmChunks implements Chunks {
   /**
    * Encrypts the next chunk.
    *
-   * @param chunk contains the word, and receives the encrypted bytes and the code
+   * @param chunk starts with the length word, and receives the encrypted bytes and the
+   *     authentication code
    */
   void seal(byte[] plain, int length, byte[] chunk) {
     try {

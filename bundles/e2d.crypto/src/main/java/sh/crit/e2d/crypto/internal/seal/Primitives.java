@@ -43,7 +43,7 @@ final class Primitives {
     return mac("HmacSHA256", key);
   }
 
-  /** HMAC-SHA-512/256, for the Go version's format. */
+  /** HMAC-SHA-512/256, for the format of the Go implementation of e2d. */
   static Mac hmacSha512(byte[] key) {
     return mac("HmacSHA512/256", key);
   }

@@ -24,7 +24,7 @@ final class SealHeader {
 
   static final int MIN_CHUNK_BYTES = 16;
 
-  /** Written by the first releases, with HMAC for the chunks. */
+  /** The format version of the first releases, which authenticates chunks with HMAC. */
   static final int VERSION_HMAC = 1;
 
   private static final int NEWEST_VERSION = SealFormat.SEALED.newestVersion();
@@ -81,7 +81,7 @@ final class SealHeader {
     return ByteBuffer.allocate(BYTES).put(plain()).put(code(keys)).array();
   }
 
-  /** A header with its key and the keys of its object. */
+  /** A verified header, the sealing key that matches it, and the keys derived for its object. */
   record Opened(SealHeader header, SealingKey key, ObjectKeys keys) {}
 
   /** Reads a header and checks its code. */

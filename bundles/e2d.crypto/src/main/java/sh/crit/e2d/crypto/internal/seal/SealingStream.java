@@ -54,7 +54,8 @@ public final class SealingStream extends FinishingOutputStream {
     int from = offset;
     int end = offset + length;
     while (from < end) {
-      // A full chunk is written when more data follows, because the last one must be marked.
+      // Write a full chunk only once more data follows, because the last chunk must be flagged as
+      // such.
       if (filled == plain.length) {
         emit(CHUNK_BYTES, 0);
       }

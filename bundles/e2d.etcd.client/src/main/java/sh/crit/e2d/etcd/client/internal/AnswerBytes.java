@@ -69,8 +69,8 @@ final class AnswerBytes extends InputStream {
   }
 
   /**
-   * Moves to the next data, and grants the member more flow-control window only for bytes that have
-   * been read.
+   * Advances to the next unread data. Extends the member's flow-control window only for bytes that
+   * have been read.
    */
   private boolean fill() {
     while (!current.hasRemaining()) {
@@ -97,7 +97,7 @@ final class AnswerBytes extends InputStream {
     NettyTransport.reset(socket);
   }
 
-  /** The content of a frame, and how much of the window it takes. */
+  /** The content of a frame, and how many bytes of the flow-control window it uses. */
   private record Data(ByteBuffer bytes, int window) {}
 
   /** Sends the request and receives the answers, on the event loop. */
@@ -159,7 +159,7 @@ final class AnswerBytes extends InputStream {
       }
     }
 
-    /** Wakes the reader once for all frames of a read. */
+    /** Wakes the reading thread once per socket read, instead of once per frame. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
       handOver();

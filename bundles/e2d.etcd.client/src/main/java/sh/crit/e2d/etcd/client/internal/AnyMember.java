@@ -9,10 +9,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 /**
  * Runs operations on a cluster through one member at a time.
  *
- * <p>Every operation first asks a member for its status. A member that does not answer, has no
- * leader or is a learner is skipped; nothing has been changed by then. If a member stops answering
- * after that, it is unknown whether the change took effect, so a change is never repeated at
- * another member. It therefore gets all the remaining time, and not only one member's share.
+ * <p>Every operation first requests a member's status, and skips the member if it is unreachable,
+ * has no leader or is a learner. Nothing has been changed at that point. If the member stops
+ * responding later, it is unknown whether the change took effect, so a change is never retried on
+ * another member. A change therefore gets all the remaining time, not only one member's share.
  */
 final class AnyMember {
   private final ChannelPool channels;

@@ -16,8 +16,8 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 /**
  * etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain.
  *
- * <p>A companion uses it although etcd passes the call through the Raft log, because a member's
- * database file is not updated while that member is down.
+ * <p>etcd passes this call through the Raft log. A companion still uses it instead of reading a
+ * member's database file, because that file is not updated while the member is down.
  */
 final class AuthStatusCall {
 
@@ -55,7 +55,8 @@ final class AuthStatusCall {
   }
 
   /**
-   * During an upgrade, a member that still runs etcd 3.4 would panic on the log entry of this call.
+   * Whether all members support the call. During an upgrade, a member that still runs etcd 3.4
+   * would panic on its log entry.
    */
   private static boolean isKnownToAllMembers(Channel channel, String version) {
     return version.startsWith("3.5.")

@@ -63,7 +63,7 @@ public final class ChannelPool implements AutoCloseable {
   /** Each call holds the read lock; the write lock is free when no call is running. */
   private final ReadWriteLock calls = new ReentrantReadWriteLock();
 
-  /** Created with the first client, because a start must not wait until Netty is loaded. */
+  /** Created with the first client, so that startup does not wait for Netty to load. */
   private volatile NettyTransport transport;
 
   private volatile boolean closed;
@@ -93,10 +93,10 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Makes a call, and repeats it only after a login that etcd has demanded.
+   * Makes a call, and retries it only if etcd demanded a login.
    *
    * @param silence the error code for a missed deadline
-   * @throws E2dException the member's error, or as {@link #open}
+   * @throws E2dException the member's error, or an error of {@link #open}
    */
   public <T> T call(
       String operation,
@@ -125,7 +125,7 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /** Translates a member's answer, with advice that fits this node's user. */
+  /** Translates a member's error, with advice that fits this node's etcd user. */
   E2dException failure(String operation, String url, StatusRuntimeException e, ErrorCode silence) {
     return EtcdErrors.forUser(userAt(url).name(), EtcdErrors.of(operation, url, e, silence));
   }
@@ -151,8 +151,8 @@ public final class ChannelPool implements AutoCloseable {
         keep(new Idle(route, client)).ifPresent(MemberClient::close);
       } else {
         client.close();
-        // After a lost machine or a partition, each idle client of this route would make another
-        // call time out.
+        // Close this route's idle clients too: after a machine failure or a partition, each would
+        // make another call time out.
         closeIdle(each -> each.route().equals(route));
       }
     }
@@ -185,7 +185,7 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Makes a client for streams, which the caller closes. {@link #close} does so at the latest.
+   * Creates a client for streams. The caller closes it, or else {@link #close} does.
    *
    * @param deadline for resolving the member's name and for connecting
    * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE for the URL or the PEM files,
@@ -228,7 +228,7 @@ public final class ChannelPool implements AutoCloseable {
     snapshots.remove(client);
   }
 
-  /** Whether a member sends a snapshot to this node. */
+  /** Whether a member is currently sending a snapshot to this node. */
   boolean isSending(String url) {
     return snapshots.containsValue(url);
   }
@@ -274,8 +274,8 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Uses no login for the etcds that this process runs for itself, which identify it by its
-   * certificate.
+   * Returns the user for a URL. The etcd instances that this process runs for itself need no login,
+   * because they identify it by its certificate.
    */
   private EtcdUser userAt(String url) {
     return OwnEtcds.isAt(url) ? NOBODY : user;
@@ -324,7 +324,7 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /** Waits for the calls and the clients, which need the event loop until they have ended. */
+  /** Waits for the calls and the clients to finish, because they need the event loop until then. */
   private boolean awaitEnd() {
     Deadline end = Deadline.after(CLOSING);
     try {

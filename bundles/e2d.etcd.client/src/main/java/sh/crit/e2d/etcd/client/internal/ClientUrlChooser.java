@@ -48,7 +48,10 @@ final class ClientUrlChooser {
     this.probe = probe;
   }
 
-  /** Returns the reading with at most one client URL per member. Probes only if it has a choice. */
+  /**
+   * Reduces each member of the reading to at most one client URL. Probes only members with several
+   * candidates.
+   */
   ClusterReading narrow(ClusterReading reading, Deadline deadline) {
     Duration time = Duration.ofNanos(Math.min(deadline.leftNanos(), LONGEST_PROBE.toNanos()));
     Map<Member, Map<String, CompletableFuture<Answer>>> probes = new LinkedHashMap<>();

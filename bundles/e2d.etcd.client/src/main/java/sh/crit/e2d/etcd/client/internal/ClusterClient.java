@@ -130,8 +130,8 @@ final class ClusterClient implements EtcdCluster {
   }
 
   /**
-   * Returns the leader's URL if it can be found. A follower of etcd 3.4 forwards a promotion
-   * without the user, and the leader then refuses it.
+   * Returns the leader's URL if it can be found, or else all endpoints. A follower of etcd 3.4
+   * forwards a promotion without the user's identity, and the leader then refuses it.
    */
   private List<String> leaderOrAll(List<String> endpoints, Duration deadline) {
     try {

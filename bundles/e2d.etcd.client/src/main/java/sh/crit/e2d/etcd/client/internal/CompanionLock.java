@@ -29,7 +29,7 @@ final class CompanionLock implements EtcdLock {
   private static final String OPERATION = "etcd.lock";
   private static final Duration RELEASE = Duration.ofSeconds(10);
 
-  /** A marker has these 16 bits, 32 bits of epoch seconds, and 16 random bits. */
+  /** The top 16 bits of a marker, followed by 32 bits of epoch seconds and 16 random bits. */
   private static final long PREFIX = 0xe2df;
 
   /**
@@ -48,7 +48,7 @@ final class CompanionLock implements EtcdLock {
     this.clock = clock;
   }
 
-  /** Never answers {@link Answer.Full}. */
+  /** Takes the lock. Never returns {@link Answer.Full}. */
   @Override
   public Answer take(List<String> endpoints, String claim, Duration life, Duration deadline)
       throws E2dException {
@@ -68,8 +68,8 @@ final class CompanionLock implements EtcdLock {
   }
 
   /**
-   * Removes markers that outlived their holder, which is necessary because each member disarms only
-   * its own alarm.
+   * Removes markers that outlived their holder. Nothing else would, because each member disarms
+   * only its own alarm.
    */
   @Override
   public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {
@@ -181,7 +181,7 @@ final class CompanionLock implements EtcdLock {
       }
     }
 
-    /** Thread-safe. */
+    /** Renews the key or the marker. Thread-safe. */
     @Override
     public synchronized void renew(Duration deadline) throws E2dException {
       if (closed || !(renewKey(deadline) || takeMarker(deadline))) {
@@ -212,7 +212,7 @@ final class CompanionLock implements EtcdLock {
     @Override
     public synchronized void close() {
       closed = true;
-      // Clear the interrupt for now, because a cancelled command must remove its marker too.
+      // Clear the interrupt temporarily, because a cancelled command must remove its marker too.
       boolean interrupted = Thread.interrupted();
       try {
         key.ifPresent(Hold::close);

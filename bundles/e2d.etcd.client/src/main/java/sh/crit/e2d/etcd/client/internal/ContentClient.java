@@ -19,9 +19,11 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.client.EtcdContent.Proof;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
-/** Reads, hashes and marks the content of clusters, over connections that another object owns. */
+/**
+ * Reads and hashes the content of clusters, and writes marker keys. Does not own its connections.
+ */
 final class ContentClient implements EtcdContent {
-  /** How often the newest revision is hashed again after a compaction. */
+  /** How many times to try hashing the newest revision if compactions interfere. */
   private static final int ATTEMPTS = 3;
 
   private final ChannelPool channels;

@@ -12,7 +12,7 @@ public record Deadline(long endNanos) {
     return new Deadline(System.nanoTime() + time.toNanos());
   }
 
-  /** Returns the remaining time, at least 1, so that it can be used as a timeout. */
+  /** Returns the remaining nanoseconds, at least 1, so that the result can be used as a timeout. */
   long leftNanos() {
     return Math.max(1, endNanos - System.nanoTime());
   }
@@ -21,7 +21,9 @@ public record Deadline(long endNanos) {
     return endNanos - System.nanoTime() <= 0;
   }
 
-  /** Returns the share of the remaining time for the first of this many attempts. */
+  /**
+   * Divides the remaining time equally among the attempts, and returns the first one's deadline.
+   */
   Deadline share(int attempts) {
     return new Deadline(System.nanoTime() + leftNanos() / attempts);
   }

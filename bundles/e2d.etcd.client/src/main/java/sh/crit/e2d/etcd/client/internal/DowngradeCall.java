@@ -19,7 +19,10 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
  * protocol file is too old to contain them.
  */
 final class DowngradeCall {
-  /** The response begins with the same fields as that of {@code Status}, and has no others. */
+  /**
+   * Borrows the message types of {@code Status}, whose response begins with all the fields of this
+   * method's response.
+   */
   private static final MethodDescriptor<StatusRequest, StatusResponse> METHOD =
       MaintenanceGrpc.getStatusMethod().toBuilder()
           .setFullMethodName(
@@ -57,8 +60,9 @@ final class DowngradeCall {
   }
 
   /**
-   * Whether the cluster version, which is that of the oldest member, is the next after this minor
-   * version. The call changes nothing, and no other gRPC call reports the cluster version.
+   * Whether the cluster version (that of the oldest member) is one minor version above the given
+   * one. This validates a downgrade, which changes nothing, because no other gRPC call reports the
+   * cluster version.
    */
   static boolean isOneAbove(Channel channel, String version) {
     try {

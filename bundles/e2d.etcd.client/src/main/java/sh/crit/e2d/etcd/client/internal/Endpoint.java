@@ -8,8 +8,8 @@ import sh.crit.e2d.transport.MemberUrl;
 /**
  * The parts of a client URL.
  *
- * @param name as the member publishes it; its certificate is for this host
- * @param target where to connect, usually the same
+ * @param name the address that the member advertises; its certificate is for this host
+ * @param target the address to connect to, usually the same
  * @param tls whether the scheme is https
  */
 record Endpoint(HostPort name, HostPort target, boolean tls) {

@@ -139,22 +139,30 @@ public final class EtcdClient implements AutoCloseable {
     return new ContentClient(channels, any);
   }
 
-  /** Returns the client for the members of clusters; as {@link #content}. */
+  /** Returns the client for cluster membership. Shares connections like {@link #content}. */
   public EtcdCluster cluster() {
     return cluster;
   }
 
-  /** Returns the reader of records for the member with this file; as {@link #content}. */
+  /**
+   * Returns the reader of records for the member with this database file. Shares connections like
+   * {@link #content}.
+   */
   public EtcdRecords records(Path database) {
     return new RecordsClient(channels, database);
   }
 
-  /** Returns the client for single keys of an etcd with these flags; as {@link #content}. */
+  /**
+   * Returns the client for single keys of an etcd with these flags. Shares connections like {@link
+   * #content}.
+   */
   public EtcdKeys keys(String... flags) {
     return new KeysClient(channels, any, flags);
   }
 
-  /** Returns the client for the lock on changes of the cluster; as {@link #content}. */
+  /**
+   * Returns the client for the lock on cluster changes. Shares connections like {@link #content}.
+   */
   EtcdLock lock(Supplier<LockOwner> owner) {
     return new LockClient(channels, any, owner);
   }
@@ -163,14 +171,17 @@ public final class EtcdClient implements AutoCloseable {
     return new CompanionLock(lock(owner), new AnyMember(channels, List.of()), clock);
   }
 
-  /** Returns the client for the users of an etcd with these flags; as {@link #content}. */
+  /**
+   * Returns the client for the users of an etcd with these flags. Shares connections like {@link
+   * #content}.
+   */
   EtcdUsers users(String... flags) {
     List<String> arguments =
         Stream.ofNullable(flags).flatMap(Stream::of).map(flag -> "--" + flag).toList();
     return new UsersClient(channels, new ClientTls(PemFiles.NONE, arguments));
   }
 
-  /** Returns the client for member statistics; as {@link #content}. */
+  /** Returns the client for member statistics. Shares connections like {@link #content}. */
   EtcdStatistics statistics() {
     return statistics(() -> MetricsListeners.CLIENT_PORT_ONLY);
   }
@@ -181,9 +192,9 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Returns the client for standbys and their primaries; as {@link #content}.
+   * Returns the client for standbys and their primaries. Shares connections like {@link #content}.
    *
-   * @param deadline of each call about roles and fences
+   * @param deadline the timeout of each call about roles and fences
    */
   public EtcdStandby standby(Duration deadline) {
     return new StandbyClient(channels, any, deadline);
@@ -196,15 +207,15 @@ public final class EtcdClient implements AutoCloseable {
     return new ChangesClient(channels, spool);
   }
 
-  /** Returns the client for changes of keys; as {@link #content}. */
+  /** Returns the client for changes of keys. Shares connections like {@link #content}. */
   public EtcdChanges changes() {
     return new ChangesClient(channels);
   }
 
   /**
-   * While a cluster changes to TLS, the etcd of this node may still use the scheme that is not
-   * configured. Other members are never called with the other scheme, because a man in the middle
-   * could answer.
+   * Swaps http and https in this node's own URL, because its etcd may still use the other scheme
+   * while the cluster migrates to TLS. Other members are never called with the other scheme,
+   * because a man in the middle could answer.
    */
   private static String otherScheme(String own) {
     return own.startsWith("https:")
@@ -217,9 +228,9 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Loads gRPC and Netty while a joining node still waits for its peers. For that it calls the
-   * node's own etcd, which does not run yet. The first call is without TLS, because the
-   * certificates are being issued at the same time.
+   * Loads gRPC and Netty while a joining node waits for its peers, by calling the node's own etcd,
+   * which is not running yet. The first call is without TLS, because the certificates are being
+   * issued concurrently.
    */
   void preload(String ownUrl) {
     for (String url : List.of(ownUrl.replaceFirst("^https:", "http:"), ownUrl)) {

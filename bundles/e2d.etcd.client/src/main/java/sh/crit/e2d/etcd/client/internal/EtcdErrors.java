@@ -30,7 +30,9 @@ public final class EtcdErrors {
 
   private record Meaning(String words, ErrorCode code) {}
 
-  /** A text must come before any shorter text that it contains. */
+  /**
+   * Maps etcd's error texts to codes. A text must come before any shorter text that it contains.
+   */
   private static final List<Meaning> MEANINGS =
       List.of(
           new Meaning("unhealthy cluster", ErrorCode.REFUSED_FOR_NOW),
@@ -154,7 +156,10 @@ public final class EtcdErrors {
         .orElse(status);
   }
 
-  /** Returns the status behind a failure. For some calls jetcd keeps only its parts. */
+  /**
+   * Returns the gRPC status behind a failure. For some calls it is rebuilt, because jetcd keeps
+   * only its parts.
+   */
   static Status ofJetcd(Throwable failure) {
     if (failure instanceof EtcdException known) {
       return Status.Code.valueOf(known.getErrorCode().name())
@@ -189,7 +194,7 @@ public final class EtcdErrors {
         : failure;
   }
 
-  /** What gRPC would report for the failure of a connection. */
+  /** Returns the status that gRPC would report for a connection failure. */
   private static Status status(IOException failure) {
     if (Thread.currentThread().isInterrupted()) {
       return Status.CANCELLED;

@@ -17,7 +17,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** Reads and writes single keys, over connections that another object owns. */
+/** Reads and writes single keys. Does not own its connections. */
 final class KeysClient implements EtcdKeys {
   private static final Duration DEADLINE = Duration.ofSeconds(15);
   private static final GetOption WITHOUT_VALUE = GetOption.builder().withKeysOnly(true).build();

@@ -40,8 +40,9 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 /** Calls about the leases of clients, on one member. */
 public final class LeaseCalls {
   /**
-   * Lists leases. jetcd's protocol file is too old to contain this call. The answer has the same
-   * wire format as its list of members: a header, and messages whose field 1 is an ID.
+   * The gRPC method that lists leases, which jetcd's protocol file is too old to contain. Its
+   * response has the same wire format as a member list: a header, and messages whose field 1 is an
+   * ID.
    */
   private static final MethodDescriptor<MemberListRequest, MemberListResponse> LEASES =
       MethodDescriptor.<MemberListRequest, MemberListResponse>newBuilder()
@@ -121,7 +122,8 @@ public final class LeaseCalls {
               LeaseGrpc.getLeaseTimeToLiveMethod(),
               LeaseTimeToLiveRequest.newBuilder().setID(id).build());
       if (times.getGrantedTTL() > 0) {
-        // etcd rounds down, and reports centuries while its member is not yet the leader.
+        // Cap the TTL and add a second: etcd rounds down, and reports centuries while its member is
+        // not yet the leader.
         long left = Math.min(times.getTTL(), times.getGrantedTTL()) + 1;
         living.add(new LiveLease(id, times.getGrantedTTL(), Instant.now().plusSeconds(left)));
       }
@@ -213,7 +215,7 @@ public final class LeaseCalls {
         LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build());
   }
 
-  /** Revokes a lease; returns the revision after that. */
+  /** Revokes a lease, and returns the resulting revision. */
   public long revoke(long lease) throws E2dException {
     return call(member -> member.await(client -> client.getLeaseClient().revoke(lease)))
         .getHeader()
@@ -221,8 +223,8 @@ public final class LeaseCalls {
   }
 
   /**
-   * Renews a lease; returns whether it still exists. jetcd's client would send the request twice,
-   * and fail during an election.
+   * Renews a lease, and returns whether it still exists. Bypasses jetcd's client, which would send
+   * the request twice and fail during an election.
    */
   public boolean renew(long lease) throws E2dException {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();

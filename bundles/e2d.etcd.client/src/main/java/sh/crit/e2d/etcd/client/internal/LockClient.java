@@ -66,7 +66,8 @@ final class LockClient implements EtcdLock {
         false,
         (url, calls, status) -> {
           if (!EtcdStandby.fences(status.getErrorsList()).isEmpty()) {
-            // A lock from before the fence can neither be released nor expire.
+            // In a fenced cluster, a lock that was taken earlier can neither be released nor
+            // expire.
             return new Answer.Full(url + ": the cluster is fenced");
           }
           try {
@@ -80,7 +81,7 @@ final class LockClient implements EtcdLock {
         });
   }
 
-  /** What to lock, and in which cluster. */
+  /** A request for the lock: the cluster's endpoints, the value to write, and the lease's TTL. */
   private record Claim(List<String> endpoints, String claim, Duration life) {}
 
   /** Reads first: a full database refuses writes, but still shows who holds the lock. */
@@ -95,7 +96,8 @@ final class LockClient implements EtcdLock {
       revoke(calls, before.get().getLease());
       before = Optional.empty();
     }
-    // A node's claim always has a lease. A key without one would block everybody forever.
+    // A node always attaches a lease to the lock's key. A key without one would block all nodes
+    // forever.
     before.ifPresent(
         kv -> LOGGER.warn("the key {} has no lease, so no node wrote it; it is replaced", KEY));
     long modified = before.map(KeyValue::getModRevision).orElse(0L);

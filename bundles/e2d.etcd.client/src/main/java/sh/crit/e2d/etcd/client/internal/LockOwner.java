@@ -13,8 +13,9 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
- * Identifies the process that holds the cluster's lock, in a suffix of the claim. Only one e2d runs
- * on a data directory at a time, so a claim by another process of the same node is abandoned.
+ * Identifies the process that holds the cluster's lock, in a suffix of the claim (the value of the
+ * lock's key). Only one e2d runs on a data directory at a time, so a claim by another process of
+ * the same node counts as abandoned.
  *
  * <p>Work that such a process has delegated to another node may continue. That node reports that it
  * is busy, and each change checks this before it stops or removes a member.

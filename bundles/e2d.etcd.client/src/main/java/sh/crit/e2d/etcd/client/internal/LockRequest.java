@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** Builds the transactions that take and renew a lock. */
 final class LockRequest {
-  /** Below the prefix that is cleared after a restore, like all volatile keys. */
+  /** The lock's key. Like all volatile keys, it is below the prefix that a restore clears. */
   static final ByteSequence KEY = ByteSequence.from(EtcdLock.KEY, UTF_8);
 
   private LockRequest() {}
@@ -32,9 +32,9 @@ final class LockRequest {
   }
 
   /**
-   * Binds the claim to a new lease if it is still the same claim.
+   * Attaches the lock's key to a new lease, unless the key has been deleted or recreated.
    *
-   * @param created the revision at which it was created
+   * @param created the revision at which the key was created
    */
   static UnaryOperator<Txn> keep(long created, String claim, long lease) {
     return txn ->

@@ -16,11 +16,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * The transaction that clears a prefix and leaves a marker in it.
+ * The transaction that clears a prefix and writes a marker key below it.
  *
  * <p>It checks whether the marker already has the value, not whether it differs: in etcd every
- * comparison with the value of a missing key fails, even "not equal". And it deletes around the
- * marker, because etcd refuses a transaction that both deletes and writes a key.
+ * comparison with the value of a missing key fails, even "not equal". It deletes the ranges before
+ * and after the marker, because etcd refuses a transaction that both deletes and writes a key.
  */
 final class MarkRequest {
   private static final ByteSequence NEXT = ByteSequence.from(new byte[1]);
@@ -45,7 +45,7 @@ final class MarkRequest {
     }
     ByteSequence key = ByteSequence.from(marker, UTF_8);
     ByteSequence wanted = ByteSequence.from(value, UTF_8);
-    // The digit 0 follows the slash, so this is the first key after the prefix.
+    // In ASCII, 0 follows the slash, so this is the first key after the prefix.
     ByteSequence end = ByteSequence.from(below.substring(0, below.length() - 1) + "0", UTF_8);
     List<Op> changes = new ArrayList<>();
     changes.add(delete(ByteSequence.from(below, UTF_8), key));

@@ -47,13 +47,13 @@ final class MemberCalls {
   /** A key below e2d's prefix that is never written. Reading a missing key is cheap. */
   static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
 
-  /** As begin and end of a range, this means all keys to etcd. */
+  /** etcd reads this as "all keys" when it is both the start and the end of a range. */
   static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
 
   /**
-   * Field 1 of the request, {@code linearizable}, which jetcd's protocol file is too old to
-   * contain. etcd 3.4 does not know it either and answers from its local list, which is no older
-   * than the linearizable read before it on the same member.
+   * A request with field 1, {@code linearizable}, which jetcd's protocol file is too old to
+   * contain. etcd 3.4 ignores the field and returns its local list, which is at least as recent as
+   * the preceding linearizable read on the same member.
    */
   private static final MemberListRequest LINEARIZABLE_LIST =
       MemberListRequest.newBuilder()
@@ -63,7 +63,7 @@ final class MemberCalls {
                   .build())
           .build();
 
-  /** The alarm that jetcd's protocol file is too old to contain. */
+  /** The type of the CORRUPT alarm, which jetcd's protocol file is too old to contain. */
   private static final int CORRUPT = 2;
 
   private final String operation;
@@ -79,8 +79,8 @@ final class MemberCalls {
   }
 
   /**
-   * Returns the member's status, which proves that it can be reached. jetcd's client hides the
-   * fields about quota and downgrade.
+   * Returns the member's status, which proves that it is reachable. Uses a stub, because jetcd's
+   * client hides the quota and downgrade fields.
    */
   StatusResponse status() throws E2dException {
     try {
@@ -182,9 +182,9 @@ final class MemberCalls {
   }
 
   /**
-   * Appends a no-op entry to the Raft log, because etcd persists that an entry is committed only
-   * together with the next entry. A last voter that is killed before then would wait forever for
-   * the vote of the member that it removed.
+   * Appends a no-op entry to the Raft log, because etcd persists an entry's commit only together
+   * with the next entry. If the last voter were killed before that, it would wait forever for the
+   * vote of the member that it removed.
    */
   void settle() throws E2dException {
     alarms();
@@ -228,9 +228,10 @@ final class MemberCalls {
   }
 
   /**
-   * Disarms each CORRUPT alarm that is not a fence. Before etcd 3.6, this suspends the effect of a
-   * NOSPACE alarm until a member restarts, and then only that member would refuse writes. So
-   * NOSPACE is disarmed too; it returns with the next write if the database is still full.
+   * Disarms each CORRUPT alarm that is not a fence (an alarm that e2d raised to block writes).
+   * Before etcd 3.6, this suspends the effect of a NOSPACE alarm until a member restarts, and then
+   * only that member would refuse writes. So NOSPACE is disarmed too; it returns with the next
+   * write if the database is still full.
    */
   void disarmCorruption(Set<Long> fences) throws E2dException {
     for (AlarmMember alarm : alarms()) {
@@ -262,12 +263,12 @@ final class MemberCalls {
     alarm(CORRUPT, memberId, raised);
   }
 
-  /** Returns etcd's hash of the keys up to a revision, 0 for the newest; asks this member alone. */
+  /** Returns this member's hash of the keys up to a revision (0 for the newest). */
   HashKVResponse hash(long revision) throws E2dException {
     return call(client -> client.getMaintenanceClient().hashKV(MemberClient.TARGET, revision));
   }
 
-  /** Returns the number of keys at a revision; asks this member alone. */
+  /** Returns the number of keys at a revision, by a local read on this member. */
   long count(long revision) throws E2dException {
     GetOption all =
         GetOption.builder()
@@ -294,7 +295,7 @@ final class MemberCalls {
     return call(ErrorCode.NO_QUORUM, client -> client.getKVClient().get(key, option));
   }
 
-  /** Commits the transaction that a function fills. */
+  /** Builds a transaction with the given function, and commits it. */
   TxnResponse transact(UnaryOperator<Txn> request) throws E2dException {
     return call(client -> request.apply(client.getKVClient().txn()).commit());
   }

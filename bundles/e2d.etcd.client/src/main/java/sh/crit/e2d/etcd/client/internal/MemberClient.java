@@ -43,7 +43,7 @@ import sh.crit.e2d.transport.EtcdUser;
  */
 public final class MemberClient implements AutoCloseable {
 
-  /** Stands for this member wherever jetcd asks for an endpoint. It has no address. */
+  /** A placeholder for this member wherever jetcd requires an endpoint. It has no address. */
   public static final String TARGET = "ip://member/";
 
   /** If this process is delayed by more than this, it may have missed the member's answer. */
@@ -87,7 +87,10 @@ public final class MemberClient implements AutoCloseable {
     return route.newCall(method, options);
   }
 
-  /** Adds the deadline. Keys and values may be as large as etcd has accepted them. */
+  /**
+   * Adds the deadline to a call, and lifts the size limit for KV responses, so that any key or
+   * value that etcd accepted can be read.
+   */
   private <Q, R> ClientCall<Q, R> limited(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     CallOptions timed =
@@ -104,7 +107,7 @@ public final class MemberClient implements AutoCloseable {
     return channel;
   }
 
-  /** Starts a snapshot. Nothing else may be called later. */
+  /** Starts a snapshot. The client must not be used for other calls afterwards. */
   synchronized void snapshot(SnapshotFlow flow) {
     route = ClientInterceptors.intercept(channel, flow);
     openJetcd().getMaintenanceClient().snapshot(flow);
@@ -125,7 +128,7 @@ public final class MemberClient implements AutoCloseable {
     return jetcd;
   }
 
-  /** Makes calls that all end at a deadline. */
+  /** Runs calls that share one deadline. */
   <T> T until(Deadline end, Function<MemberClient, T> calls) {
     deadline = Optional.of(end);
     try {
@@ -165,10 +168,10 @@ public final class MemberClient implements AutoCloseable {
   }
 
   /**
-   * Requests the status without the user's token, and determines whether a failure is the member's
-   * fault or this process's. If etcd requires a login, it refuses the request without reading its
-   * database. A watch is tried then: etcd refuses that too, but has to read its revision for the
-   * response.
+   * Requests the status without the user's token, and determines whether the member or this process
+   * is at fault for a failure. If etcd requires a login, it refuses the request without reading its
+   * database. The method then requests a watch, which etcd also refuses, but only after reading its
+   * revision for the response.
    */
   Reaction reaction(Duration time) {
     Deadline punctual = Deadline.after(time.plus(OWN_DELAY));

@@ -16,11 +16,14 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
-/** A stream of a member's snapshot. It only reaches its regular end if the snapshot is complete. */
+/** A stream of a member's snapshot. It reports end of stream only if the snapshot is complete. */
 final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   private static final String OPERATION = "etcd.snapshot";
 
-  /** etcd's hash follows the database and is not included in the number of remaining bytes. */
+  /**
+   * The size of the hash that etcd appends to the database. The remaining bytes that etcd reports
+   * exclude it.
+   */
   private static final int HASH = 32;
 
   private final String url;
@@ -153,7 +156,7 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
     }
   }
 
-  /** Closing tells the member to stop sending. */
+  /** Closes the connection, which makes the member stop sending. */
   @Override
   public void close() {
     closed = true;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
-/** Finds the addresses of members, and opens sockets for what gRPC does not carry. */
+/** Resolves the addresses of members, and opens sockets for calls that bypass the gRPC library. */
 final class MemberSockets {
   private static final int CONNECT_MILLIS = 3000;
 
@@ -47,7 +47,7 @@ final class MemberSockets {
     InetAddress[] addresses = lookUp(target.host(), deadline);
     for (int i = 0; i < addresses.length; i++) {
       int millis = connectMillis(deadline, addresses.length - i);
-      // An ordinary socket would ignore interrupts.
+      // Use a SocketChannel, because an ordinary socket would ignore interrupts.
       SocketChannel channel = SocketChannel.open();
       try {
         channel.socket().setTcpNoDelay(true);

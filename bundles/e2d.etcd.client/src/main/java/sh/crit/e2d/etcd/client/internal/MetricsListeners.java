@@ -7,11 +7,12 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.transport.MemberUrl;
 
 /**
- * Where a member may serve its metrics. With {@code --listen-client-http-urls}, its client port
- * serves only gRPC, and no etcd API reports the other port.
+ * Finds the endpoints at which a member may serve its metrics. With {@code
+ * --listen-client-http-urls}, its client port serves only gRPC, and no etcd API reports the other
+ * port.
  *
  * @param flags etcd's flags as far as they are known, each as {@code name=value}
- * @param companion whether somebody else runs etcd, so that it may have other flags too
+ * @param companion whether etcd is run by something other than e2d, and so may have other flags too
  */
 record MetricsListeners(List<String> flags, boolean companion) {
   static final MetricsListeners CLIENT_PORT_ONLY = new MetricsListeners(List.of(), false);
@@ -44,7 +45,10 @@ record MetricsListeners(List<String> flags, boolean companion) {
         .toList();
   }
 
-  /** A companion may read from another machine's member, which probably uses the same port. */
+  /**
+   * Returns the endpoints for a listen URL. A companion also tries the member's own host, because a
+   * member on another machine probably uses the same port.
+   */
   private Stream<Endpoint> at(MemberUrl url, Endpoint member) {
     String listener = OwnListener.reachable(url.host());
     return (companion ? Stream.of(member.target().host(), listener) : Stream.of(listener))

@@ -43,7 +43,9 @@ final class NettyTransport {
   /** The flow-control window: how much a member may send before more is read. */
   static final int WINDOW = 1 << 20;
 
-  /** One pool that grows by 1 MiB. By default there are two larger ones for each CPU. */
+  /**
+   * A single buffer pool that grows in steps of 1 MiB. Netty's default is two larger pools per CPU.
+   */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 1, 1, 8192, 7, 0, 0, false);
 
@@ -122,7 +124,9 @@ final class NettyTransport {
     }
   }
 
-  /** Opens a connection whose HTTP/2 frames go to a handler; fails as {@link #channel}. */
+  /**
+   * Opens a connection whose HTTP/2 frames go to a handler. Throws the same as {@link #channel}.
+   */
   NioSocketChannel frames(
       Endpoint to, PemFiles pem, Deadline deadline, Http2ChannelDuplexHandler handler)
       throws IOException, E2dException {
@@ -176,8 +180,8 @@ final class NettyTransport {
       if (first != null && socket.isOpen()) {
         first.close().awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
       }
-      // Java closes the operating system's socket only in the next iteration of the event loop. A
-      // task runs after that only if the loop itself has scheduled it.
+      // Wait for the next iteration of the event loop, because Java closes the operating system's
+      // socket only then. Only a task that the loop itself schedules is sure to run after that.
       EventLoop loop = socket.eventLoop();
       Promise<Void> turned = loop.newPromise();
       loop.execute(() -> {

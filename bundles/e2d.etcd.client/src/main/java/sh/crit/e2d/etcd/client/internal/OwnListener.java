@@ -23,7 +23,7 @@ record OwnListener(HostPort advertised, HostPort listener) {
    */
   private static final Duration LOOKUP = Duration.ofMillis(500);
 
-  /** Empty if one of the URLs is missing. */
+  /** Creates the listener from the two URLs; empty if either is missing. */
   static Optional<OwnListener> of(String advertisedUrl, String listenUrl) {
     return MemberUrl.parse(advertisedUrl)
         .map(url -> new HostPort(url.host(), url.port()))
@@ -42,7 +42,10 @@ record OwnListener(HostPort advertised, HostPort listener) {
     };
   }
 
-  /** Returns the endpoint, with this listener as its target if it can only be reached there. */
+  /**
+   * Redirects the endpoint to this listener if it is the advertised address, and that address is
+   * not on this machine.
+   */
   Endpoint applyTo(Endpoint endpoint) {
     return endpoint.name().equals(advertised) && !isOfThisMachine(advertised.host())
         ? new Endpoint(advertised, listener, endpoint.tls())

@@ -14,7 +14,7 @@ import sh.crit.e2d.transport.MemberUrl;
 import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
- * Asks the peer port of a member whose client port gives no answer.
+ * Probes the peer port of a member whose client port does not respond.
  *
  * @param pem this node's peer certificate
  */

@@ -17,10 +17,16 @@ final class ReadPacer extends ChannelInboundHandlerAdapter {
   /** A stream is busy if its frames follow each other more closely than this. */
   private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** A pause must not limit the throughput, so it needs most of the window to be free. */
+  /**
+   * No pause is made after this many bytes: a pause would limit the throughput unless most of the
+   * flow-control window is free.
+   */
   private static final int MAX_BYTES = NettyTransport.WINDOW / 4;
 
-  /** Larger frames are parts of large answers, for which a caller waits. */
+  /**
+   * No pause is made for frames of this size or more, because they belong to large responses that a
+   * caller is waiting for.
+   */
   private static final int SMALL_BYTES = 8 << 10;
 
   /** The number of frames from which the rate is judged. */

@@ -42,8 +42,8 @@ final class RootUser implements WarningSource {
   private static final String EXISTS = "name already exists";
 
   /**
-   * A separate deadline, because password hashing is slow on purpose and that of a cluster reading
-   * may be too short.
+   * The timeout for enabling authentication. Password hashing is deliberately slow, so the timeout
+   * of a cluster reading may be too short.
    */
   private static final Duration TIME = Duration.ofSeconds(10);
 
@@ -63,7 +63,7 @@ final class RootUser implements WarningSource {
     return user;
   }
 
-  /** Keeps the previous password while the file is unusable. */
+  /** Reads the password file. Returns the previous password while the file is unusable. */
   private String readPassword() {
     try {
       password = PasswordFile.read(file);
@@ -75,8 +75,8 @@ final class RootUser implements WarningSource {
   }
 
   /**
-   * Enables authentication, once for each cluster, when this node's own member has answered the
-   * cluster reading. A node needs such a reading to become ready, so it is never ready before this.
+   * Enables authentication, once for each cluster, if the cluster reading came from this node's own
+   * member. A node needs such a reading to become ready, so it is never ready before this has run.
    * A standby keeps the users of its primary until it takes over.
    */
   void protect(ClusterReading cluster, ChannelPool channels) throws E2dException {
@@ -84,7 +84,7 @@ final class RootUser implements WarningSource {
     if (cluster.clusterId() != protectedCluster
         && cluster.endpoint().equals(ownUrl)
         && !OwnEtcds.isAt(ownUrl)) {
-      // jetcd's client has no call that only logs in.
+      // Use the stub, because jetcd's client has no call that only logs in.
       if (channels.call(
           "etcd.auth-enable",
           ownUrl,
@@ -98,9 +98,9 @@ final class RootUser implements WarningSource {
   }
 
   /**
-   * Returns false if authentication was already enabled. Several nodes may do this concurrently, or
-   * continue where another stopped. If another node finishes first, this one is refused, logs in,
-   * and starts over.
+   * Enables authentication; returns false if it was already enabled. Several nodes may do this
+   * concurrently, or continue where another stopped. If another node finishes first, etcd refuses
+   * this node, which then logs in and starts over.
    */
   private boolean enable(AuthBlockingStub auth, String wanted) {
     if (isEnabled(auth, ROOT, wanted)) {

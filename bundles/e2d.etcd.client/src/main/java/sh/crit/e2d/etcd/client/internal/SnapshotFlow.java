@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Receives a snapshot at the speed of its reader. jetcd requests the next message as soon as it has
- * delivered one, so this interceptor takes over the requesting.
+ * Receives a snapshot at the speed of its reader. jetcd would request the next message as soon as
+ * it has delivered one, so this interceptor requests the messages instead.
  */
 final class SnapshotFlow implements ClientInterceptor, StreamObserver<SnapshotResponse> {
 

@@ -22,7 +22,10 @@ import sh.crit.e2d.transport.http.EtcdPage;
 
 /** Member statistics: the statuses that other calls received, and metrics over HTTP. */
 final class StatisticsClient implements EtcdStatistics {
-  /** More lines than any etcd has, with all its optional histograms. */
+  /**
+   * The maximum number of lines to read: more than any etcd emits, even with all optional
+   * histograms.
+   */
   private static final int MAX_LINES = 100_000;
 
   /** Long-lived clients by endpoint, which the pool closes when it is closed. */
@@ -92,7 +95,8 @@ final class StatisticsClient implements EtcdStatistics {
     if (listener.tls()) {
       page.useTls(pem.context().getSocketFactory());
       if (!listener.target().host().equals(listener.name().host())) {
-        // This is a listen address of etcd, whereas its certificate is for the advertised host.
+        // Skip the host name check: this is a listen address of etcd, and its certificate is for
+        // the advertised host.
         page.acceptAnyHostName();
       }
     }

@@ -11,9 +11,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A call whose answers are read field by field, so that they may be larger than the heap. jetcd and
- * gRPC hold each message as a whole, and etcd puts a revision of any size into one. It has its own
- * connection. One thread at a time.
+ * A gRPC call whose responses are read field by field, so that they may be larger than the heap.
+ * jetcd and gRPC hold each message in memory as a whole, and etcd puts a revision of any size into
+ * one message. Each call has its own connection. Not thread-safe.
  */
 public final class StreamedCall implements AutoCloseable {
 
@@ -59,7 +59,7 @@ public final class StreamedCall implements AutoCloseable {
     }
   }
 
-  /** From now on, waits for data without a limit. */
+  /** Removes the timeout for all further reads. */
   public void waitForEver() {
     answers.waitForEver();
   }

@@ -16,14 +16,14 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.ClientTls;
 import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 
-/** Reads users and roles, over connections that another object owns. */
+/** Reads users and roles. Does not own its connections. */
 final class UsersClient implements EtcdUsers {
-  /** No key is less than this one. As the end of a range, it means that there is no end. */
+  /** The smallest possible key. As the end of a range, it makes the range open-ended. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /**
-   * The user name for a probing login. etcd logs the name of a failed login, so it is
-   * self-explanatory.
+   * The user name for a probing login. It explains itself, because etcd logs the name of a failed
+   * login.
    */
   private static final String NOBODY = "e2d asks whether authentication is enabled";
 

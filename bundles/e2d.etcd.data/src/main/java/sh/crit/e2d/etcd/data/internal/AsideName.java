@@ -47,7 +47,8 @@ record AsideName(String time, String reason, int copy) implements Comparable<Asi
       return Optional.empty();
     }
     int copy = name.group(3) == null ? 1 : Integer.parseInt(name.group(3));
-    // Older e2d versions wrote "unborn"; retention counts both reasons together.
+    // Older e2d versions wrote "unborn". Map it to the current name, so that retention counts both
+    // together.
     String reason = name.group(2).equals("unborn") ? "uninitialised" : name.group(2);
     return Optional.of(new AsideName(name.group(1), reason, copy));
   }

@@ -63,7 +63,7 @@ final class AsideRetention {
    * removes a {@link DiskSpace#shortfall}. The newest directory of each reason is kept, because it
    * may be the only copy of its data.
    *
-   * @return whether space is still short while the remaining old data takes up some
+   * @return whether space is still short although old data remains
    */
   synchronized boolean evictForSpace(DiskReserve reserve, long needed) {
     try {
@@ -128,7 +128,10 @@ final class AsideRetention {
     return ours.stream().map(Named::path).toList();
   }
 
-  /** A crash just before a move leaves an empty directory; it must not displace data. */
+  /**
+   * Detects the empty directory that a crash just before a move leaves, so that it does not
+   * displace real data.
+   */
   private static boolean isEmpty(Path directory) throws IOException {
     return MemberFiles.list(directory).isEmpty();
   }

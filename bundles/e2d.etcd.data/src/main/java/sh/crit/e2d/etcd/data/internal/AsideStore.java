@@ -68,7 +68,7 @@ final class AsideStore {
         .log("moved member data aside");
     makeDurable(target);
     retention.prune(target.getParent());
-    // Free up space for the data that replaces it, which is about as large.
+    // Free up space for the new member data, which will be about as large as the old.
     long database = target.resolve(files.member().relativize(files.database())).toFile().length();
     retention.evictForSpace(DiskReserve.of(files.home(), database), database + DiskReserve.NEW_LOG);
     return target;

@@ -12,7 +12,10 @@ import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.FileErrors;
 
-/** Reads how often users and roles were changed, from a database that etcd is writing to. */
+/**
+ * Reads the version of the users and roles (a count of their changes) from a database that etcd is
+ * writing to.
+ */
 public final class AuthReader {
   private static final int ATTEMPTS = 200;
 
@@ -77,7 +80,10 @@ public final class AuthReader {
     throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "etcd.read", database.toString(), problem);
   }
 
-  /** etcd's auth revision begins at 1, and counts every change except enabling authentication. */
+  /**
+   * Derives the version from etcd's auth revision and the enabled flag. The revision begins at 1,
+   * and counts every change except enabling authentication.
+   */
   private static long versionIn(BoltBucket auth) throws IOException, CorruptDataException {
     boolean enabled =
         auth.get("authEnabled").filter(flag -> flag.length == 1 && flag[0] == 1).isPresent();

@@ -7,16 +7,15 @@ import java.nio.file.StandardCopyOption;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
 
-/** Puts a rewritten copy of a member's database in its place. */
+/** Replaces a member's database with a rewritten copy. */
 public final class DatabaseCopy {
   private DatabaseCopy() {}
 
   /**
-   * Replaces the database in one step, which a power failure does not leave half done. No etcd may
-   * have it open.
+   * Replaces the database atomically, even across a power failure. No etcd may have it open.
    *
-   * @param copy on the same file system
-   * @throws IOException also if the copy has another position in the log, revision or membership
+   * @param copy must be on the same file system
+   * @throws IOException also if the copy differs in its log position, revision or membership
    */
   public static void replace(Path database, Path copy) throws IOException {
     try {

@@ -5,7 +5,7 @@ import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
-/** Reads any database file. It needs no configuration, so it also serves without a node. */
+/** Reads any database file. Needs no configuration, so it is also available without a node. */
 @Component
 public final class DatabaseFilesComponent implements DatabaseFiles {
 

@@ -18,7 +18,10 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /** Reads the metadata that e2d needs from etcd's database, however large it is. */
 public final class DatabaseReader {
-  /** A revision is written as 8 bytes, an underscore and 8 bytes; 't' follows a deletion. */
+  /**
+   * The size of a revision key: 8 bytes, an underscore and 8 bytes. A deletion has an additional
+   * 't'.
+   */
   public static final int REVISION_BYTES = 17;
 
   private final Path path;
@@ -64,7 +67,10 @@ public final class DatabaseReader {
     return ByteBuffer.wrap(value.get()).getLong();
   }
 
-  /** A compaction may have removed the newest revision; etcd continues after the compacted one. */
+  /**
+   * Returns the current revision. If a compaction removed the newest record, etcd continues from
+   * the compacted revision.
+   */
   public long revision(BoltBucket root, Optional<BoltBucket> meta)
       throws IOException, CorruptDataException {
     Optional<BoltBucket> keys = root.bucket("key");

@@ -70,7 +70,7 @@ final class DirectoryInspector {
         "");
   }
 
-  /** The members after the entry with that index. */
+  /** The starting point for replaying membership: the members after the entry at this index. */
   private record Start(List<Member> members, long index) {}
 
   /**
@@ -94,7 +94,10 @@ final class DirectoryInspector {
     return new Start(database.members(), database.consistentIndex());
   }
 
-  /** Applied entries were committed, even if a power failure lost the log's record of that. */
+  /**
+   * Replays the membership. Applied entries count as committed, even if a power failure lost the
+   * log's record of the commit.
+   */
   private MembershipReplay membership(Start start, DatabaseMetadata database, LogSummary log)
       throws CorruptDataException {
     Set<Long> accepted = new HashSet<>(database.removed());
@@ -166,7 +169,7 @@ final class DirectoryInspector {
                 + " is missing");
   }
 
-  /** File system exceptions have only the path as their message. */
+  /** Describes an I/O error, because file system exceptions have only the path as their message. */
   private static String reason(IOException e) {
     String kind = e.getClass().getSimpleName().replaceAll("Exception$", "");
     if (e instanceof FileSystemException f) {

@@ -40,7 +40,7 @@ public final class EtcdDataDirectory implements DataDirectory {
   }
 
   /**
-   * Creates the data directory.
+   * Creates the service for a data directory.
    *
    * @param files where the node keeps its files
    * @param clock for the names of data that is moved aside
@@ -62,11 +62,14 @@ public final class EtcdDataDirectory implements DataDirectory {
     this.aside = new AsideStore(files, clock);
   }
 
-  /** Data is neither lost nor damaged while a disk that it may be on is not mounted. */
+  /**
+   * Describes the data. While a disk that may hold it is not mounted, it is reported as unknown
+   * instead of lost or damaged.
+   */
   @Override
   public DataDescriptor inspect() {
-    // Check the mounts first: a disk that is mounted after the directory was read must not validate
-    // that result.
+    // Check the mounts before reading too: if a disk is mounted only after the read, the result
+    // must not be trusted.
     Optional<ListedDisk> before = mounts.missingAbove(places, used);
     DataDescriptor found = new DirectoryInspector(files.member()).inspect();
     if (found.isIntact()) {

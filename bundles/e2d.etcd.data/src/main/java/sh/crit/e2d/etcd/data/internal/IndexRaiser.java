@@ -60,7 +60,7 @@ public final class IndexRaiser {
    * Raises the index. The newest snapshot must have the current members, and entries that the
    * database lacks are dropped.
    *
-   * @param requests are applied by etcd before it serves clients
+   * @param requests Raft requests that etcd will apply before it serves clients
    */
   public void raise(long index, long term, List<byte[]> requests)
       throws IOException, CorruptDataException {

@@ -12,8 +12,8 @@ public final class LogCoverage {
   private LogCoverage() {}
 
   /**
-   * Whether the database has applied entries that the log lacks. Reads the whole log. Unreadable
-   * data gives false, because the inspection of the directory reports it better.
+   * Whether the database has applied entries that the log lacks. Reads the whole log. Returns false
+   * for unreadable data, because the inspection of the directory reports that in more detail.
    */
   public static boolean isBehindDatabase(Path member) {
     MemberFiles files = new MemberFiles(member);

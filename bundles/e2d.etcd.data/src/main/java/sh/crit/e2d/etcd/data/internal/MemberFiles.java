@@ -123,7 +123,7 @@ public final class MemberFiles {
     }
   }
 
-  /** Returns the broken link on the way to a path. */
+  /** Returns the broken symbolic link in a path, if there is one. */
   private static Optional<Path> deadLink(Path path) throws IOException {
     for (Path part = path; part != null; part = part.getParent()) {
       if (FileTree.exists(part)) {

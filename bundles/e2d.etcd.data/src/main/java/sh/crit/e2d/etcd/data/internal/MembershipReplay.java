@@ -49,7 +49,7 @@ final class MembershipReplay {
     this.gone.removeAll(members.keySet());
   }
 
-  /** Whether an entry may change the list; the reader of the log keeps only these. */
+  /** Whether an entry may change the member list. The log reader keeps only such entries. */
   static boolean concernedBy(LogEntry entry) {
     return entry.type() != LogEntry.NORMAL
         || (entry.data().length <= MAX_PUBLICATION

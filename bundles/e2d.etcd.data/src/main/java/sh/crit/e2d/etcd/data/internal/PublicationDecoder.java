@@ -35,7 +35,7 @@ final class PublicationDecoder {
       if (attributes.length > 0) {
         return Optional.of(attributes(attributes));
       }
-      // A bare request has its method in the same field.
+      // In a bare v2 request this field holds the method, so both forms are tried below.
       byte[] wrapped = fields.bytes(WRAPPED_REQUEST);
       if (wrapped.length == 0) {
         return Optional.empty();

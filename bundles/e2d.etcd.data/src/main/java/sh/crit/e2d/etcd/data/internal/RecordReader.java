@@ -107,8 +107,8 @@ public final class RecordReader implements DatabaseRecords {
   }
 
   /**
-   * Returns a bbolt key that sorts right after a put or a deletion. The change -1 stands for the
-   * last of the revision.
+   * Returns a bbolt key that sorts right after a put or a deletion. A change of -1 means the last
+   * change of the revision.
    */
   private static byte[] after(long revision, long change) {
     ByteBuffer place = ByteBuffer.allocate(DatabaseReader.REVISION_BYTES + 1);

@@ -18,7 +18,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** Digests one slice of a database that etcd is writing to, in the batches of {@link LiveFile}. */
+/**
+ * Computes the digest of one slice (a range of records) of a database that etcd is writing to, in
+ * the batches of {@link LiveFile}.
+ */
 public final class SliceReader {
   /** The numbers of the fields of etcd's message KeyValue. */
   private static final int KEY = 1;
@@ -145,7 +148,7 @@ public final class SliceReader {
       return bytes < bytesAtEnd && !endsSlice();
     }
 
-    /** Only a checksum of each record is hashed, which takes a fraction of the time. */
+    /** Adds a record to the digest. Only its checksum is hashed, which is much faster. */
     private void add(Position at, byte[] place, byte[] content) throws CorruptDataException {
       byte[] name = name(at, content);
       if (keys.size() < Slice.MOST_KEYS && name.length > 0) {
@@ -158,7 +161,10 @@ public final class SliceReader {
       records++;
     }
 
-    /** Checks all fields, because etcd exits when it is asked for a record that it cannot parse. */
+    /**
+     * Returns a record's key. Also validates the other fields, because etcd exits when it is asked
+     * for a record that it cannot parse.
+     */
     private byte[] name(Position at, byte[] content) throws CorruptDataException {
       try {
         MessageFields fields = new MessageFields(content);

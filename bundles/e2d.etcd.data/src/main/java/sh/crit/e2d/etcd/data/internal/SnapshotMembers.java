@@ -59,8 +59,8 @@ final class SnapshotMembers {
   }
 
   /**
-   * Moves to the value of a name and skips all others, which may include many entries written by
-   * users.
+   * Advances to the value of a JSON field. Skips the other fields, which may hold many entries
+   * written by users.
    */
   static boolean enter(JsonReader reader, String name) throws IOException {
     if (reader.peek() != JsonToken.BEGIN_OBJECT) {

@@ -55,8 +55,8 @@ public final class TailKeeper {
   private static final String REASON = "log-end";
 
   /**
-   * This reason has its own retention count, because later attempts find the half-written record
-   * already removed.
+   * The reason for copies with a half-written record. They are retained separately, because the
+   * copies of later attempts lack that record.
    */
   private static final String TORN_REASON = "torn-log-end";
 
@@ -80,12 +80,12 @@ public final class TailKeeper {
   }
 
   /**
-   * Marks the log's last entries as committed. A repetition changes nothing. A half-written record
-   * at the end is cut off first, as etcd would do. A log with other defects stays as it is, which
-   * is logged; etcd then handles it by its own rules.
+   * Marks the log's last entries as committed. Idempotent. A half-written record at the end is cut
+   * off first, as etcd would do. A log with other defects is left unchanged, with a warning; etcd
+   * then handles it by its own rules.
    *
-   * <p>A start of etcd as the only member must follow: in a cluster with a quorum the record would
-   * be wrong. No etcd may run on the data.
+   * <p>etcd must next be started as the only member, because in a cluster with a quorum the record
+   * would be wrong. No etcd may run on the data.
    *
    * @throws E2dException STORAGE_UNUSABLE when the log or the copy of its last segment cannot be
    *     written; no whole record was changed, and a later attempt may succeed
@@ -127,8 +127,8 @@ public final class TailKeeper {
   }
 
   /**
-   * Returns the last entry to mark as committed. An entry that removes this member ends the search,
-   * because a removed member cannot continue, least of all alone.
+   * Returns the last entry to mark as committed. Stops before an entry that removes this member,
+   * because a removed member cannot continue as the only one.
    */
   private long lastWanted(LogSummary found) throws CorruptDataException {
     for (LogEntry entry : found.kept()) {

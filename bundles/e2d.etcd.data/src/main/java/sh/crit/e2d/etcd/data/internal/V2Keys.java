@@ -33,7 +33,9 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
  * check v2store} would also object to deleted keys, and to mere reads.
  */
 public final class V2Keys {
-  /** The nodes that etcd looks for. It overlooks names that begin with an underscore. */
+  /**
+   * The paths of the v2 nodes that etcd checks for. It ignores names that begin with an underscore.
+   */
   private static final Pattern COUNTED = Pattern.compile("/(?:1|2/[^/]+)/[^/_][^/]*");
 
   private static final Pattern PARENT = Pattern.compile("/1|/2(?:/[^/]+)?");
@@ -108,7 +110,10 @@ public final class V2Keys {
     json.endObject();
   }
 
-  /** Assumes that a request has succeeded. The directories that it creates outlast their keys. */
+  /**
+   * Applies a v2 request, assuming that it succeeded. The directories that it creates remain after
+   * their keys are gone.
+   */
   private void apply(MessageFields request) throws MalformedMessageException {
     String method = request.text(METHOD);
     String path = request.text(PATH) + (method.equals("POST") ? "/0" : "");

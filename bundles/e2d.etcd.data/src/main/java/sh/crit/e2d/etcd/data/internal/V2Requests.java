@@ -28,9 +28,10 @@ public final class V2Requests {
   private V2Requests() {}
 
   /**
-   * Reads the whole log. No etcd may run on it.
+   * Whether such requests remain after the newest snapshot. Reads the whole log, on which no etcd
+   * may run.
    *
-   * @throws IOException if it cannot be read
+   * @throws IOException if the log cannot be read
    */
   public static boolean remain(NodeFiles files) throws IOException {
     MemberFiles member = new MemberFiles(files.member());
@@ -68,7 +69,7 @@ public final class V2Requests {
     return ALLOWED.matcher(request.text(2) + " " + request.text(3)).matches();
   }
 
-  /** The request of the v2 API, bare or wrapped; nothing for other entries. */
+  /** Returns an entry's v2 request, whether bare or wrapped; empty for other entries. */
   static byte[] request(LogEntry entry) throws MalformedMessageException {
     MessageFields fields = new MessageFields(entry.data());
     return METHOD.matcher(fields.text(2)).matches() ? entry.data() : fields.bytes(2);

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * The calls that change no key, lease or user. Membership and maintenance calls are among them,
- * because the other nodes need them. A call that a later etcd adds is refused.
+ * The calls that the read-only proxy forwards to etcd: those that change no key, lease or user.
+ * They include membership and maintenance calls, because the other nodes need them. Calls added by
+ * later etcd versions are refused.
  *
  * <p>So every client may defragment, move the leader, take a snapshot, and list or disarm alarms
  * other than a fence, as far as etcd's roles allow. Membership changes and downgrades need a
@@ -26,7 +27,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
  */
 public final class AllowedCalls {
 
-  /** The error message for all other calls. */
+  /** The error message for calls that are not allowed. */
   public static final String REFUSAL =
       "e2d: this cluster is read-only: it is a standby, or another one has taken over; see e2d"
           + " status";
@@ -64,7 +65,10 @@ public final class AllowedCalls {
               + "|Maintenance/(Status|Alarm|Defragment|Downgrade|Hash|HashKV|MoveLeader))"
               + "|/grpc\\.health\\.v1\\.Health/\\w+");
 
-  /** Each cluster writes these keys for itself, so none of them comes from the primary. */
+  /**
+   * The prefixes of e2d's own keys. Each cluster writes them for itself, so none comes from the
+   * primary.
+   */
   private static final List<ByteString> OWN_PREFIXES =
       List.of(ByteString.copyFromUtf8("/_e2d/"), ByteString.copyFromUtf8(EtcdStandby.PREFIX));
 
@@ -87,8 +91,8 @@ public final class AllowedCalls {
   }
 
   /**
-   * Whether a caller without a certificate may be a node. That keeps etcdctl and other tools from a
-   * mistake; it stops nobody who pretends to be a node.
+   * Whether a caller without a certificate may be a node. This prevents mistakes with etcdctl and
+   * other tools, but does not stop a caller that pretends to be a node.
    */
   static boolean mayBeNode(String userAgent) {
     // A node sends gRPC's user agent. Builds before 1.0.0 sent none in unary calls.
@@ -149,8 +153,8 @@ public final class AllowedCalls {
   }
 
   /**
-   * Refuses to change a fence. A node raises and lifts fences on its own member, which it calls
-   * directly.
+   * Whether an alarm request only lists alarms, or disarms one that is not a fence. A node raises
+   * and lifts fences by calling its own member directly.
    */
   private static boolean leavesFences(AlarmRequest request) {
     boolean fence = (request.getMemberID() ^ EtcdStandby.FENCE_MARK) >>> FENCE_ID_BITS == 0;

@@ -36,7 +36,10 @@ final class Http2Peer {
   private final OutputStream out;
   private final DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter();
 
-  /** The codec writes only to a channel. This one collects the bytes for the socket. */
+  /**
+   * A channel that collects the encoded bytes for the socket, because the codec can only write to a
+   * channel.
+   */
   private final EmbeddedChannel encoded = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
 
   private final ChannelHandlerContext context = encoded.pipeline().firstContext();
@@ -45,7 +48,7 @@ final class Http2Peer {
     this.in = in;
     this.out = out;
     encoded.config().setAllocator(HEAP);
-    // Every peer accepts headers that use no HPACK table, whatever its settings are.
+    // Use no HPACK table, because every peer accepts such headers, whatever its settings are.
     writer.headersConfiguration().maxHeaderTableSize(0);
   }
 
@@ -71,7 +74,7 @@ final class Http2Peer {
     send(done -> writer.writeHeaders(context, stream, headers, 0, end, done));
   }
 
-  /** The buffer still belongs to the caller afterwards. */
+  /** Sends a DATA frame. The caller still owns the buffer afterwards. */
   void data(int stream, ByteBuf data, int padding, boolean end) throws Http2Exception {
     send(done -> writer.writeData(context, stream, data.retain(), padding, end, done));
   }
@@ -154,7 +157,10 @@ final class Http2Peer {
       to.widenWindow(stream, bytes);
     }
 
-    /** The sizes of frames and tables stay at their defaults, which the readers here expect. */
+    /**
+     * Forwards the settings, except the frame and table sizes, because the proxy's readers expect
+     * their defaults.
+     */
     @Override
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
         throws Http2Exception {

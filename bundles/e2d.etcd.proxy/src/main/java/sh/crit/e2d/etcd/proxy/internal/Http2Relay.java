@@ -81,7 +81,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
     this.node = node;
   }
 
-  /** Whether etcd has been asked for data on this connection. */
+  /** Whether the client has requested data from etcd on this connection. */
   boolean carriesData() {
     return carriesData;
   }
@@ -211,10 +211,11 @@ final class Http2Relay extends Http2Peer.Forwarder {
   }
 
   /**
-   * Responds to the client first, because etcd may reset the stream when it is cancelled. etcd
-   * drops what follows on the stream.
+   * Refuses a call. Responds to the client first, because etcd may reset the stream when it is
+   * cancelled. etcd drops any further frames of the stream.
    *
-   * @param forUsers whether the call is refused only for now, so that the client tries again
+   * @param forUsers whether the refusal lasts only until the standby has its primary's users, so
+   *     that the client should retry
    */
   private void refuse(int stream, boolean grpc, boolean forUsers) throws Http2Exception {
     Http2Headers answer =
@@ -238,7 +239,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
     }
   }
 
-  /** The first frame that a client gets must be etcd's settings. */
+  /** Returns the client once it has received etcd's settings, which must be its first frame. */
   private Http2Peer greetedClient() throws Http2Exception {
     try {
       greeted.await();

@@ -39,8 +39,8 @@ import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 import sh.crit.e2d.etcd.internal.tls.RejectedClients;
 
 /**
- * Serves the client port in place of an etcd that listens on a {@link PrivatePort}. It passes on
- * the {@link AllowedCalls} in the name of each client, and refuses all others.
+ * Serves the client port in place of an etcd that listens on a {@link PrivatePort}. It forwards the
+ * {@link AllowedCalls} with each client's identity, and refuses all others.
  */
 public final class ReadOnlyProxy implements AutoCloseable {
 
@@ -50,7 +50,9 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private static final int GREETING_MILLIS = 10_000;
   private static final int MAX_HEAD = 1 << 14;
 
-  /** Each connection takes two threads, and up to 100 KiB of the heap with TLS. */
+  /**
+   * The connection limit. Each connection takes two threads, and up to 100 KiB of heap with TLS.
+   */
   private static final int MAX_CONNECTIONS = 400;
 
   private final ServerSocket listener = new ServerSocket();
@@ -96,7 +98,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     acceptor.start();
   }
 
-  /** False after it was closed, or could not accept a connection. */
+  /** False once the proxy has been closed, or has failed to accept a connection. */
   public boolean isServing() {
     return !listener.isClosed();
   }
@@ -169,7 +171,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
         new DataInputStream(new BufferedInputStream(client.getInputStream(), 1024));
     in.mark(PREFACE.length);
     byte[] begin = new byte[3];
-    // A port check sends nothing, and ends here like any other closed connection.
+    // A TCP probe sends nothing, so it fails here like any other closed connection.
     in.readFully(begin);
     in.reset();
     boolean http2 = Arrays.equals(begin, 0, begin.length, PREFACE, 0, begin.length);
@@ -209,7 +211,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     }
   }
 
-  /** Answers one request of HTTP/1. Nothing of it but the path reaches etcd. */
+  /** Serves one HTTP/1 request. Only its path is forwarded to etcd. */
   private static void page(DataInputStream in, OutputStream out, Socket etcd) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.length() < MAX_HEAD && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {

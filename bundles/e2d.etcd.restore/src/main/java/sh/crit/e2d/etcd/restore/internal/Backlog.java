@@ -35,7 +35,8 @@ import sh.crit.e2d.internal.etcd.restore.MemberRemains.Applied;
 /**
  * The position of a member's database, and the committed entries of its log that are not yet
  * applied to it. Entries that the log does not show as committed are left out, because other
- * members may have replaced them. Only a sole voter's entries are all committed.
+ * members may have replaced them. The exception is a sole voter, whose entries all count as
+ * committed.
  */
 public final class Backlog {
   /** Fields of etcd's message InternalRaftRequest. */
@@ -43,7 +44,10 @@ public final class Backlog {
 
   private static final int HEADER = 100;
 
-  /** The fields about members and versions, which do not fit the cluster of a temporary etcd. */
+  /**
+   * The fields of requests about members and versions, which do not apply to a temporary etcd's
+   * cluster.
+   */
   private static final int[] OF_CLUSTER = {1300, 1301, 1302, 9900};
 
   private final Path database;
@@ -167,7 +171,7 @@ public final class Backlog {
   /**
    * Appends the requests to the log of a member that was restored from the database.
    *
-   * @return the index that its database reaches when it has them all
+   * @return the index that this member's database reaches when it has applied them all
    */
   public long appendTo(Path member) throws IOException, CorruptDataException {
     List<byte[]> all = new ArrayList<>();

@@ -17,7 +17,7 @@ final class EarlySync implements AutoCloseable {
 
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** Completes with the failure, or with null. */
+  /** Completes with the failure of a sync, or with null on success. */
   private final CompletableFuture<IOException> work;
 
   /** Returns when everything in a file is on the disk. */
@@ -53,8 +53,8 @@ final class EarlySync implements AutoCloseable {
   /**
    * Waits for the last sync.
    *
-   * @throws IOException if a sync has failed, because the kernel may not report that to the other
-   *     process too
+   * @throws IOException if a sync has failed, because the kernel may report the error only to this
+   *     process and not to the writer
    */
   @Override
   public void close() throws IOException {

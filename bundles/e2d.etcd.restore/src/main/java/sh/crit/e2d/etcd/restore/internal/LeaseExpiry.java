@@ -38,13 +38,13 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * Restores a database without the leases that have expired since it was backed up, and without
- * their keys. A new database is written for that. If the writer does not support the database, a
- * temporary etcd revokes the leases instead.
+ * their keys. The direct writer creates a new database for this. If it does not support the
+ * database, a temporary etcd revokes the leases instead.
  *
  * <p>Every initial member of a cluster does this independently, and all must end with the same
  * revisions. So the leases are revoked in the order of their IDs, and a temporary etcd's result is
- * only used if exactly these leases are missing: a lease that expired on its own would have taken a
- * revision out of this order.
+ * used only if exactly these leases are missing: a lease that expired on its own would have used up
+ * a revision out of order.
  */
 final class LeaseExpiry {
   private static final Logger LOGGER = LoggerFactory.getLogger(LeaseExpiry.class);
@@ -70,12 +70,16 @@ final class LeaseExpiry {
     if (!mayChangeLeases(order)) {
       restorer.restore(order);
     } else if (order.hashed() || !restoredByWriter(order)) {
-      // Only etcd's tool checks the hash, which it does before a temporary etcd starts.
+      // A hashed backup always takes this path, because only etcd's tool checks the hash, before
+      // the temporary etcd starts.
       restoreByEtcd(order);
     }
   }
 
-  /** Decides without reading the keys, so that most small clusters are not written twice. */
+  /**
+   * Whether the restore may change any lease. Reads no keys, and spares most small clusters a
+   * second write of the database.
+   */
   private static boolean mayChangeLeases(Request order) throws E2dException {
     if (order.age().compareTo(Duration.ZERO) <= 0 && order.leases().equals(KnownLeases.NONE)) {
       return false;
@@ -117,7 +121,7 @@ final class LeaseExpiry {
     }
   }
 
-  /** Returns false if the writer does not support the database. */
+  /** Restores with the direct writer. Returns false if it does not support the database. */
   private boolean restoredByWriter(Request order) throws E2dException {
     Path workDir = workDir(order);
     try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
@@ -183,14 +187,17 @@ final class LeaseExpiry {
   }
 
   /**
-   * The last attempt is patient, because loading a large database or revoking a lease can take
-   * longer than short leases last.
+   * The last attempt runs etcd with a longer minimum lease TTL, because loading a large database or
+   * revoking a lease can outlast short leases.
    */
   private static Pace pace(int attempt) {
     return attempt < ATTEMPTS ? Pace.USUAL : Pace.PATIENT;
   }
 
-  /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
+  /**
+   * Restores with a temporary etcd. Returns false if another lease expired meanwhile, which makes
+   * the result unusable.
+   */
   private boolean restored(Request order, NavigableMap<Long, Long> ttls, Pace pace)
       throws E2dException {
     try (TemporaryEtcdHandle temporary =

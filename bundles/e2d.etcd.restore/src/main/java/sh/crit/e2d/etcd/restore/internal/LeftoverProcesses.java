@@ -22,7 +22,7 @@ final class LeftoverProcesses {
   private LeftoverProcesses() {}
 
   /**
-   * Kills every process with this argument; none of them has data that anybody needs.
+   * Kills every process with this argument. None of them holds data that is still needed.
    *
    * @param path the path in the argument
    * @throws IOException if a process does not exit, so that its files must not be touched

@@ -136,8 +136,8 @@ final class MemberRestorer {
   }
 
   /**
-   * Without etcd's hash, the tool accepts every file that begins like a database. A truncated one
-   * would only fail in the etcd that is started on it.
+   * Checks that the database is readable and complete. Without etcd's hash, the tool accepts any
+   * file that begins like a database, and a truncated one would fail only when etcd starts on it.
    */
   private static void requireReadable(Request order) throws E2dException {
     Path database = order.database();
@@ -191,8 +191,8 @@ final class MemberRestorer {
   }
 
   /**
-   * Defragments the database: etcd compares the size of the file with its quota, and would raise
-   * the alarm again at the first write.
+   * Defragments the database. Otherwise etcd, which compares the file size with its quota, would
+   * raise the alarm again at the first write.
    */
   private void freeUpSpace(Request order, RestoreTool tool, Path data)
       throws E2dException, InterruptedException {
@@ -210,7 +210,10 @@ final class MemberRestorer {
         ErrorCode.SNAPSHOT_DAMAGED, OPERATION, database.toString(), e.getMessage(), e);
   }
 
-  /** A restore that filled the disk would stop the etcd that still uses it. */
+  /**
+   * Requires enough free space, because a restore that filled the disk would stop an etcd that
+   * still runs on it.
+   */
   private void requireSpace(Request order, Path into) throws E2dException, IOException {
     long needed = Files.size(order.database()) + DiskReserve.TO_BEGIN;
     long free = space.at(into.getParent());

@@ -41,7 +41,7 @@ final class PreparedData {
       // Check that both directories can be synced before anything is moved.
       DurableFile.sync(from);
       DurableFile.sync(files.dataDir());
-      // Forget the last start, because an older etcd may start on the new data.
+      // Delete the record of the last start, because an older etcd may start on the new data.
       if (Files.deleteIfExists(files.etcdLaunch())) {
         DurableFile.sync(files.home());
       }
@@ -77,7 +77,7 @@ final class PreparedData {
           files.dataDir(),
           "etcd is using it, process " + etcd.get().pid() + "; it must be stopped first");
     }
-    // The rename replaces an empty directory.
+    // An empty directory is allowed, because the rename replaces it.
     if (FileTree.exists(files.member()) && !isEmptyDirectory(files.member())) {
       throw refusal(files.member(), "member data already exists; it must be moved aside first");
     }

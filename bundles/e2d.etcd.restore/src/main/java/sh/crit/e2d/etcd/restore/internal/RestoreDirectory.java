@@ -18,9 +18,9 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * The temporary directory of a restore, beside the target: {@code NAME.e2d-restoring-} and sixteen
- * hexadecimal digits. It is renamed at the end, so that a directory with the final name is always
- * complete.
+ * The temporary directory of a restore, next to the target: {@code NAME.e2d-restoring-} and sixteen
+ * hexadecimal digits. The data is renamed to the target at the end, so that a directory with the
+ * final name is always complete.
  */
 final class RestoreDirectory implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestoreDirectory.class);

@@ -65,7 +65,7 @@ record RestoreTool(Path path) {
    * Runs a restore.
    *
    * @param dataDir created by the tool
-   * @param bump whether the order's revision bump is passed on
+   * @param bump whether to pass the request's revision bump to the tool
    */
   ToolRun restore(Request order, Path dataDir, boolean bump)
       throws E2dException, InterruptedException {
@@ -96,7 +96,10 @@ record RestoreTool(Path path) {
     return run(List.of(path.toString(), "defrag", dataDirArgument(dataDir)), dataDir.getParent());
   }
 
-  /** An initial member may be listed with one URL for each address family. */
+  /**
+   * Returns this node's peer URLs, comma-separated. An initial member may be listed once for each
+   * address family.
+   */
   private static String ownPeerUrl(Request order) throws E2dException {
     String urls =
         order.initialMembers().stream()

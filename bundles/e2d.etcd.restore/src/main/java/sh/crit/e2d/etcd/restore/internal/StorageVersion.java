@@ -14,7 +14,10 @@ import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
 import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 
-/** From 3.6 on, etcd refuses a later storage version, although its tool accepts it. */
+/**
+ * Reads and checks the storage version of a database. From 3.6 on, etcd refuses a later storage
+ * version, although its restore tool accepts it.
+ */
 final class StorageVersion {
   private static final String OPERATION = "etcd.restore";
 

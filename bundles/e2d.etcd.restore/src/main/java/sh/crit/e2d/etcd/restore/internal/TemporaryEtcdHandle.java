@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.TemporaryEtcd;
 
-/** A temporary etcd with its process and files. Safe for use by several threads. */
+/** A temporary etcd with its process and files. Thread-safe. */
 final class TemporaryEtcdHandle implements TemporaryEtcd {
   private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdHandle.class);
 

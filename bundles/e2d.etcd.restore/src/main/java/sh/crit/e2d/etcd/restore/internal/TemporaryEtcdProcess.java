@@ -28,8 +28,8 @@ final class TemporaryEtcdProcess {
   private static final long POLL_MILLIS = 50;
 
   /**
-   * The pause between health checks grows, so that the watchdog does not mistake answering them for
-   * work.
+   * The pause between health checks grows to the elapsed time divided by this, so that the watchdog
+   * does not mistake etcd's responses for progress.
    */
   private static final long POLL_GROWTH = 20;
 
@@ -68,12 +68,12 @@ final class TemporaryEtcdProcess {
     line.add("--name=" + NAME);
     line.add("--listen-client-urls=" + endpoint);
     line.add("--advertise-client-urls=" + endpoint);
-    // It has no peers, so it need not listen at the address in the data.
+    // This etcd has no peers, so it need not listen at the peer URL in its data.
     line.add("--listen-peer-urls=https://127.0.0.1:" + freePort());
     line.add("--initial-advertise-peer-urls=" + peerUrl);
     line.add("--initial-cluster=" + NAME + "=" + peerUrl);
     line.add("--quota-backend-bytes=" + quota);
-    // A range that a cluster deleted in one operation is replayed as a list of all its keys.
+    // Raise the limits, because a range deletion is replayed as one operation per key.
     line.add("--max-txn-ops=" + MAX_CHANGES);
     line.add("--max-request-bytes=" + LARGEST_REQUEST);
     for (String port : List.of("", "peer-")) {
@@ -162,7 +162,7 @@ final class TemporaryEtcdProcess {
       health.useTls(tls);
       return health.isOk();
     } catch (IOException e) {
-      // Not listening yet, or no leader yet: the loop asks again.
+      // etcd is not listening yet, or has no leader yet. The caller retries.
       return false;
     }
   }

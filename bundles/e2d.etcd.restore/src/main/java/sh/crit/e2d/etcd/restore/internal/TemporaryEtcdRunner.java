@@ -98,7 +98,7 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     tidy();
     boolean inUse = running.values().stream().anyMatch(handle -> handle.files().equals(files));
     if (!inUse) {
-      // Remove a directory that an e2d process whose register was lost may have left behind.
+      // An earlier e2d process may have left this directory behind and lost its register.
       files.remove();
     }
     Path entry = register.enter(files.workDir());

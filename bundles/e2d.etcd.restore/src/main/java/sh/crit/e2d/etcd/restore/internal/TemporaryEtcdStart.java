@@ -26,18 +26,21 @@ final class TemporaryEtcdStart {
   private static final String NO_SYNC = "--unsafe-no-fsync";
   private static final int ATTEMPTS = 3;
 
-  /** etcd's default of 2 GiB would refuse the data of a cluster with a higher quota. */
+  /**
+   * The minimum quota. etcd's default of 2 GiB would refuse the data of a cluster with a higher
+   * quota.
+   */
   private static final long SMALLEST_QUOTA = 8L << 30;
 
   /**
-   * etcd derives its minimum lease TTL and its request timeout from these flags. That TTL is a
-   * minute, and must not be longer: every restore revokes such leases, so initial members get the
-   * same result whatever their pace.
+   * The flags for a patient etcd, from which it derives its minimum lease TTL and its request
+   * timeout. The TTL is one minute, and must not be longer: every restore revokes such short
+   * leases, so initial members get the same result with or without these flags.
    */
   private static final List<String> PATIENT =
       List.of("--heartbeat-interval=4000", "--election-timeout=40000");
 
-  /** A voter that never answers, because nobody can listen at its port. */
+  /** A voter that is never reachable, because no process can listen on its port. */
   private static final Ballot.InitialMember ABSENT =
       new Ballot.InitialMember("absent", "https://127.0.0.1:0");
 
@@ -53,7 +56,7 @@ final class TemporaryEtcdStart {
    * Restores the database and serves it. After a failure, closing the handle removes everything.
    *
    * @throws E2dException as {@link MemberRestorer#restore}; SNAPSHOT_DAMAGED also when etcd refuses
-   *     what the tool has accepted; FAILED when it stops working before it serves
+   *     data that the tool has accepted; FAILED when etcd stalls or exits before it serves
    */
   void serve(Path database, boolean hashed, Pace pace, TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {
@@ -83,7 +86,7 @@ final class TemporaryEtcdStart {
     }
   }
 
-  /** Serves an etcd without data. */
+  /** Starts a temporary etcd without data. */
   void serveEmpty(TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {
     Path workDir = temporary.files().workDir();
@@ -139,7 +142,10 @@ final class TemporaryEtcdStart {
     process.end();
   }
 
-  /** Unless keys change, etcd 3.4 saves its applied index only when it takes a snapshot. */
+  /**
+   * Returns the command for applying a backlog. etcd 3.4 must snapshot after each entry, because it
+   * otherwise saves its applied index only when keys change.
+   */
   private List<String> applyingCommand(Path database, Path directory)
       throws E2dException, IOException, InterruptedException {
     EtcdBinary binary = etcd.locate(ClusterVersion.of(database));
@@ -151,8 +157,8 @@ final class TemporaryEtcdStart {
   }
 
   /**
-   * With a random token, this etcd and a real member would refuse each other if they ever
-   * connected.
+   * Returns a random cluster token, so that this etcd and a real member would reject each other if
+   * they ever connected.
    */
   private static String token() {
     return "e2d-scratch-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
@@ -171,8 +177,8 @@ final class TemporaryEtcdStart {
   }
 
   /**
-   * Returns whether it serves; false when other processes have taken its ports, so that a retry may
-   * help.
+   * Starts etcd and waits until it serves. Returns false if other processes have taken its ports,
+   * so that a retry may help.
    */
   private static boolean serves(
       List<String> command, String peerUrl, PemFiles pem, long size, TemporaryEtcdHandle temporary)

@@ -70,10 +70,10 @@ record TemporaryFiles(Path workDir) {
   }
 
   /**
-   * Kills the processes that run here and deletes the directory; one without the marker is not
-   * touched.
+   * Kills the processes that use the directory, and deletes it. A directory without the marker is
+   * not touched.
    *
-   * @throws IOException if any of it remains
+   * @throws IOException if a process or a file remains
    */
   void remove() throws IOException {
     if (!isOurs()) {

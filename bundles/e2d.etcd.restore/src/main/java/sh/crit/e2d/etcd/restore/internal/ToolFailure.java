@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Explains a failed run of the tool. A backup counts as damaged only if the output says so, because
- * a damaged backup is no longer used.
+ * Explains a failed run of etcd's restore tool. A backup counts as damaged only if the output says
+ * so, because e2d stops using a damaged backup.
  */
 final class ToolFailure {
   private static final List<String> OF_STORAGE =
@@ -24,8 +24,8 @@ final class ToolFailure {
           "file too large");
 
   /**
-   * The tool reports the first of these messages itself; the others come from a crash while it
-   * reads the data.
+   * Output that indicates a damaged backup. The tool itself reports the first few messages; the
+   * others come from a crash while it reads the data.
    */
   private static final List<String> OF_DAMAGE =
       List.of(

@@ -11,15 +11,17 @@ import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
 
 /**
- * Opens a writer only if this node's etcd can use the result. A cluster moves its data aside once a
- * database is written, so it would learn too late that no member starts on it.
+ * Opens a database writer only if this node's etcd can use the result. A cluster moves its data
+ * aside once the database is written, so it would otherwise find out too late that no member can
+ * start on it.
  */
 record WriterChoice(BinaryLocator etcd, FreeSpace space) {
   /**
-   * Returns empty if the database is left to a temporary etcd, which serves it or says why not.
+   * Opens a writer. Returns empty if the database must be left to a temporary etcd, which either
+   * serves it or reports why it cannot.
    *
    * @param directory for temporary files
-   * @throws E2dException ETCD_MISSING, also without etcd's tool
+   * @throws E2dException ETCD_MISSING if etcd or its restore tool is missing
    */
   Optional<DirectWriter> open(
       Path database, Path directory, long quota, boolean gentle, DoubleConsumer progress)

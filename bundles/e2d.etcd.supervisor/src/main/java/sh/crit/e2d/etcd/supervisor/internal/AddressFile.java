@@ -14,8 +14,8 @@ record AddressFile(EtcdSettings settings) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AddressFile.class);
 
   /**
-   * Returns how the address has changed, if clients cannot reach the running etcd at the address
-   * that it advertises.
+   * Describes the change if this node's address is not the one that the running etcd advertises, so
+   * that clients cannot reach etcd there.
    */
   Optional<String> change() throws IOException {
     String now = settings.advertisePeer().host();

@@ -56,7 +56,7 @@ final class Adoption {
     this.adopted = files.home().resolve("adopted");
   }
 
-  /** Refuses a plan that is not confirmed. */
+  /** Refuses the start if the data needs an adoption plan that has not been confirmed. */
   void check() throws E2dException {
     if (running.getAsLong() == 0 && origin.isReplacedByOlderData()) {
       origin.expectMarker();
@@ -75,7 +75,10 @@ final class Adoption {
     }
   }
 
-  /** etcd would skip new writes until an outdated log has caught up with the database. */
+  /**
+   * Refuses a log that ends before the database, because etcd would skip new writes until the log
+   * has caught up.
+   */
   private void requireCurrentLog() throws E2dException {
     if (LogCoverage.isBehindDatabase(files.member())) {
       throw refused(
@@ -84,7 +87,10 @@ final class Adoption {
     }
   }
 
-  /** The last start was on other data, and must not determine the etcd version for this data. */
+  /**
+   * Deletes the record of the last start, which was on other data and must not determine the etcd
+   * version for this data.
+   */
   private void forgetLastStart() throws E2dException {
     try {
       Files.deleteIfExists(files.etcdLaunch());
@@ -93,7 +99,10 @@ final class Adoption {
     }
   }
 
-  /** Returns what is still to be confirmed. Reads the whole log before an upgrade to 3.6. */
+  /**
+   * Returns the effects that the operator still has to confirm. Reads the whole log before an
+   * upgrade to 3.6.
+   */
   List<String> effects() throws E2dException {
     Optional<AdoptionPlan> plan = unconfirmed();
     if (plan.isPresent()
@@ -154,7 +163,9 @@ final class Adoption {
     return plan().filter(AdoptionPlan::exceedsQuota).map(plan -> List.of(plan.quotaFlag()));
   }
 
-  /** Called before a start creates its files, which would make foreign data look like e2d's. */
+  /**
+   * Called before a start creates its files, which would make another etcd's data look like e2d's.
+   */
   void beforeStart(EtcdLaunch.Mode mode) throws E2dException {
     if (origin.isForeign() || mode == EtcdLaunch.Mode.FOUND) {
       keepHistory(mode.continues());
@@ -166,7 +177,7 @@ final class Adoption {
     }
   }
 
-  /** See {@link KeptHistory}. Data that is still to be adopted counts too. */
+  /** See {@link KeptHistory}. Also true for data that has yet to be adopted. */
   boolean keepsHistory() {
     return history.isSet() || origin.isForeign();
   }
@@ -180,8 +191,8 @@ final class Adoption {
   }
 
   /**
-   * Keeps foreign data recognizable as foreign. Also called before e2d records a running etcd that
-   * somebody else may have started.
+   * Keeps another etcd's data recognizable as such. Also called before e2d records a running etcd
+   * that it may not have started.
    */
   void keepForeign() {
     if (origin.isForeign()) {
@@ -189,7 +200,10 @@ final class Adoption {
     }
   }
 
-  /** Called when e2d has started etcd on existing data. A confirmation counts only once. */
+  /**
+   * Called when e2d has started etcd on existing data. Deletes the confirmation, which is valid
+   * only once.
+   */
   void started() {
     boolean foreign = origin.isForeign();
     origin.mark();
@@ -204,7 +218,10 @@ final class Adoption {
     }
   }
 
-  /** Called when etcd serves, so that the directory of a new member exists. */
+  /**
+   * Writes the marker files. Called once etcd serves, because a new member's directory exists by
+   * then.
+   */
   void served() throws E2dException {
     if (!origin.isForeign()) {
       origin.mark();

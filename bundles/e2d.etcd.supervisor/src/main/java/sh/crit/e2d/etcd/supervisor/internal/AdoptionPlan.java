@@ -61,7 +61,7 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
         .line();
   }
 
-  /** What the operator has to confirm; empty if nothing. */
+  /** Returns the effects that the operator has to confirm, if any. */
   List<String> effects() {
     List<String> effects = new ArrayList<>();
     if (upgrades()) {

@@ -23,14 +23,14 @@ final class CatchUpEntries {
   private static final long MOST = 100_000;
 
   /**
-   * A member's downtime grows with the size of its database. One entry for this many bytes of quota
-   * allows 500 writes a second.
+   * One entry is kept per this many bytes of quota, because a member's downtime grows with its
+   * database. This ratio allows 500 writes a second.
    */
   private static final long QUOTA_PER_ENTRY = 64 << 10;
 
   private static final long ASSUMED_ENTRY_BYTES = 8 << 10;
 
-  /** The entries may take a sixteenth of the memory, and Go's collector doubles that. */
+  /** The entries may take a sixteenth of the memory; Go's garbage collector doubles that. */
   private static final long MEMORY_SHARE = 16;
 
   private CatchUpEntries() {}
@@ -48,8 +48,9 @@ final class CatchUpEntries {
   }
 
   /**
-   * Asks for a restart if the entries have turned out so large that etcd holds a third of the
-   * memory. Each such restart at least halves their number, so restarts do not repeat forever.
+   * Returns a reason for a restart if the entries are so large that etcd uses a third of the
+   * memory. Each such restart at least halves the number of entries, so restarts do not repeat
+   * forever.
    */
   static Optional<String> excess(long pid, EtcdSettings settings, LongSupplier memory) {
     long entryBytes = LogUse.entryBytes(settings.files());

@@ -13,7 +13,7 @@ import sh.crit.e2d.common.process.ProcessInfo;
  * e2d process started can only be observed.
  */
 final class ChildProcess {
-  /** A killed process exits at once, unless its disk hangs. */
+  /** How long to wait after SIGKILL. A killed process exits immediately, unless its disk hangs. */
   static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String NAME_FLAG = "--name=";
@@ -24,7 +24,7 @@ final class ChildProcess {
   private final Optional<Process> own;
   private final String memberName;
 
-  /** Whether this process is its parent, as after a start of etcd by the launcher. */
+  /** Whether this JVM is etcd's parent process, as it is when the launcher has started etcd. */
   private final boolean child;
 
   private final CountDownLatch reaped = new CountDownLatch(1);

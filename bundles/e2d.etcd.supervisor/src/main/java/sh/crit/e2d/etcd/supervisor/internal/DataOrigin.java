@@ -15,10 +15,10 @@ import sh.crit.e2d.etcd.internal.binary.KeptVersion;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Distinguishes data that e2d has run from that of another etcd. A marker file in the member
- * directory moves with the data. Data of earlier releases has no marker, nor has a member that is
- * being created. So the node's files from previous starts also count as proof, unless the node
- * expects a marker.
+ * Distinguishes data that e2d has run from foreign data, which is that of another etcd. A marker
+ * file in the member directory moves with the data. Data of earlier releases has no marker, nor has
+ * a member that is being created. So the node's files from previous starts also prove that the data
+ * is e2d's, unless the node expects a marker.
  */
 record DataOrigin(NodeFiles files) {
   private static final Logger LOGGER = LoggerFactory.getLogger(DataOrigin.class);
@@ -48,8 +48,9 @@ record DataOrigin(NodeFiles files) {
   }
 
   /**
-   * Whether data of an older etcd has replaced what a release without markers last ran. A member in
-   * a rolling upgrade is older than its binary too, but its etcd has logged since it was put there.
+   * Whether the data that an e2d release without markers last ran has been replaced by data of an
+   * older etcd. In a rolling upgrade the data is older than the binary too, but then etcd has
+   * written to its log file since the data was put in place.
    */
   boolean isReplacedByOlderData() {
     try {

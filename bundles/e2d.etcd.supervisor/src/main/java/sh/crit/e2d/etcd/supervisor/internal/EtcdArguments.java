@@ -13,7 +13,9 @@ import sh.crit.e2d.transport.tls.TlsClient;
 
 /** The command line of etcd, for version 3.4 and later. */
 final class EtcdArguments {
-  /** This argument comes first and in this form, so that a running etcd can be identified by it. */
+  /**
+   * This argument is always first and in this form, because e2d identifies a running etcd by it.
+   */
   private static final String DATA_DIR = "--data-dir=";
 
   private EtcdArguments() {}
@@ -43,8 +45,8 @@ final class EtcdArguments {
   }
 
   /**
-   * Without compaction etcd keeps every revision until its database is full. A running etcd is not
-   * restarted for this flag.
+   * Returns the default compaction flag, without which etcd keeps every revision until its database
+   * is full. A running etcd is not restarted for this flag.
    */
   private static List<String> compaction(EtcdSettings settings) {
     return lacksCompaction(settings.flags()) && !new KeptHistory(settings.files()).isSet()
@@ -80,23 +82,23 @@ final class EtcdArguments {
   }
 
   /**
-   * Returns flags that depend on the version. With pre-vote a member that returns from a partition
-   * does not disturb the leader; it is the default from 3.5 on.
+   * Returns flags that depend on the version. With pre-vote, which is the default from 3.5 on, a
+   * member that returns from a partition does not disturb the leader.
    *
-   * <p>etcd's checks for diverged databases stay off. The initial one asks every peer for a hash
-   * before it serves clients. Peers in the same check do not answer, and each costs seven seconds
-   * that no flag shortens: three members that came back from a power failure together took 14 s to
-   * serve instead of 0.5 s, and the check had proven nothing by then. On 3.4 and 3.5 it also checks
-   * nothing before the first raft snapshot. The periodic ones answer a difference with an alarm
-   * that stops the whole cluster until an operator lifts it.
+   * <p>etcd's corruption checks stay off. The initial check asks every peer for a hash before etcd
+   * serves clients. Peers that are in the same check do not answer, and each costs seven seconds
+   * that no flag shortens: after a power failure, three members took 14 s to serve instead of 0.5
+   * s, and the check proved nothing. On 3.4 and 3.5 it also checks nothing before the first raft
+   * snapshot. The periodic checks react to a difference with an alarm that stops the whole cluster
+   * until an operator disarms it.
    */
   private static List<String> ofVersion(EtcdVersion version) {
     return version.atLeast(3, 5) ? List.of() : List.of("--pre-vote=true");
   }
 
   /**
-   * etcd's JSON gateway is a client of etcd, by default with the server certificate. It gets the
-   * peer certificate if that one is only for servers.
+   * Gives etcd's JSON gateway the peer certificate if the server certificate does not allow client
+   * authentication. The gateway is a client of etcd, and uses the server certificate by default.
    */
   private static List<String> gateway(EtcdVersion version, EtcdSettings settings) {
     TlsFiles peer = settings.peer();

@@ -66,8 +66,8 @@ final class EtcdPreflight {
   }
 
   /**
-   * Others may read the directory if the user wants that, which is logged as a warning. If
-   * everybody may write to it, etcd is not started.
+   * Creates or checks the data directory. If other users can read it, a warning is logged. If it is
+   * world-writable, etcd is not started.
    */
   private static void dataDirectory(Path dir) throws IOException, E2dException {
     if (!Files.exists(dir)) {
@@ -100,7 +100,10 @@ final class EtcdPreflight {
     }
   }
 
-  /** etcd would bootstrap a new cluster on member data without a log, so a restart requires one. */
+  /**
+   * Checks that the member data fits the mode. A restart requires a write-ahead log, because etcd
+   * would bootstrap a new cluster on data without one.
+   */
   private void memberData(EtcdLaunch.Mode mode) throws IOException, E2dException {
     Path member = settings.files().member();
     boolean present = Files.exists(member);
@@ -122,7 +125,10 @@ final class EtcdPreflight {
     }
   }
 
-  /** Binds like etcd will. If another process takes the port in between, etcd's exit shows it. */
+  /**
+   * Checks that etcd can bind to the address. If another process takes the port before etcd does,
+   * etcd's exit reveals that.
+   */
   private static void listenable(String key, ListenUrl url) throws E2dException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);

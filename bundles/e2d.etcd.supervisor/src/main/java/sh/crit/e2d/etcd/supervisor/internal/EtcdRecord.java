@@ -23,9 +23,9 @@ final class EtcdRecord {
   }
 
   /**
-   * Checks that a record can be written, by writing and deleting a file of the same size beside it.
+   * Checks that a record can be written, by writing and deleting a probe file next to it.
    *
-   * @throws E2dException STORAGE_UNUSABLE naming file and cause
+   * @throws E2dException STORAGE_UNUSABLE, with the file and the cause
    */
   void mustBeWritable() throws E2dException {
     Path probe = files.etcdPid().resolveSibling("etcd.pid.probe");

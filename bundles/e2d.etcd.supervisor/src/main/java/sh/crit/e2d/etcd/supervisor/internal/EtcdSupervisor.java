@@ -200,8 +200,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
     if (binaryManager.difference().wanted().stream()
         .anyMatch(line -> line.matches("(with(out)? --|etcd\\.binary: |with the address ).*"))) {
-      // Do not save the old command line: the next start must get the new flags, which may fix what
-      // prevents a restart of etcd.
+      // Do not save the old command line: the next start must use the new flags, which may fix
+      // whatever prevents etcd from restarting.
       restart.delete();
     } else if (binary.isPresent() && process.isPresent()) {
       restart.write(
@@ -361,8 +361,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   }
 
   /**
-   * Handles the exit of etcd. It is called again if it fails, and the next etcd may be running by
-   * then.
+   * Handles the exit of etcd. If this method fails it is called again, possibly when the next etcd
+   * is already running.
    */
   private void ended(long pid, EtcdExit exit) {
     if (state.pid() != pid) {

@@ -8,11 +8,11 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Remembers that the cluster was adopted, so that e2d compacts it only as {@code etcd.flags} says.
- * The data does not show how the old etcd compacted, and a compaction cannot be undone.
+ * Remembers that the cluster was adopted, so that e2d compacts it only as {@code etcd.flags}
+ * specifies. The data does not show how the old etcd compacted, and a compaction cannot be undone.
  *
- * <p>The node's marker survives a restore of the data, and its copy in the member directory
- * survives a loss of the node's files.
+ * <p>There are two marker files: the one among the node's files survives a restore of the data, and
+ * the one in the member directory survives a loss of the node's files.
  */
 record KeptHistory(NodeFiles files) {
   private static final String NAME = "keeps-history";

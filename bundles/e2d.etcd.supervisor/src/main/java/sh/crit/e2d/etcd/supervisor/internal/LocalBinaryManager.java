@@ -127,7 +127,7 @@ final class LocalBinaryManager implements BinaryManager {
     return pid == 0 ? Optional.empty() : launch.of(pid);
   }
 
-  /** Warns while the running etcd may admit clients as members. */
+  /** Returns a warning if the running etcd may accept client certificates on its peer port. */
   Optional<String> peerPortWarning() {
     return record()
         .filter(LaunchRecord::servesPeersByTls)
@@ -157,8 +157,8 @@ final class LocalBinaryManager implements BinaryManager {
   }
 
   /**
-   * Records what is known of an etcd without a record, which a person may have started: its
-   * arguments are known, and the rest is assumed to be what would be started now.
+   * Writes a launch record for a running etcd that has none, for example because a person started
+   * it. Its arguments are known; the rest is assumed to be what e2d would start now.
    */
   void adopted(long pid, List<String> arguments) {
     if (LaunchRecord.read(settings.files().etcdLaunch(), pid).isPresent()) {
@@ -181,8 +181,8 @@ final class LocalBinaryManager implements BinaryManager {
   /** Chooses the flags for a start, before the start replaces the record of the last one. */
   void chooseFlags(EtcdBinary binary, EtcdLaunch.Mode mode) throws E2dException {
     if (mode == EtcdLaunch.Mode.FOUND) {
-      // A new cluster must accept all configured flags: nobody depends on it yet, and its flags
-      // decide its version.
+      // A new cluster requires an etcd that accepts all configured flags: nothing depends on the
+      // cluster yet, and the flags decide its version.
       choice.requireConfigured(binary);
     }
     WorkingFlags.of(settings.files()).ifPresent(last -> last.save(settings.files()));
@@ -243,10 +243,11 @@ final class LocalBinaryManager implements BinaryManager {
   }
 
   /**
-   * Returns the settings for a start on existing data. If there were never certificates, the data
-   * need not be read.
+   * Returns the settings for a start on existing data. The data is read only if peer TLS is
+   * configured or was used at the last start.
    *
-   * @throws E2dException BAD_CONFIGURATION when the other members could no longer reach this one
+   * @throws E2dException BAD_CONFIGURATION if the settings would make this member unreachable for
+   *     the others
    */
   EtcdSettings settingsForData(EtcdBinary binary) throws E2dException {
     boolean never =
@@ -277,7 +278,8 @@ final class LocalBinaryManager implements BinaryManager {
 
       Optional<EtcdSelector.Replacement> instead = selector.replacement();
       EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
-      // Refused flags are no reason to restart a running etcd, least of all with fewer flags.
+      // If etcd would refuse the configured flags, do not restart it for them, especially not with
+      // fewer flags.
       boolean refused = choice.known(wanted).flatMap(FlagChoice.Verdict::warning).isPresent();
       List<String> flags = refused ? was.get().additionalFlags() : settings.flags();
       EtcdSettings next = withEnoughQuota(flags, was.map(LaunchRecord::flags));
@@ -298,7 +300,8 @@ final class LocalBinaryManager implements BinaryManager {
               .toList(),
           lines);
     } catch (E2dException e) {
-      // The running etcd serves, but it would not start again after it exits.
+      // Only report the problem: the running etcd serves, but could not be started again after an
+      // exit.
       return new Difference(List.of(), List.of(e.getMessage()));
     } catch (IOException e) {
       LOGGER.debug("a file is being replaced; the next round reads it again", e);

@@ -17,7 +17,7 @@ import sh.crit.e2d.etcd.internal.binary.LogTail;
 final class LogFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(LogFiles.class);
 
-  /** Limits the rounds, because etcd may write faster than we copy. */
+  /** The maximum number of copy rounds, because etcd may write faster than e2d copies. */
   private static final int COPY_ROUNDS = 8;
 
   private final NumberedFiles files;
@@ -66,7 +66,8 @@ final class LogFiles {
   }
 
   /**
-   * Without space for a copy, the file is truncated without one, because it must not grow further.
+   * Copies the log to the first old file. If that fails, as on a full disk, the log is still
+   * truncated, because it must not grow further.
    */
   private void copyAside(FileChannel from, LogTail tail, Runnable drain) {
     try {

@@ -39,7 +39,10 @@ final class OfflineDefragmenter implements Defragmenter {
   private static final String OPERATION = "etcd.defragment";
   private static final String DATABASE = "member/snap/db";
 
-  /** Syncing gigabytes to a slow disk shows no progress for minutes. */
+  /**
+   * How long the tool may show no progress. Syncing gigabytes to a slow disk shows none for
+   * minutes.
+   */
   private static final Duration STALL = Duration.ofMinutes(10);
 
   private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
@@ -101,7 +104,7 @@ final class OfflineDefragmenter implements Defragmenter {
     return files.dataDir().resolve(DATABASE);
   }
 
-  /** The tool of any version will do, because it copies entries without understanding them. */
+  /** Finds etcd's tool. Any version works, because it copies entries without interpreting them. */
   private Path tool() throws E2dException {
     EtcdBinary configured = selector.configured();
     return selector

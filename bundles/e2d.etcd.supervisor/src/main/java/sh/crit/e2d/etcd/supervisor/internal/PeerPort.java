@@ -13,8 +13,8 @@ import sh.crit.e2d.transport.tls.PemFile;
  * Checks whether client certificates may be accepted on the peer port, where etcd's roles protect
  * nothing.
  *
- * <p>etcd admits every certificate of the CA there, unless it lists addresses other than the
- * caller's, or a flag requires a certain name.
+ * <p>On that port etcd accepts every certificate of the CA, unless the certificate lists only
+ * addresses other than the caller's, or a flag requires a certain name.
  *
  * <p>Client certificates can be accepted if the CA has name constraints, or if etcd.flags disables
  * etcd's address check. The status warns of both.
@@ -25,7 +25,7 @@ final class PeerPort {
   private static final Pattern ANY_ADDRESS =
       Pattern.compile("--(experimental-)?peer-skip-client-san-verification=(?i:1|t|true)");
 
-  /** The chart has always named its CAs like this, also those of cert-manager. */
+  /** The subject that e2d's Helm chart gives all its CAs, including those of cert-manager. */
   private static final Pattern OF_CHART = Pattern.compile("CN=[a-z][a-z0-9-]* authority");
 
   private static final String NAME_CONSTRAINTS = "2.5.29.30";

@@ -8,7 +8,8 @@ import sh.crit.e2d.common.etcd.EtcdQuota;
 /**
  * The quota with which an etcd starts on existing data. One member whose database is larger than
  * its own quota stops the writes of the whole cluster. So a quota that was lowered below the
- * database takes effect when the database has become smaller; until then the previous one stays.
+ * database size takes effect only once the database has shrunk; until then the previous quota
+ * stays.
  */
 final class PreviousQuota {
   private static final String FLAG = "--" + EtcdQuota.FLAG + "=";

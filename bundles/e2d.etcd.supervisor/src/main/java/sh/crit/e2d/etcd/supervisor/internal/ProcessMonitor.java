@@ -43,8 +43,8 @@ final class ProcessMonitor {
   private static final Logger ETCD = LoggerFactory.getLogger("etcd");
 
   /**
-   * Characters to remove from fields, which repeat what any client has sent, such as the server
-   * name of a rejected connection.
+   * Characters to remove from log fields, which may contain text from any client, such as the
+   * server name of a rejected connection.
    */
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
@@ -70,7 +70,10 @@ final class ProcessMonitor {
   private volatile boolean abandoned;
   private boolean replaying;
 
-  /** etcd logs about 60 routine lines before it serves, which stay in its own file. */
+  /**
+   * Whether etcd is starting. It logs about 60 routine lines before it serves, which stay in its
+   * own log file.
+   */
   private boolean starting;
 
   private boolean serving;
@@ -139,7 +142,7 @@ final class ProcessMonitor {
 
   /** Stops monitoring within a tick, and leaves the process running. */
   void abandon() throws InterruptedException {
-    // No interrupt: it would close the log file in the middle of a read.
+    // Do not interrupt the reader, because that would close the log file in the middle of a read.
     abandoned = true;
     LockSupport.unpark(reader);
     thread.join(TICK.multipliedBy(2).toMillis());
@@ -158,7 +161,7 @@ final class ProcessMonitor {
     }
   }
 
-  /** Returns after a tick if the process still runs. */
+  /** Reports the exit of the process, or returns after a tick if it is still running. */
   private void reportEnd(Consumer<EtcdExit> end) {
     try {
       if (!process.awaitEnd(TICK)) {
@@ -207,8 +210,8 @@ final class ProcessMonitor {
       for (pause(); !exited && !abandoned; pause()) {
         reading.turn(turn);
       }
-      // The file is only complete after the exit. Once that has been reported, the file belongs to
-      // the next etcd.
+      // Read the rest, because the file is complete only after the exit. Once the exit has been
+      // reported, the file belongs to the next etcd.
       if (exited && ended.getCount() > 0) {
         reading.turn(turn);
         reading.turn(() -> tail.finish(this::take));
@@ -286,7 +289,10 @@ final class ProcessMonitor {
     event.log(line.message());
   }
 
-  /** At each start etcd warns about the unknown directory that e2d keeps in the data directory. */
+  /**
+   * Whether a line is etcd's startup warning about the unknown directory that e2d keeps in the data
+   * directory.
+   */
   private static boolean isAboutOurDirectory(LogLine line) {
     return line.message().startsWith("found invalid file") && line.field("filename").equals("e2d");
   }

@@ -22,7 +22,7 @@ import sh.crit.e2d.etcd.proxy.internal.PrivatePort;
 import sh.crit.e2d.etcd.proxy.internal.ReadOnlyProxy;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Serves the client port while the node's etcd is read-only. Safe for several threads. */
+/** Serves the client port while the node's etcd is read-only. Thread-safe. */
 final class ReadOnlyPort {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(ReadOnlyPort.class);
@@ -46,7 +46,7 @@ final class ReadOnlyPort {
     return launch.readOnly() ? PrivatePort.arguments(usual, keys) : usual;
   }
 
-  /** Begins to serve if an etcd with this command line needs it. */
+  /** Starts the proxy if this command line runs etcd on a private port. */
   synchronized void follow(List<String> arguments) {
     privateUrl = PrivatePort.url(arguments, keys);
     privateUrl.ifPresent(url -> OwnEtcds.redirect(advertised(), url, keys.own()));

@@ -33,13 +33,14 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   private static final Logger LOGGER = LoggerFactory.getLogger(RecoveryJump.class);
 
   /**
-   * An etcd that is stopped right after its start may not have recorded its snapshot in the log.
+   * The number of attempts, because an etcd that is stopped right after its start may not have
+   * recorded its snapshot in the log.
    */
   private static final int ATTEMPTS = 3;
 
   /**
-   * A plain restart also finishes a recovery that a crash has interrupted, if the other members are
-   * already removed.
+   * Applies the pending recovery, if any. A plain restart also finishes a recovery that a crash
+   * interrupted, if the other members are already removed.
    */
   void before(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
     if (!Files.exists(files.pendingRecovery())) {

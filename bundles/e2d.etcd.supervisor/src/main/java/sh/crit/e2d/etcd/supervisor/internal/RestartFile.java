@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Tells the next e2d process how to start etcd before anything else. */
+/** The file that lets the next e2d process start etcd before it does anything else. */
 final class RestartFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestartFile.class);
   private static final String STATE = "--initial-cluster-state=";
@@ -60,12 +60,12 @@ final class RestartFile {
   }
 
   /**
-   * Writes the file, unless the next start has to prepare something. The data belongs to this
-   * machine from now on.
+   * Writes the file, or deletes it if the next start needs preparation. Also records that the data
+   * belongs to this machine.
    *
    * @param binary the running binary
    * @param running its command line
-   * @param host where other machines reach it
+   * @param host the address at which other machines reach it
    */
   void write(RestartPermit permit, EtcdBinary binary, List<String> running, String host)
       throws E2dException {
@@ -110,8 +110,8 @@ final class RestartFile {
   }
 
   /**
-   * Updates the file's modification time, if it exists, because the log of an idle etcd does not
-   * show that it runs.
+   * Updates the file's modification time, if it exists, to show that etcd is running. The log of an
+   * idle etcd does not show that.
    */
   void touch() {
     File file = files.etcdRestart().toFile();

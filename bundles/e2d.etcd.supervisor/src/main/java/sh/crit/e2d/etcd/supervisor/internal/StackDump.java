@@ -21,8 +21,8 @@ final class StackDump {
   private static final Logger LOGGER = LoggerFactory.getLogger(StackDump.class);
 
   /**
-   * The size limit of a dump. Each waiting request has a stack; those of etcd's own work are older,
-   * and mostly come first.
+   * The size limit of a dump, which has one stack per waiting request. The stacks of etcd's own
+   * work are older and mostly come first, so they are usually kept.
    */
   private static final long MAX_BYTES = 16L << 20;
 
@@ -35,7 +35,10 @@ final class StackDump {
     this.start = log.toFile().length();
   }
 
-  /** Copies the dump to a file of its own. A failure is only logged, so that etcd starts again. */
+  /**
+   * Copies the dump to a separate file. A failure is only logged, so that it does not prevent
+   * etcd's restart.
+   */
   void keep() {
     NumberedFiles dumps = new NumberedFiles(log.resolveSibling("etcd.stacks"));
     if (log.toFile().length() <= start) {

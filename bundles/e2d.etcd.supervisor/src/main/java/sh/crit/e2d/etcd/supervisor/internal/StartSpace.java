@@ -90,7 +90,10 @@ final class StartSpace {
                 + " bytes free");
   }
 
-  /** Log and database may be on disks of their own, by a link or a mount. */
+  /**
+   * Returns the directory with the least free space. The log and the database may be on separate
+   * disks, through a link or a mount.
+   */
   private Optional<LeastSpace> tightest() {
     LeastSpace found = null;
     for (Path directory :

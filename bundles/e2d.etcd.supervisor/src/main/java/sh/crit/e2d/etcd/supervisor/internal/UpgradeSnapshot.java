@@ -25,9 +25,9 @@ import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Makes the etcd that ran last write a Raft snapshot, so that the new version need not read the log
- * before it. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that builds
- * before 1.0.0 left there.
+ * Makes the previous etcd version write a Raft snapshot, so that the new version need not read the
+ * older log entries. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that
+ * e2d builds before 1.0.0 left in the log.
  */
 final class UpgradeSnapshot {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeSnapshot.class);
@@ -36,8 +36,8 @@ final class UpgradeSnapshot {
   private static final Duration LOOK = Duration.ofMillis(100);
 
   /**
-   * At startup etcd does not know yet that the last entries are committed, so its first snapshot
-   * may end before them. The next one includes them.
+   * The maximum number of snapshots. At startup etcd does not know yet that the last entries are
+   * committed, so its first snapshot may miss them. The next one includes them.
    */
   private static final int MAX_SNAPSHOTS = 3;
 
@@ -85,7 +85,7 @@ final class UpgradeSnapshot {
 
   /**
    * Runs this etcd as the existing member until it has written a snapshot. The process is recorded
-   * with its flags, so that an e2d process that finds it after a crash recognizes it, and restarts
+   * with its temporary flags, so that after a crash the next e2d process recognizes it and restarts
    * it without them.
    */
   void make(EtcdBinary binary, EtcdLaunch launch)

@@ -21,8 +21,8 @@ import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Finds the etcd to execute: the configured one, else one of those that come with e2d, else the one
- * on PATH. Safe for use by several threads.
+ * Finds the etcd binary to execute: the configured one, else one that is bundled with e2d, else the
+ * one on PATH. Thread-safe.
  */
 public final class BinaryLocator {
   private static final Logger LOGGER = LoggerFactory.getLogger(BinaryLocator.class);
@@ -175,7 +175,10 @@ public final class BinaryLocator {
     return found.mustRun(what, version);
   }
 
-  /** Asks for the version only if the file has changed, because every round calls this. */
+  /**
+   * Returns the binary at a path. Queries its version only if the file has changed, because this is
+   * called periodically.
+   */
   private synchronized EtcdBinary at(Path path) throws E2dException {
     try {
       String identity = FileIdentity.of(path);

@@ -64,7 +64,10 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
         .findFirst();
   }
 
-  /** Resolves links, because distributions link their binaries. */
+  /**
+   * Returns the binary's directory and that of its link target, because distributions install
+   * binaries as links.
+   */
   private List<Path> directories() {
     Path beside = path.toAbsolutePath().getParent();
     try {

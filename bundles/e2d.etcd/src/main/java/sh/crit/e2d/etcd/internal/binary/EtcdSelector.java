@@ -19,10 +19,10 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Selects the etcd to start next: the configured one, or a replacement that an operation has
- * chosen. But if another minor version has written the data, the binary that ran last is kept until
- * an operation says otherwise. If no binary is configured, the version of the data or of the
- * cluster selects among those that come with e2d.
+ * Selects the etcd to start next: the configured one, or a replacement that an operation such as an
+ * upgrade has chosen. If the data is from another minor version, the binary that ran last is kept
+ * until an operation replaces it. If no binary is configured, the version of the data or of the
+ * cluster selects one of the bundled binaries.
  *
  * <p>The replacement is stored in its own file next to the {@link LaunchRecord}: it must survive
  * when that record is deleted together with the data, and older e2d versions look for it there.
@@ -43,9 +43,9 @@ public final class EtcdSelector {
   /**
    * A binary that is started instead of the configured one.
    *
-   * @param binary absolute
+   * @param binary its absolute path
    * @param identity the identity of the binary when the replacement was requested
-   * @param why one line
+   * @param why the reason, in one line
    */
   public record Replacement(Path binary, String identity, String why) {}
 
@@ -63,8 +63,7 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the etcd that the configuration and operations ask for, regardless of the data's
-   * version.
+   * Returns the configured etcd or its replacement, regardless of the data's version.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -127,14 +126,14 @@ public final class EtcdSelector {
     }
   }
 
-  /** Returns the binary at this path. It is cached, because every round needs its version. */
+  /** Returns the binary at this path. It is cached, because its version is needed periodically. */
   private EtcdBinary at(Path binary) throws E2dException {
     return others.computeIfAbsent(binary, configured::of).locate();
   }
 
   /**
-   * Selects the etcd to start on existing data, and refuses a version that must not follow the one
-   * that wrote the data. That happens when the last binary was replaced while no e2d process was
+   * Selects the etcd to start on existing data, and refuses a version that may not follow the one
+   * that wrote the data. This case arises if the last binary was replaced while no e2d process was
    * running to keep a copy.
    *
    * @throws E2dException ETCD_MISSING, PRECONDITION_FAILED
@@ -143,7 +142,8 @@ public final class EtcdSelector {
     EtcdBinary next = next();
     String data = ClusterVersion.of(files.database());
     if (Lineage.isLaterLine(data, next.version().text())) {
-      // The record of the last start may be that of other data.
+      // Select by the data's own version, because the record of the last start may belong to other
+      // data.
       return configured.forData("the data in " + files.member(), data);
     }
     return afterLast(next);
@@ -195,10 +195,10 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the binary that an operation has chosen instead of the configured one, which may be
-   * that same binary. The replacement lapses when another file is configured, or the configured
-   * file changes. An upgrade survives a change of that file as long as the file has an earlier
-   * minor version.
+   * Returns the binary that an operation has chosen instead of the configured one; the two may be
+   * the same. The replacement expires when another file is configured, or the configured file
+   * changes. A replacement by an upgrade survives such a change while the configured file still has
+   * an earlier minor version.
    */
   public Optional<Replacement> replacement() throws E2dException {
     Path file = files.etcdInstead();

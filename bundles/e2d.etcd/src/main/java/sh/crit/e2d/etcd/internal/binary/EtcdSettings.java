@@ -27,8 +27,8 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * @param advertisePeer the advertised peer URL
  * @param server PEM files of the client side
  * @param peer PEM files of the peer side
- * @param flags further flags, {@code --name=value}; the configuration has refused those that e2d
- *     sets
+ * @param flags further flags, {@code --name=value}; never those that e2d sets, which the
+ *     configuration rejects
  */
 public record EtcdSettings(
     NodeFiles files,
@@ -79,9 +79,9 @@ public record EtcdSettings(
   }
 
   /**
-   * Returns the settings for a start on existing data. The other members reach this one with or
-   * without TLS, as their member list says; a changed configuration takes effect when the list has
-   * changed.
+   * Returns the settings for a start on existing data. The member list decides whether the other
+   * members reach this one with TLS, so a changed configuration takes effect only once that list
+   * has changed.
    *
    * @throws E2dException BAD_CONFIGURATION when they use TLS and this member has no certificate
    */
@@ -121,7 +121,7 @@ public record EtcdSettings(
         flags);
   }
 
-  /** Returns these settings with copies of the PEM files that etcd could not read. */
+  /** Returns these settings with converted copies in place of PEM files that etcd cannot parse. */
   public EtcdSettings readable(PemCopies copies) {
     return new EtcdSettings(
         files,
@@ -151,8 +151,8 @@ public record EtcdSettings(
   }
 
   /**
-   * Returns the URLs on which clients are served. They include one without TLS if that is still
-   * wanted although there are certificates.
+   * Returns the URLs on which clients are served. If a plaintext URL is configured although there
+   * are certificates, both schemes are served.
    */
   public String listenClientUrls() {
     return server.present() && !listenClient.https()

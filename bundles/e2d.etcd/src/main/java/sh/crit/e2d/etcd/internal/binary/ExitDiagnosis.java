@@ -35,8 +35,8 @@ public final class ExitDiagnosis {
    * Earlier rules take precedence: a full disk also damages files, and a file without permission
    * also looks damaged.
    *
-   * <p>CORRUPT leads to the replacement of the member, so only words about the data itself count
-   * for it. An input/output error does not, because the disk may work again tomorrow.
+   * <p>CORRUPT leads to the replacement of the member, so it matches only messages about the data
+   * itself. It does not match an input/output error, because the disk may recover.
    */
   private static final List<Rule> RULES =
       List.of(
@@ -73,7 +73,7 @@ public final class ExitDiagnosis {
 
   private static final String REMOVED = "the member has been permanently removed from the cluster";
 
-  /** Entries below the level fatal after which etcd exits nevertheless. */
+  /** Messages below the fatal level after which etcd still exits. */
   private static final Set<String> FATAL_WARNINGS =
       Set.of(
           "failed to verify flags",
@@ -145,7 +145,10 @@ public final class ExitDiagnosis {
     return Integer.MAX_VALUE;
   }
 
-  /** An entry that a full disk has truncated does not count as a panic: its level is unknown. */
+  /**
+   * Whether a line is of a kind that accompanies an exit. A JSON entry that a full disk has
+   * truncated is not, because its level is unknown.
+   */
   private static boolean belongsToAnEnd(LogLine line) {
     return line.level() == LogLine.Level.FATAL
         || (line.level() == LogLine.Level.RAW && !line.message().startsWith("{"))
@@ -199,8 +202,8 @@ public final class ExitDiagnosis {
   }
 
   /**
-   * etcd needs free space to repair a half-written log. On a full disk, data that looks corrupt is
-   * kept.
+   * Returns the exit that the best rule gives. Corruption on a full disk is reported as a full
+   * disk, so that the data is kept: etcd needs free space to repair a half-written log.
    */
   private EtcdExit explained(int code, Supplier<Optional<String>> fullDisk) {
     Reason reason = RULES.get(bestRule).reason();

@@ -41,10 +41,13 @@ public final class FlagChoice {
   private final EtcdSettings settings;
   private final Map<EtcdBinary, Verdict> verdicts = new ConcurrentHashMap<>();
 
-  /** Why real starts with the configured flags have failed, although their trials had not. */
+  /**
+   * By binary, why a real start with the configured flags failed although its trial run had
+   * succeeded.
+   */
   private final Map<EtcdBinary, String> failures = new ConcurrentHashMap<>();
 
-  /** Whether even flags that have worked need a trial. */
+  /** Whether even flags that have worked before need a trial run. */
   private volatile boolean alwaysTrial;
 
   public FlagChoice(EtcdSettings settings) {
@@ -71,7 +74,7 @@ public final class FlagChoice {
   }
 
   /**
-   * What an etcd is started with.
+   * The flags that were chosen for an etcd.
    *
    * @param flags empty if it cannot be started
    * @param warning present unless these are the configured flags
@@ -106,8 +109,8 @@ public final class FlagChoice {
   }
 
   /**
-   * Runs one trial for each binary, and none for a binary that has served with the configured
-   * flags.
+   * Returns the verdict for a binary, from a cached trial run. A binary that has already served
+   * with the configured flags needs no trial.
    */
   public Verdict verdict(EtcdBinary binary) throws E2dException {
     Optional<Verdict> known = known(binary);
@@ -123,7 +126,8 @@ public final class FlagChoice {
   }
 
   /**
-   * Ignores the cached verdict, because a file or a port that a flag refers to may have changed.
+   * Runs a new trial despite a cached verdict, because a file or a port that a flag refers to may
+   * have changed.
    */
   public Verdict tryAgain(EtcdBinary binary) throws E2dException {
     FlagTrial trial = new FlagTrial(settings, binary.path());
@@ -155,7 +159,9 @@ public final class FlagChoice {
     return WorkingFlags.of(settings.files()).map(WorkingFlags::flags).orElse(settings.flags());
   }
 
-  /** Values are left out, because they may be secrets. */
+  /**
+   * Describes the fallback for the warning. Flag values are left out, because they may be secrets.
+   */
   private String consequence(List<String> flags) {
     String missing =
         settings.flags().stream()
@@ -169,8 +175,9 @@ public final class FlagChoice {
   }
 
   /**
-   * Takes into account that a real etcd exited before it served, which a trial may miss because it
-   * has neither the data nor the ports. New flags are blamed, until the previous ones fail too.
+   * Records that a real etcd exited before it served. A trial may miss the cause, because it has
+   * neither the data nor the ports. New flags are assumed to be the cause, until the previous ones
+   * fail too.
    */
   public void endedEarly(EtcdExit exit) {
     if (SUSPICIOUS.contains(exit.reason())) {
@@ -179,8 +186,8 @@ public final class FlagChoice {
   }
 
   /**
-   * Remembers a failure of the configured flags while the etcd that was started without them runs.
-   * Otherwise each update of e2d would restart that etcd to try them again.
+   * Persists a failure of the configured flags for as long as the etcd that was started without
+   * them runs. Otherwise each update of e2d would restart that etcd to try them again.
    */
   public void runs(long pid, EtcdBinary binary) {
     Path file = settings.files().home().resolve("etcd.refused");

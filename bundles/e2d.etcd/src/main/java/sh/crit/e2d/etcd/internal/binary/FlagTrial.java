@@ -92,7 +92,10 @@ public final class FlagTrial {
     return flag.startsWith("--listen-") ? ADDRESS.matcher(flag).results().toList() : List.of();
   }
 
-  /** Returns these flags without those that etcd refuses; empty if it cannot do without one. */
+  /**
+   * Returns these flags without those that etcd refuses; empty if that would require dropping an
+   * essential flag, or dropping one flag does not help.
+   */
   Optional<List<String>> acceptedPart(List<String> flags) throws E2dException {
     Optional<String> refusal = refusal(flags);
     if (refusal.isEmpty()) {

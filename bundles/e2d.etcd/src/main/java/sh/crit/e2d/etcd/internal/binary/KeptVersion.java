@@ -14,9 +14,10 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The version that restored data starts with, if its cluster was upgraded after the backup. It is
- * stored in a file next to the database, so for etcd that start is an ordinary upgrade. Initial
- * members that choose differently are therefore just a cluster of mixed versions.
+ * The etcd version that restored data starts with, if its cluster was upgraded after the backup.
+ * The version is stored in a separate file next to the database, so to etcd that start is an
+ * ordinary upgrade. If initial members choose different versions, they simply form a mixed-version
+ * cluster.
  */
 public final class KeptVersion {
 
@@ -43,8 +44,8 @@ public final class KeptVersion {
       return;
     }
     try {
-      // etcd raises a cluster's version only by one step, but determines a missing one again, so
-      // erase it for a larger step.
+      // For a step of more than one minor version, erase the cluster version: etcd raises it by
+      // only one step, but determines a missing one again.
       if (!Lineage.isDowngrade(own, List.of(version))) {
         BucketEraser.empty(data.database(), "cluster");
         DurableFile.sync(data.database());
@@ -71,9 +72,7 @@ public final class KeptVersion {
     }
   }
 
-  /**
-   * Deletes the recorded version, because an operation may take the data back to an earlier one.
-   */
+  /** Deletes the recorded version, because an operation may downgrade the data. */
   static void forget(NodeFiles data) throws IOException {
     Files.deleteIfExists(file(data));
   }

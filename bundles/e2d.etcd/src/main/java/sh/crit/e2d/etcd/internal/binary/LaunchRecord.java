@@ -94,8 +94,8 @@ public record LaunchRecord(
   }
 
   /**
-   * Records that a process was started with this; replaces the last record. It is synced, because
-   * it selects the version of etcd after a power failure.
+   * Records that a process was started with these settings, replacing the last record. The file is
+   * synced, because it selects the etcd version after a power failure.
    */
   public void write(Path file, long pid) {
     List<String> lines =
@@ -115,12 +115,14 @@ public record LaunchRecord(
     }
   }
 
-  /** Process IDs are reused; an ID together with its start time is not. */
+  /** Identifies a process by its ID and start time, because IDs alone are reused. */
   static String process(long pid) {
     return ProcessRecord.of(pid).map(record -> pid + " " + record.started()).orElse("");
   }
 
-  /** Describes how this etcd, which runs, differs from what would be started now. */
+  /**
+   * Describes how the running etcd of this record differs from the one that would be started now.
+   */
   public BinaryManager.Difference differenceTo(LaunchRecord now) {
     List<String> wanted = new ArrayList<>();
     List<String> found = new ArrayList<>();
@@ -153,7 +155,9 @@ public record LaunchRecord(
     return flags.stream().filter(flag -> !TlsFiles.isFlag(flag, flags)).toList();
   }
 
-  /** Members that have changed to TLS do not go back. */
+  /**
+   * Whether a flag would turn peer TLS off. A member that has switched to TLS never switches back.
+   */
   private boolean undoesTls(String flag) {
     return flag.startsWith(EtcdSettings.LISTEN_PEER) && servesPeersByTls();
   }
@@ -170,7 +174,8 @@ public record LaunchRecord(
   }
 
   /**
-   * Whether this etcd trusts certificates of a CA. Without certificates it asks for none.
+   * Whether this etcd trusts certificates of a CA. True if it runs without certificates, because it
+   * then requests none.
    *
    * @param ca one of the CAs that are configured now
    * @param settings the current settings
@@ -206,7 +211,7 @@ public record LaunchRecord(
       }
       return List.copyOf(digests);
     } catch (GeneralSecurityException e) {
-      // Whoever uses the file reports what is wrong with it.
+      // The code that uses the file reports what is wrong with it.
       return List.copyOf(digests.subList(0, 1));
     }
   }

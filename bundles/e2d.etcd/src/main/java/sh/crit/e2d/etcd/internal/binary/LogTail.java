@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 
-/** Reads the lines that were added to a file since the last call. For one thread. */
+/** Reads the lines that were added to a file since the last call. Not thread-safe. */
 public final class LogTail {
   /** A longer line is cut: after a large transaction etcd writes lines of megabytes. */
   private static final int MAX_LINE_LENGTH = 64 * 1024;
@@ -27,8 +27,8 @@ public final class LogTail {
   private long position;
 
   /**
-   * Whether the rest of a line is being skipped, because it would pass for a panic and may contain
-   * text from a client.
+   * Whether the rest of a partial line is being skipped. It could be mistaken for a panic, and may
+   * contain text from a client.
    */
   private boolean inMidLine;
 

@@ -13,8 +13,8 @@ public final class PeerNames {
   private PeerNames() {}
 
   /**
-   * Checks that this machine can resolve the others. etcd starts without that, but the new cluster
-   * would never have a quorum.
+   * Checks that this machine can resolve the other initial members. etcd would start anyway, but
+   * the new cluster would never have a quorum.
    *
    * @param own the member name of this node
    * @throws E2dException REFUSED_FOR_NOW

@@ -29,7 +29,7 @@ public final class PemCopies {
     this.directory = directory;
   }
 
-  /** What etcd reads in a file. */
+  /** The part of a PEM file that etcd reads: CAs, certificate chain or key. */
   private interface Part {
     /** Returns the text in a form that Go can read; empty if the file needs no conversion. */
     Optional<String> of(PemFile file) throws GeneralSecurityException;
@@ -77,7 +77,8 @@ public final class PemCopies {
       Files.setPosixFilePermissions(copy, Files.getPosixFilePermissions(source));
       return copy.toString();
     } catch (IOException | GeneralSecurityException e) {
-      // etcd may be able to read the file; otherwise its own message says why it exits.
+      // Fall back to the original. If etcd cannot read it either, its own message explains why it
+      // exits.
       String instead = starts ? "etcd reads it itself" : "etcd continues with its copy";
       LOGGER.warn("{}; {}", e.getMessage(), instead);
       return original;

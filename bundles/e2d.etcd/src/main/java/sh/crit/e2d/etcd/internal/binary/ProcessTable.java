@@ -78,7 +78,7 @@ public final class ProcessTable {
     return !argument.equals(dataDir) && (argument.equals("etcd") || argument.endsWith("/etcd"));
   }
 
-  /** etcd's other binaries take a data directory as well. */
+  /** Whether an argument is one of etcd's tools, which also take a data directory. */
   private static boolean isTool(String argument) {
     return argument.endsWith("etcdutl") || argument.endsWith("etcdctl");
   }

@@ -58,7 +58,8 @@ public record TlsFiles(String side, String caCert, String cert, String key) {
   }
 
   /**
-   * Checks that another member would trust this certificate: the CA may have been changed first.
+   * Checks that another member would trust this certificate, because the CA may have been replaced
+   * before the certificate.
    *
    * @throws E2dException BAD_CONFIGURATION, STORAGE_UNUSABLE
    */

@@ -53,7 +53,7 @@ public final class VersionQuery {
   }
 
   /**
-   * Checks that this version of etcd can take the configured flags.
+   * Checks that this etcd accepts the configured flags.
    *
    * @throws E2dException BAD_CONFIGURATION with etcd's message when it refuses one
    */

@@ -62,8 +62,8 @@ public record ClientTls(PemFiles pem, List<String> flags) {
   }
 
   /**
-   * As in etcd, the list does not apply to the suites of TLS 1.3, and those with ChaCha20 may be
-   * named without their hash.
+   * Whether the cipher-suites flag allows a suite. As in etcd, the flag does not apply to TLS 1.3,
+   * and ChaCha20 suites may be listed without their hash.
    */
   private boolean isAllowed(String suite) {
     List<String> listed = flag("cipher-suites");
@@ -91,15 +91,15 @@ public record ClientTls(PemFiles pem, List<String> flags) {
   }
 
   /**
-   * Helm can only make client certificates that are also valid for servers, but those contain no
-   * host.
+   * Whether a certificate contains a host. Client certificates from Helm are always valid for
+   * servers too, but contain no host.
    */
   private static boolean namesAHost(X509Certificate client) throws GeneralSecurityException {
     var names = client.getSubjectAlternativeNames();
     return names != null && names.stream().anyMatch(name -> !name.get(1).equals("0.0.0.0"));
   }
 
-  /** The common name of a client that is let in; empty if it needs no certificate. */
+  /** Returns the common name of an accepted client; empty if no certificate is required. */
   public String user(SSLSocket socket) throws IOException {
     return pem.caCert().isEmpty()
         ? ""
@@ -109,7 +109,7 @@ public record ClientTls(PemFiles pem, List<String> flags) {
   /**
    * Returns the user that etcd takes from a verified certificate.
    *
-   * @throws IOException if the flags keep the certificate out
+   * @throws IOException if etcd's flags reject the certificate
    */
   public String user(X509Certificate client) throws IOException {
     try {

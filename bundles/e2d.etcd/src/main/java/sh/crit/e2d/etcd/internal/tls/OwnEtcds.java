@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The certificates with which this process, and nobody else on the machine, can use the etcds that
- * it runs for itself.
+ * The certificates that give only this process access to the private etcd instances that it runs
+ * for itself.
  *
- * <p>Static, because the framework creates the component that starts such an etcd and the one that
- * calls it separately, and only a URL is passed between them.
+ * <p>Static, because the framework creates the component that starts such an etcd separately from
+ * the one that calls it, and only a URL is passed between them.
  */
 public final class OwnEtcds {
   private static final Map<String, PemFiles> BY_URL = new ConcurrentHashMap<>();

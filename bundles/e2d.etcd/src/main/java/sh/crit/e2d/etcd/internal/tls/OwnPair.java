@@ -43,7 +43,7 @@ record OwnPair(String certificate, String key) {
   private static final byte[] ALTERNATIVE_NAMES = {Der.OBJECT_ID, 3, 0x55, 0x1d, 0x11};
   private static final byte[] LOOPBACK = {(byte) 0x87, 4, 127, 0, 0, 1};
 
-  /** From 1950 to 2049: it is valid as long as its process runs, whatever the clock says. */
+  /** The validity, 1950 to 2049, so that the certificate is valid whatever the clock says. */
   private static final String[] ALWAYS = {"500101000000Z", "491231235959Z"};
 
   static OwnPair make() throws GeneralSecurityException {

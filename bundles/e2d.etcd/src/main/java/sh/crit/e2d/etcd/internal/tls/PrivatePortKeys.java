@@ -30,7 +30,7 @@ public record PrivatePortKeys(Path directory) {
     }
   }
 
-  /** The files of etcd and of this node, which is the user {@code root}. */
+  /** Returns the files that both etcd and this node use. They are for the user {@code root}. */
   public PemFiles own() {
     String certificate = directory.resolve(OwnPair.CERTIFICATE_FILE).toString();
     return new PemFiles(certificate, certificate, directory.resolve(OwnPair.KEY_FILE).toString());

@@ -48,8 +48,8 @@ public final class RejectedClients implements WarningSource {
   private final LongSupplier clock;
 
   /**
-   * The recent rejections, newest first. One more is kept than a warning lists, to know that there
-   * are others.
+   * The recent rejections, newest first. One more is kept than a warning lists, so that the warning
+   * can say that there are more.
    */
   private final Map<RejectionReason, Deque<Rejection>> recent =
       new EnumMap<>(RejectionReason.class);
@@ -77,7 +77,10 @@ public final class RejectedClients implements WarningSource {
     }
   }
 
-  /** etcd does not log the name in a rejected certificate, so its date has to identify it. */
+  /**
+   * Returns the certificate's date from an error. It helps to identify the certificate, whose name
+   * etcd does not log.
+   */
   private static String date(RejectionReason reason, String error) {
     Matcher date = DATE.matcher(error);
     if (!date.find()) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** Why the certificate of a client was not accepted, and what helps. */
+/** Why a client's certificate was rejected, and the remedy. */
 enum RejectionReason {
   EXPIRED(
       "x509: certificate has expired or is not yet valid: current time \\S+ is after ",
@@ -75,8 +75,8 @@ enum RejectionReason {
   }
 
   /**
-   * The reason in an error of etcd, if that is about the client's certificate. Only its beginning
-   * counts, because the rest may quote the client.
+   * Returns the reason in an etcd error, if it concerns the client's certificate. Only the start of
+   * the error is matched, because the rest may quote the client.
    */
   static Optional<RejectionReason> ofEtcd(String error) {
     return Stream.of(values())

@@ -69,10 +69,7 @@ abstract class DbCommand implements Function {
     }
   }
 
-  /**
-   * A command that was called correctly and failed. Gogo prints what {@link #toString} returns: one
-   * line.
-   */
+  /** The failure of a correctly called command. Gogo prints {@link #toString} on one line. */
   static final class CommandFailure extends Exception {
     private static final long serialVersionUID = 1L;
 

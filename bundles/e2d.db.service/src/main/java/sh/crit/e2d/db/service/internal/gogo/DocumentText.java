@@ -10,8 +10,8 @@ import sh.crit.e2d.db.internal.codec.JsonCodec;
 /** Formats documents as JSON that is safe for terminals. */
 final class DocumentText {
   /**
-   * Characters that could move the cursor or change the writing direction. JSON escapes those below
-   * a space.
+   * Characters that could move the cursor or change the writing direction. JSON escapes only those
+   * below U+0020.
    */
   private static final Pattern CONTROLS =
       Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f\\u2028-\\u202e\\u2066-\\u2069]");

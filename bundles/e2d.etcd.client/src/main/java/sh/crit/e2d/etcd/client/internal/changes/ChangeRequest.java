@@ -37,10 +37,10 @@ final class ChangeRequest {
   private long bytes;
 
   /**
-   * What etcd has answered.
+   * A summary of etcd's response.
    *
    * @param deleted the number of deleted keys
-   * @param reads the answers to ranges that are not nested
+   * @param reads the responses to the range requests that are not nested
    */
   record Answer(boolean succeeded, long revision, long deleted, List<ResponseOp> reads) {}
 

@@ -106,7 +106,7 @@ public record ChangedKeys(String url, ChannelPool channels) {
       return page.remove();
     }
 
-    /** Reads a page, or its beginning if the keys are long. */
+    /** Reads the next page, or only its first part if the keys are long. */
     private void read() throws E2dException {
       long bytes = 0;
       more = false;

@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
-/** Watches and replays changes over connections that another object owns. */
+/** Watches and replays changes. Does not own its connections. */
 public final class ChangesClient implements EtcdChanges {
   private final ChannelPool channels;
   private final Path spool;

@@ -20,10 +20,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 
 /**
- * A lease whose revocation makes exactly the changes of a revision. Its keys may be interleaved
- * with other keys, so that ranges cannot describe them.
+ * A lease whose revocation produces exactly the changes of a revision. Its keys may be interleaved
+ * with other keys, so that range deletions cannot express these changes.
  *
- * @param seconds its granted time to live
+ * @param seconds the lease's granted TTL
  */
 record EndedLease(long id, long seconds) {
 
@@ -38,7 +38,9 @@ record EndedLease(long id, long seconds) {
     return lease == 0 ? Optional.empty() : withTheseKeys(lease, changes, calls);
   }
 
-  /** etcd sorts the keys of a lease before it deletes them. */
+  /**
+   * Whether all changes are deletions in key order, which is how etcd deletes the keys of a lease.
+   */
   private static boolean areDeletionsInOrder(List<Change> changes) {
     byte[] before = new byte[0];
     for (Change change : changes) {
@@ -51,7 +53,10 @@ record EndedLease(long id, long seconds) {
     return true;
   }
 
-  /** etcd lists the keys in any order, so the sums of their hashes are compared. */
+  /**
+   * Returns the lease if it has exactly the changed keys. Compares the sums of their hashes,
+   * because etcd lists the keys in any order.
+   */
   private static Optional<EndedLease> withTheseKeys(
       long lease, List<Change> changes, UnaryCalls calls) throws E2dException {
     MessageDigest sha256 = Sha256.begin();

@@ -43,7 +43,7 @@ final class LeaseKeeper implements AutoCloseable {
   private final Set<Long> leases = ConcurrentHashMap.newKeySet();
   private final DelayQueue<Renewal> renewals = new DelayQueue<>();
 
-  /** Leases by the time of their next renewal; used by this object's thread alone. */
+  /** The renewals that are due, earliest expiry first. Only the keeper's thread uses this. */
   private final PriorityQueue<Renewal> due =
       new PriorityQueue<>(Comparator.comparingLong(Renewal::end));
 
@@ -54,7 +54,7 @@ final class LeaseKeeper implements AutoCloseable {
   private volatile boolean failed;
 
   /**
-   * Keeps no lease yet.
+   * Creates a keeper without any leases.
    *
    * @param hangUp closes the channel, which ends its calls
    * @param nanos a monotonic clock
@@ -66,7 +66,7 @@ final class LeaseKeeper implements AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1,
             DaemonThreads.named("e2d-lease-keeper"),
-            // Answers may arrive after close.
+            // Discard rejected tasks, because responses may still arrive after close().
             new ThreadPoolExecutor.DiscardPolicy());
     calls = Stream.generate(() -> new Call(channel)).limit(CALLS).toList();
     Future<?> _ = thread.scheduleAtFixedRate(this::keep, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
@@ -105,7 +105,7 @@ final class LeaseKeeper implements AutoCloseable {
     leases.remove(lease);
   }
 
-  /** Runs on this object's thread alone. */
+  /** Sends the renewals that are due. Runs only on the keeper's thread. */
   private void keep() {
     try {
       renewals.drainTo(due);
@@ -118,7 +118,8 @@ final class LeaseKeeper implements AutoCloseable {
         }
       }
     } catch (RuntimeException | Error e) {
-      // An escaping failure would end the periodic task. A renewal may be lost, so it is reported.
+      // An uncaught exception would stop the periodic task. Record the failure, because a renewal
+      // may have been lost.
       failed = true;
       LOGGER.debug("leases cannot be kept alive", e);
     }
@@ -201,7 +202,7 @@ final class LeaseKeeper implements AutoCloseable {
       onCompleted();
     }
 
-    /** etcd ends the call when it is busy with one request for five seconds. */
+    /** Retries the pending renewal. etcd ends the call if one request takes five seconds. */
     @Override
     public void onCompleted() {
       failed = true;

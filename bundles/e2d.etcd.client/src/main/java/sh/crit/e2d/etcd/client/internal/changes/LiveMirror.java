@@ -25,10 +25,11 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
  * Applies the revisions of a primary to a standby, each in its own transaction as long as that is
  * fast enough.
  *
- * <p>The primary commits many writes at once, and sequential transactions could not keep up with
- * that. Consecutive revisions then share a transaction, and so a revision. Watchers still see the
- * changes in order. Two changes of one key never share a transaction, nor do two new keys with
- * leases, because locks and elections queue by the revisions of such keys.
+ * <p>The primary commits many writes at once, and sequential transactions may not keep up.
+ * Consecutive revisions then share a transaction, and so become one revision on the standby.
+ * Watchers still see the changes in order. Two changes of one key never share a transaction, nor do
+ * two new keys with leases, because locks and elections order their waiters by the revisions of
+ * such keys.
  */
 public final class LiveMirror implements EtcdStandby.Mirror {
 
@@ -36,8 +37,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /**
-   * The bounds of the time in which revisions are applied, which is a quarter of the time span in
-   * which they were made.
+   * Bounds for the time allowed to apply a list of revisions, which is otherwise a quarter of the
+   * time span in which they were made.
    */
   private static final long MIN_MILLIS = 100;
 
@@ -50,7 +51,7 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   private final StandbyLeases leases;
   private long latencyNanos = 1;
 
-  /** Up to this revision of the standby there is no local change; 0 before the first check. */
+  /** The standby's revision up to which no local change was found; 0 before the first check. */
   private long checked;
 
   public LiveMirror(String url, ChannelPool channels) {
@@ -128,7 +129,9 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     return revisions.subList(0, count);
   }
 
-  /** Returns the role and the position if the revisions were refused. */
+  /**
+   * Applies a batch in one step. Returns the current role and position if the batch was refused.
+   */
   private Optional<GetResponse> transact(
       long role, Position before, List<Revision> batch, Map<Long, Long> ttls) throws E2dException {
     try {
@@ -177,8 +180,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   }
 
   /**
-   * Scans the revisions up to {@code last} for a local change. If the first are compacted, it only
-   * skips them.
+   * Scans the revisions up to {@code last} for a local change. If the scan meets compacted
+   * revisions, it skips them and returns.
    */
   private Optional<LocalChange> scan(long last) throws E2dException {
     try (WatchCall watch = WatchCall.open(url, channels, checked + 1, DEADLINE)) {

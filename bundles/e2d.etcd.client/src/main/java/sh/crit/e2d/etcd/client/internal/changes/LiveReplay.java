@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 
 /** Replays changes in an etcd, with one transaction for each revision. */
 final class LiveReplay implements Replay {
-  /** The number of granted leases above which those without keys are first revoked. */
+  /** Leases without keys are revoked only once the replay has granted more than this many. */
   static final int FEW_LEASES = 1000;
 
   private final UnaryCalls calls;
@@ -54,8 +54,8 @@ final class LiveReplay implements Replay {
   }
 
   /**
-   * If the ID was granted again, the old lease had already lost its keys, so revoking it creates no
-   * revision.
+   * Grants a lease whose ID may have been reused. The old lease has lost its keys by then, so
+   * revoking it creates no revision.
    */
   @Override
   public void regrant(long lease, long ttlSeconds) throws E2dException {
@@ -100,7 +100,9 @@ final class LiveReplay implements Replay {
     sweepAt = 2 * granted.size() + FEW_LEASES;
   }
 
-  /** An expired lease does not count as unused; {@link #hasLostLease} detects it. */
+  /**
+   * Whether a lease has no keys. False for an expired lease, which {@link #hasLostLease} detects.
+   */
   private boolean isUnused(long lease) throws E2dException {
 
     try {

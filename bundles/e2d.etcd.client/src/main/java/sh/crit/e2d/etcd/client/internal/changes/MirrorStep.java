@@ -70,8 +70,8 @@ record MirrorStep(
     }
     List<Change> changes = batch.get(0).changes();
     if (RevisionEncoder.isLarge(changes) && changes.stream().allMatch(Delete.class::isInstance)) {
-      // A range deletion requires its first key to exist, so it is refused once the deletion in
-      // pieces has begun.
+      // Try one transaction first. If deletion in pieces has already begun, it is refused, because
+      // a range deletion requires its first key to exist.
       return together(batch, MirrorStep::isMirrored, after, MAX_DELETING_BYTES).isEmpty()
           ? Optional.empty()
           : inPieces(changes, MirrorStep::isMirrored, after);
@@ -100,8 +100,8 @@ record MirrorStep(
   }
 
   /**
-   * Returns the keys that sort before those of e2d and are deleted and then put, each with whether
-   * it exists at the end.
+   * Returns the keys that sort before e2d's own keys and are deleted and then put again. Each maps
+   * to whether it exists after the last change.
    */
   private static Map<Bytes, Boolean> renewedBeforeOwnKeys(List<Change> changes) {
     Set<Bytes> awaited = new HashSet<>();
@@ -145,7 +145,10 @@ record MirrorStep(
     return send(request, after);
   }
 
-  /** Deletes the keys of some changes one by one, whether they exist or not. */
+  /**
+   * Deletes the keys of the wanted changes individually, whether they exist or not, in as many
+   * transactions as needed.
+   */
   private Optional<GetResponse> inPieces(
       List<Change> changes, Predicate<Change> wanted, Position after) throws E2dException {
     ChangeRequest request = begin();

@@ -47,7 +47,7 @@ final class RevisionEncoder {
   /** As the end of a range, this makes the range open-ended. */
   static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** No request gets much larger than this; a revision that needs more cannot be applied. */
+  /** The approximate size limit of a request. A revision that needs more cannot be applied. */
   static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   /** A revision with more changes or bytes than these counts as large. */
@@ -55,7 +55,7 @@ final class RevisionEncoder {
 
   private static final int FEW_BYTES = 2 << 20;
 
-  /** etcd is asked about this many changes or bytes at once. */
+  /** The number of changes, or bytes, that one query to etcd for shortcuts covers. */
   private static final int WINDOW_CHANGES = 1000;
 
   private static final int WINDOW_BYTES = 512 << 10;
@@ -66,8 +66,8 @@ final class RevisionEncoder {
   private final NavigableSet<ByteString> barriers = new TreeSet<>(ORDER);
 
   /**
-   * The keys that are both put and deleted; which of them have been changed so far; and which have
-   * been put so far.
+   * Three sets of keys: those that the revision both puts and deletes, those among them that were
+   * changed so far, and those among them that were put so far.
    */
   private final Set<ByteString> repeated = new HashSet<>();
 
@@ -80,7 +80,7 @@ final class RevisionEncoder {
   private long deletions;
   private boolean deletes;
 
-  /** The deletions that are not in the request yet. */
+  /** These fields describe the run of deletions that has not been added to the request yet. */
   private ByteString first;
 
   private ByteString last;
@@ -134,8 +134,8 @@ final class RevisionEncoder {
   }
 
   /**
-   * Keeps ranges from spanning these keys, because the target may have keys there that the source
-   * lacks.
+   * Prevents range deletions from spanning these keys, because the target may have keys there that
+   * the source lacks.
    */
   RevisionEncoder sparing(List<ByteString> others) {
     barriers.addAll(others);
@@ -216,8 +216,8 @@ final class RevisionEncoder {
   }
 
   /**
-   * Returns whether this is the first change of a key, because conditions see the state before all
-   * changes.
+   * Records a change of a key, and returns whether it is the first. Only the first change can have
+   * a condition, because conditions see the state before the transaction.
    */
   private boolean touch(ByteString key) {
     return !repeated.contains(key) || changed.add(key);
@@ -279,7 +279,10 @@ final class RevisionEncoder {
             : operation);
   }
 
-  /** Reads a key without its value. Unless it sorts by value, etcd 3.7 omits the lease too. */
+  /**
+   * Reads a key without its value. Sorts by value, because etcd 3.7 would otherwise omit the lease
+   * too.
+   */
   static RequestOp.Builder leaseOf(ByteString key) {
     return RequestOp.newBuilder()
         .setRequestRange(

@@ -33,7 +33,7 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   /** A value up to this size is sent without asking etcd whether it has changed. */
   private static final int SHORT_VALUE = 32;
 
-  /** Bounds of ranges up to this length are used as they are. */
+  /** Range bounds up to this length are not shortened. */
   private static final int SHORT_KEY = 256;
 
   /** A range of keys with an exclusive end; a single key if the end is empty. */
@@ -102,8 +102,8 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   }
 
   /**
-   * Returns a range that covers exactly these adjacent keys. If the keys are long, its bounds are
-   * shortened, as the client's may have been.
+   * Returns a range that covers exactly these adjacent keys. If the keys are long, the bounds are
+   * shortened, as they may have been in the client's original request.
    */
   Span span(ByteString first, ByteString last, long keys) throws E2dException {
     int longest = Math.max(first.size(), last.size());
@@ -126,8 +126,8 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   }
 
   /**
-   * The first key after all keys with the first {@code length} bytes of this one; empty if there is
-   * none.
+   * Returns the first key after all keys that share the first {@code length} bytes of the given
+   * key; empty if there is none.
    */
   private static ByteString afterPrefix(ByteString key, int length) {
     byte[] bytes = key.substring(0, length).toByteArray();

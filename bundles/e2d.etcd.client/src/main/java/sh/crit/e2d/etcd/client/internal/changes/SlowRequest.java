@@ -26,7 +26,7 @@ final class SlowRequest {
     boolean isThere(long revision) throws E2dException;
   }
 
-  /** Revokes a lease with any number of keys; returns the revision after that. */
+  /** Revokes a lease with any number of keys, and returns the resulting revision. */
   static long revoke(UnaryCalls calls, long lease) throws E2dException {
 
     try {
@@ -37,10 +37,10 @@ final class SlowRequest {
   }
 
   /**
-   * Waits for the effect of a request that has failed, at most for the deadline of the calls.
+   * Waits for a request that timed out to take effect, at most until the deadline of the calls.
    *
-   * @param failure is thrown again unless it is a timeout and the effect follows
-   * @return the revision with the effect
+   * @param failure is rethrown unless it is a timeout and the request then takes effect
+   * @return the revision after the request took effect
    */
   static long await(UnaryCalls calls, E2dException failure, Effect effect) throws E2dException {
     long begin = System.nanoTime();

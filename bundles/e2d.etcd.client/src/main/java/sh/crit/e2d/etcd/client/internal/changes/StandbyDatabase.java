@@ -6,7 +6,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
 import sh.crit.e2d.etcd.client.internal.MemberClient;
 
-/** The database of a standby as a whole. */
+/** Compacts and measures the database of a standby. */
 public final class StandbyDatabase {
 
   /** etcd continues a compaction that exceeds this deadline. */
@@ -30,7 +30,7 @@ public final class StandbyDatabase {
     }
   }
 
-  /** The size of its file in bytes. */
+  /** Returns the size of the database file in bytes. */
   long size() throws E2dException {
     return calls
         .call(client -> client.getMaintenanceClient().statusMember(MemberClient.TARGET))

@@ -51,7 +51,7 @@ public final class StandbyKeys {
 
   private static final ByteString END = ROLE.concat(ByteString.copyFrom(new byte[1]));
 
-  /** With {@link #ALL}, this reads the role and the position. */
+  /** The start of the range that {@link #ALL} reads, which contains the role and the position. */
   public static final ByteSequence FIRST = ByteSequence.from(POSITION);
 
   public static final GetOption ALL = GetOption.builder().withRange(ByteSequence.from(END)).build();
@@ -61,7 +61,9 @@ public final class StandbyKeys {
 
   private StandbyKeys() {}
 
-  /** Writes a role, and perhaps a position, if the present role has this revision. */
+  /**
+   * Writes a role, and optionally a position, if the role key was last modified at this revision.
+   */
   public static UnaryOperator<Txn> setRole(
       long revision, String role, Optional<Position> position) {
     ByteSequence key = ByteSequence.from(ROLE);
@@ -75,7 +77,9 @@ public final class StandbyKeys {
             .Then(puts.toArray(Op[]::new));
   }
 
-  /** Reads these keys within a {@link ChangeRequest}. */
+  /**
+   * Returns the range request that reads the role and the position within a {@link ChangeRequest}.
+   */
   static RangeRequest all() {
     return RangeRequest.newBuilder().setKey(POSITION).setRangeEnd(END).build();
   }
@@ -110,7 +114,7 @@ public final class StandbyKeys {
         .isPresent();
   }
 
-  /** Whether a key is one that each cluster writes for itself. */
+  /** Whether a key belongs to e2d. Each cluster writes such keys for itself. */
   static boolean isOwn(Bytes key) {
     ByteString bytes = ByteString.copyFrom(key.toArray());
     return bytes.equals(OWN_KEY) || OWN_PREFIXES.stream().anyMatch(bytes::startsWith);

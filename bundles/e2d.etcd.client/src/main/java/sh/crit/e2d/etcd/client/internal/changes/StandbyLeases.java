@@ -27,8 +27,9 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
- * The leases of a standby. The primary's changes reveal a lease only through its keys, so it is
- * granted with its first key, kept alive, and revoked when it has none left. Not thread-safe.
+ * The leases of a standby. The primary's changes reveal a lease only through its keys, so the
+ * standby grants a lease with its first key, keeps it alive, and revokes it when it has no keys
+ * left. Not thread-safe.
  */
 public final class StandbyLeases implements EtcdStandby.Leases {
 
@@ -45,8 +46,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   private static final long MAX_MIN_TTL_SECONDS = 60;
 
   /**
-   * The minimum TTL grows by a second for this many leases to renew, and for this many database
-   * bytes, which keep etcd busy.
+   * The minimum TTL grows by one second per this many leases, and per this many database bytes,
+   * because both keep etcd busy.
    */
   private static final long LEASES_PER_SECOND = 500;
 
@@ -185,8 +186,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   }
 
   /**
-   * etcd returns all keys of a lease or none, so a response that is too large means that there are
-   * keys.
+   * Whether a lease has keys. etcd returns all of them or none, so an oversized response means that
+   * there are keys.
    */
   private static boolean hasKeys(UnaryCalls calls, long lease) throws E2dException {
     try {

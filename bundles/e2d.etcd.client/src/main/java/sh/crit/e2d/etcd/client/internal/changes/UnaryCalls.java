@@ -27,7 +27,7 @@ record UnaryCalls(String operation, String url, ChannelPool channels, Duration d
     return new LeaseCalls(url, channels, deadline);
   }
 
-  /** Starts a keeper of leases with a client of its own. */
+  /** Starts a lease keeper with its own connection. */
   LeaseKeeper keeper() throws E2dException {
     MemberClient client = channels.open(url, Deadline.after(deadline));
     return new LeaseKeeper(client.channel(), client::close, System::nanoTime);

@@ -24,17 +24,17 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * A watch of all keys that is read change by change, so it holds one change in memory however large
- * a revision is. One thread at a time.
+ * A watch of all keys that is read change by change, so it holds only one change in memory, however
+ * large a revision is. Not thread-safe.
  *
- * <p>It does not ask for fragments: etcd measures a fragment again for each event that it adds,
- * which takes minutes for some hundred thousand deletions. Only a message that exceeds etcd's limit
- * of 2 GiB is requested again in fragments.
+ * <p>It normally requests no fragments, because etcd recomputes a fragment's size for each event
+ * that it adds, which takes minutes for a few hundred thousand deletions. Only a message that
+ * exceeds etcd's limit of 2 GiB is requested again in fragments.
  */
 final class WatchCall implements AutoCloseable {
   static final String OPERATION = "etcd.watch";
 
-  /** As begin and end of a range, this means all keys to etcd. */
+  /** etcd reads this as "all keys" when it is both the start and the end of a range. */
   private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
   /** Fields that jetcd's protocol file is too old to contain. */
@@ -110,7 +110,7 @@ final class WatchCall implements AutoCloseable {
         .build();
   }
 
-  /** From now on, waits for the next revision without a limit. */
+  /** Removes the timeout for all further revisions. */
   void waitForEver() {
     patient = true;
     call.waitForEver();

@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 
 /**
- * The revisions of a watch. A thread receives them as they arrive, so that each has its time of
- * arrival, but only while few are waiting: a slow reader slows the member down, and memory stays
+ * The revisions of a watch. A thread receives them as they arrive, to record their arrival times.
+ * It pauses while the queue is full, so a slow reader slows the member down, and memory stays
  * bounded.
  */
 final class WatchFeed implements Feed {
@@ -54,7 +54,7 @@ final class WatchFeed implements Feed {
   }
 
   /**
-   * Begins to read a watch, and closes it in the end.
+   * Starts reading a watch. The feed closes the watch when it stops.
    *
    * @param spool the directory for large revisions
    */
@@ -64,7 +64,7 @@ final class WatchFeed implements Feed {
     return feed;
   }
 
-  /** Reports any failure of this thread to the reader, even a lack of memory. */
+  /** Receives revisions, and passes any failure, even an OutOfMemoryError, to the reader. */
   private void receive(WatchCall call) {
     try (call) {
       call.waitForEver();
@@ -125,7 +125,7 @@ final class WatchFeed implements Feed {
     return new E2dException(code, WatchCall.OPERATION, url, url + ": " + what, cause);
   }
 
-  /** The interrupt also ends a read of the connection. */
+  /** Interrupts the receiving thread, which also aborts its read from the connection. */
   @Override
   public void close() {
     receiver.interrupt();

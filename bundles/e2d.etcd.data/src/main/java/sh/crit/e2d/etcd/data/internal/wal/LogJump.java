@@ -18,7 +18,7 @@ public record LogJump(LogEnd end, Path snapshot) {
   /**
    * Writes the jump durably. After a crash the log has all of it or nothing.
    *
-   * @param requests are appended after it as committed entries
+   * @param requests are appended after the jump as committed entries
    */
   public void to(LogSnapshot target, List<byte[]> requests)
       throws IOException, MalformedMessageException {

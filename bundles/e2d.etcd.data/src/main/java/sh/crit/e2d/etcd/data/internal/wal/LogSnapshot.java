@@ -1,9 +1,9 @@
 package sh.crit.e2d.etcd.data.internal.wal;
 
 /**
- * A record in the log that a snapshot contains everything up to an index.
+ * A log record that states that a snapshot contains everything up to an index.
  *
- * @param index the last raft index in the snapshot, 0 for the one with which every log begins
+ * @param index the last raft index in the snapshot; 0 in the record with which every log begins
  * @param term the term of that index
  */
 public record LogSnapshot(long index, long term) {

@@ -54,7 +54,10 @@ final class LogState {
     metadata = found.data();
   }
 
-  /** A leader may replace uncommitted entries: the log then continues from there. */
+  /**
+   * Adds an entry. It replaces any entries from its index on, because a leader may overwrite
+   * uncommitted entries.
+   */
   private void acceptEntry(Segment segment, WalFrame.Content found, LogEntry entry)
       throws CorruptDataException {
     if (entry.index() > Math.max(lastIndex, 0) + 1) {

@@ -23,8 +23,8 @@ final class RollingCrc {
   }
 
   /**
-   * Continues as if the data so far had this checksum. It feeds the four bytes that lead there from
-   * the initial state, which it finds by running the register's 32 shifts backwards.
+   * Continues as if the data so far had this checksum. Feeds in the four bytes that produce this
+   * value from the initial state, which it finds by running the register's 32 shifts backwards.
    */
   void set(int value) {
     crc.reset();

@@ -25,7 +25,7 @@ final class SegmentReader implements AutoCloseable {
   /** Disks write whole sectors, so a crash leaves a missing part as a sector of zeros. */
   private static final int SECTOR = 512;
 
-  /** Far above any request that etcd accepts. */
+  /** The maximum length of a record, far above any request that etcd accepts. */
   private static final int MAX_RECORD_LENGTH = 1 << 30;
 
   private static final int WINDOW = 1 << 16;
@@ -108,8 +108,8 @@ final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * The oldest remaining segment may begin with any value, because the segments before it were
-   * purged.
+   * Checks that a segment continues the running checksum. The oldest remaining segment may begin
+   * with any value, because the segments before it were purged.
    */
   private void checkChain(int next) throws CorruptDataException {
     if (crc.value() != 0 && crc.value() != next) {

@@ -64,8 +64,8 @@ public final class StateAppender {
   }
 
   /**
-   * Whether only zeros follow the log's end, or remains of an earlier attempt to write the same.
-   * Anything else may be part of a record that etcd was writing.
+   * Whether the log's end is followed only by zeros, or by remains of an earlier attempt to write
+   * the same record. Anything else may be part of a record that etcd was writing.
    */
   public boolean isClear() throws IOException {
     try (FileChannel file = FileChannel.open(end.segment().file(), StandardOpenOption.READ)) {
@@ -91,7 +91,7 @@ public final class StateAppender {
   /**
    * Writes the record and makes it durable.
    *
-   * @throws IOException if that failed; the log reads as before, or {@link #undo} makes it so
+   * @throws IOException if that failed; the log is then unchanged, or {@link #undo} restores it
    */
   public void append() throws IOException {
     try (FileChannel file = FileChannel.open(end.segment().file(), StandardOpenOption.WRITE)) {

@@ -6,15 +6,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A half-written record after the last complete one of a log. etcd cuts the segment there at a
- * start. This does the same earlier, so that another record can be appended. No etcd may run on the
- * log.
+ * A half-written record after the last complete one of a log. etcd truncates the segment there at
+ * startup. This class does so earlier, so that another record can be appended. No etcd may run on
+ * the log.
  */
 public final class TornRecord {
   private static final int WINDOW = 1 << 16;
 
   /**
-   * Frames are a multiple of this; fewer bytes at the end of a file read as a half-written frame.
+   * Frame sizes are a multiple of this. A shorter remainder at the end of a file is read as a
+   * half-written frame.
    */
   private static final int ALIGNMENT = Long.BYTES;
 

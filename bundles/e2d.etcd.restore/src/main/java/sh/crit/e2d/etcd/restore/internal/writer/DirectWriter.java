@@ -51,7 +51,7 @@ public final class DirectWriter implements DatabaseWriter {
   private final KeyIndex keys;
   private final NewRecords added;
 
-  /** The size up to which a database keeps old revisions. */
+  /** The maximum size at which the database still keeps old revisions. */
   private final long space;
 
   private long revision;
@@ -70,8 +70,8 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#writer}. A damaged database cannot be
-   * distinguished from one of a later format, so it is left to etcd too.
+   * See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#writer}. Also returns empty for a
+   * damaged database, which cannot be distinguished from one of a later format and is left to etcd.
    *
    * @param directory for temporary files
    */
@@ -224,7 +224,8 @@ public final class DirectWriter implements DatabaseWriter {
     ProgressReporter done = new ProgressReporter(progress);
     try {
       compacted = old == OldRevisions.DROP || base.recordBytes() + added.bytes() > space;
-      // Only writing shows how well the records fill their pages.
+      // Retry without old revisions if the file is too large. Its size is known only after writing,
+      // because it depends on how well the records fill their pages.
       while (!write(partial, done)) {
         compacted = true;
       }
@@ -235,7 +236,7 @@ public final class DirectWriter implements DatabaseWriter {
     }
   }
 
-  /** Returns false if the database is too large with its old revisions. */
+  /** Writes the database. Returns false if it is too large with its old revisions. */
   private boolean write(Path to, ProgressReporter done) throws IOException, CorruptDataException {
     try (TemporaryFile file = files.named(to)) {
       BoltWriter out =
@@ -326,7 +327,10 @@ public final class DirectWriter implements DatabaseWriter {
     return new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, subject.toString(), why);
   }
 
-  /** Java throws an InternalError when the disk fails under a mapped file. */
+  /**
+   * Translates a failure. It may be an InternalError, which Java throws when the disk of a mapped
+   * file fails.
+   */
   private static E2dException failure(Path subject, Throwable e) {
     boolean interrupted = Thread.currentThread().isInterrupted();
     String reason = e instanceof IOException io ? FileErrors.reason(io) : e.getMessage();

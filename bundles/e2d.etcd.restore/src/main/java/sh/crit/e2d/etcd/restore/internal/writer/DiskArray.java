@@ -18,7 +18,7 @@ final class DiskArray implements AutoCloseable {
     this(zeros(files, length));
   }
 
-  /** Takes over a file of big-endian numbers. */
+  /** Maps a file of big-endian numbers, and takes ownership of it. */
   DiskArray(TemporaryFile file) throws IOException {
     this.file = file;
     long length = file.size() / Long.BYTES;

@@ -15,7 +15,7 @@ final class DiskTable {
   private static final int NAME = 2;
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-  /** Keeps clients from choosing names that collide. */
+  /** A random salt, so that clients cannot choose names that collide. */
   private final long salt = new SplittableRandom().nextLong();
 
   private final WorkFiles files;

@@ -64,7 +64,9 @@ final class KeyIndex {
     return follows && change.key().size() > 0;
   }
 
-  /** Returns a test of whether the record with a number is the latest of a key that exists. */
+  /**
+   * Returns a predicate that tests whether a record number is the latest record of an existing key.
+   */
   LongPredicate latest() throws IOException {
     DiskArray bits = new DiskArray(files, records / Long.SIZE + 1);
     table.forEach(row -> {

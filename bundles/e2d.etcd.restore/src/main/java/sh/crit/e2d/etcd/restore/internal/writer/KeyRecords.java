@@ -26,8 +26,10 @@ final class KeyRecords {
 
   private KeyRecords() {}
 
-  /** What the index needs of a record. The record of a bumped revision has an empty key. */
-  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  /**
+   * The fields of a record that the index needs. The record of a bumped revision has an empty key.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Head instances are never compared.
   record Head(byte[] key, long created, long version, long lease) {}
 
   static byte[] place(long revision, long change, boolean deletion) {

@@ -18,16 +18,16 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 /**
  * The leases of the backup, and those that were granted for its changes.
  *
- * <p>The changes do not record when a lease ends, so leases remain after their keys are deleted.
- * They do so in a replay by 1.1.0 too, and all initial members of a cluster need the same leases.
+ * <p>The changes do not record when a lease expires, so leases remain after their keys are deleted.
+ * A replay by e2d 1.1.0 keeps them too, and all initial members of a cluster need the same leases.
  *
  * <p>If the changes have used more than 100,000 leases, those without keys are left out, unless
  * they are known to be alive.
  */
 final class LeaseIndex {
   /**
-   * If more leases were granted, those without keys are left out. Clients may use a new lease for
-   * each write, and together they would fill the quota.
+   * If more leases than this were granted, those without keys are left out. Clients may use a new
+   * lease for each write, and together these would fill the quota.
    */
   static final int MAX_GRANTED = 100_000;
 
@@ -60,7 +60,10 @@ final class LeaseIndex {
     table = new DiskTable(files, KEYS + 1);
   }
 
-  /** Takes a lease of the backup as an {@link EntrySink} gets it; false if it is not understood. */
+  /**
+   * Indexes a lease of the backup, as an {@link EntrySink} receives it. Returns false if its format
+   * is unknown.
+   */
   boolean load(byte[] bytes, int at, int keyLength, int valueLength) throws IOException {
     try {
       MessageFields lease =
@@ -135,7 +138,7 @@ final class LeaseIndex {
     }
   }
 
-  /** Returns the lease that takes over the keys of an ended one; 0 if they are deleted. */
+  /** Returns the lease that takes over the keys of a removed lease; 0 if the keys are deleted. */
   long heir(long id) {
     return heirs.getOrDefault(id, 0L);
   }

@@ -19,8 +19,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease;
 
 /**
- * Builds the entries for etcd's log that release the locks whose release was among a recovery's
- * lost writes.
+ * Builds Raft log entries that release locks again, if their original release was among the writes
+ * that a recovery lost.
  */
 final class LockReleases {
   /** Fields of etcd's message InternalRaftRequest. */
@@ -109,8 +109,8 @@ final class LockReleases {
   }
 
   /**
-   * Disarms NOSPACE alarms, with which etcd would refuse to move the keys, and then delete them
-   * with their lease. etcd raises the alarm again automatically if the database is still too large.
+   * Disarms NOSPACE alarms. Otherwise etcd would refuse to move the keys, and would then delete
+   * them with their lease. etcd raises the alarm again if the database is still too large.
    */
   private void liftAlarmsOfSpace() throws IOException, CorruptDataException {
     List<byte[]> alarms = new ArrayList<>();
@@ -152,7 +152,10 @@ final class LockReleases {
     add(GRANT, new MessageBuilder().number(1, seconds).number(2, lease));
   }
 
-  /** The header is {@code RequestHeader{2: user, 3: revision of the users}}. */
+  /**
+   * Adds a request as the user root, with the header {@code RequestHeader{2: user, 3: auth
+   * revision}}.
+   */
   private void add(int field, MessageBuilder request) throws IOException {
     byte[] header =
         new MessageBuilder()

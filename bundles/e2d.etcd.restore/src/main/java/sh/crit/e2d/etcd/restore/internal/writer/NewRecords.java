@@ -25,7 +25,7 @@ final class NewRecords {
   private final TemporaryFile file;
   private final CodedOutputStream out;
 
-  /** Takes keys and values without another copy. */
+  /** Writes keys and values to the output without copying them first. */
   private final OutputStream raw =
       new OutputStream() {
         @Override
@@ -44,7 +44,7 @@ final class NewRecords {
     out = CodedOutputStream.newInstance(file, WorkFiles.BUFFER);
   }
 
-  /** Adds the record of a change, which is the one with this number in its revision. */
+  /** Adds the record of a change; {@code number} is the change's index within its revision. */
   void add(long revision, long number, Change change) throws IOException {
     byte[] place = KeyRecords.place(revision, number, change instanceof Delete);
     out.writeFixed32NoTag(place.length);
@@ -76,7 +76,7 @@ final class NewRecords {
     return size(bytes.size()) + bytes.size();
   }
 
-  /** The tag of each field is one byte. */
+  /** Returns the encoded size of a numeric field, including its tag of one byte. */
   private static int size(long number) {
     return number == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(number);
   }

@@ -53,10 +53,10 @@ public record PendingRecovery(LastSessions sessions, Optional<Bytes> login) {
   }
 
   /**
-   * Changes the data of a sole member that has applied its log. It may be repeated after a crash.
+   * Changes the data of a sole member that has applied its log. May be repeated after a crash.
    *
-   * @param readOnly leaves the revision unchanged, because a standby uses it to check that nobody
-   *     else has written
+   * @param readOnly whether to leave the revision unchanged, because a standby uses it to detect
+   *     writes by others
    */
   public void apply(NodeFiles files, RestoreTime time, boolean readOnly)
       throws IOException, CorruptDataException {

@@ -18,7 +18,7 @@ public final class RevisionRaiser {
   /**
    * Raises the revision in place.
    *
-   * @param bump added instead if the database has reached the target already
+   * @param bump is added to the current revision instead if that has already reached the target
    */
   public static void raise(Path database, long target, long bump)
       throws IOException, CorruptDataException {

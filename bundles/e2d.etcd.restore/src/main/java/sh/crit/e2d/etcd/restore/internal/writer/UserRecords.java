@@ -16,7 +16,10 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageBuilder;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** The users in a database that nobody has open: {@code User{1: name, 2: hash, 3: roles}}. */
+/**
+ * Reads and edits the users of a database that no process has open. The format is {@code User{1:
+ * name, 2: hash, 3: roles}}.
+ */
 public final class UserRecords {
   private static final String USERS = "authUsers";
   private static final int NAME = 1;
