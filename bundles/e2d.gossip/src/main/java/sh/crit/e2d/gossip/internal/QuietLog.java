@@ -157,7 +157,7 @@ final class QuietLog implements Log {
 
   @Override
   public void setLevel(String level) {
-    // The configuration of the log sets the level.
+    // Does nothing, because the logging configuration sets the level.
   }
 
   @Override

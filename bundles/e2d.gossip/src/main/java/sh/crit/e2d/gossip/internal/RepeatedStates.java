@@ -32,7 +32,8 @@ final class RepeatedStates {
    *
    * @param rest what follows the sequence number
    */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The records are never compared, so an array component
+  // is harmless.
   private record Known(NodeInfo node, byte[] rest) {}
 
   /** The same bytes as {@link GossipMessage#encode}. */
@@ -71,7 +72,10 @@ final class RepeatedStates {
     }
   }
 
-  /** Where the sequence number ends; -1 if the message does not begin as this version's do. */
+  /**
+   * Returns where the sequence number ends; -1 if the message does not begin with HEAD and a
+   * number.
+   */
   private static int afterSequence(byte[] bytes, int offset, int end) {
     int at = offset + HEAD.length;
     if (at > end || !Arrays.equals(HEAD, 0, HEAD.length, bytes, offset, at)) {

@@ -54,7 +54,7 @@ final class RequestReply implements Questions, AutoCloseable {
     boolean reaches(Group.Peer peer);
 
     /**
-     * Sends to a peer in view, which gets it once.
+     * Sends to a peer in the group's view, which receives the message once.
      *
      * @throws IOException if this node is in no group
      */
@@ -78,7 +78,7 @@ final class RequestReply implements Questions, AutoCloseable {
     }
   }
 
-  /** Takes a question or a reply. */
+  /** Handles a request or a reply from a peer. */
   void received(Group.Peer from, PeerMessage message) {
     if (message.kind() == Kind.QUESTION) {
       responders.take(message, () -> node(from), reply -> reply(from, message.id(), reply));

@@ -86,7 +86,7 @@ final class SeedDiscovery extends Discovery {
   @Override
   protected void findMembers(List<Address> members, boolean initial, Responses responses) {
     if (initial && !open) {
-      open = true; // from now on the transport marks messages with the name of the group
+      open = true; // From this point on, the transport adds the group's name to each message.
       onListening.run();
     }
     askSeeds(initial);
@@ -109,7 +109,9 @@ final class SeedDiscovery extends Discovery {
     }
   }
 
-  /** Asks the new seeds. While this node looks for a group, their answers count. */
+  /**
+   * Queries the changed seeds. Their responses are used if this node is still looking for a group.
+   */
   void seedsChanged() {
     if (open) {
       askSeeds(false);
@@ -117,8 +119,8 @@ final class SeedDiscovery extends Discovery {
   }
 
   /**
-   * Sends to an address where a node may be, in view or not. Returns at once; does nothing before
-   * this node listens.
+   * Sends to an address that may have a node, whether or not that node is in the group's view.
+   * Returns at once; does nothing before this node listens.
    */
   void send(InetSocketAddress to, byte[] bytes) {
     IpAddress address = new IpAddress(to);
@@ -153,7 +155,7 @@ final class SeedDiscovery extends Discovery {
     }
   }
 
-  /** Asks on another thread, because any address may hang; none twice in a round. */
+  /** Queries an address at most once per round, on another thread because any address may hang. */
   private void ask(PhysicalAddress address, boolean initial) {
     PhysicalAddress self = self();
     if (address.equals(self) || !askedThisRound.add(address)) {

@@ -33,7 +33,10 @@ final class UnjoinedPeers {
     this.clock = clock;
   }
 
-  /** Starts again, because this node starts to listen and no peer has received anything yet. */
+  /**
+   * Restarts the period of every address. Called when this node starts to listen, because no peer
+   * has received anything yet.
+   */
   void reset() {
     knownSince.clear();
   }

@@ -34,7 +34,7 @@ final class Worker {
     schedule(delay, () -> loop.turn(task));
   }
 
-  /** Repeats a task, and asks for the length of each pause. */
+  /** Repeats a task, and gets the length of each pause from {@code interval}. */
   void runEvery(Supplier<Duration> interval, Runnable task) {
     Duration first = interval.get();
     Supplier<Duration> turn =

@@ -37,7 +37,9 @@ public record BackupState(
    */
   public static final String TO_FINISH_READING = " to finish reading its backup store";
 
-  /** The status text for waiting until the store's owner answers. Follows the owner's name. */
+  /**
+   * The status text for waiting until the cluster that owns the store answers. Follows its name.
+   */
   public static final String TO_ANSWER = " to answer through the store";
 
   /** The backup status text for changes that are not stored yet, which is not a failure. */
@@ -54,7 +56,7 @@ public record BackupState(
   /** The operator wants a new and empty cluster, whatever is in the store. */
   public static final BackupState DISREGARDED = BackupState.of(Kind.DISREGARDED, Optional.empty());
 
-  /** Kinds of later versions are read as unknown. */
+  /** Fills in missing fields. A kind that only a later e2d version knows is read as unknown. */
   public BackupState {
     kind = kind == null ? Kind.UNKNOWN : kind;
     newest = newest == null ? Optional.empty() : newest;
@@ -151,8 +153,9 @@ public record BackupState(
       boolean verified,
       long follows) {
     /**
-     * Within one cluster the term decides, because revisions may repeat after a recovery. Then the
-     * revision: recorded changes may reach beyond the last index that they are known to include.
+     * Orders the backups of one cluster. The term comes first, because revisions may repeat after a
+     * recovery. The revision comes before the index, because recorded changes may reach beyond the
+     * last index that they are known to include.
      */
     private static final Comparator<Offer> BY_POSITION =
         Comparator.comparingLong(Offer::term)

@@ -11,10 +11,10 @@ import java.util.List;
  * @param founders the agreed members, sorted by peer URL
  * @param backup the id of the backup that every initial member restores before it starts; empty to
  *     start without data. With the same store and id all initial members get the same content
- * @param instead the cluster that the backup replaces by order of the operator; 0 for none
- * @param time when it was proposed, in milliseconds since 1970. Leases in a backup have expired by
- *     this time, and all initial members must agree which ones. 0 if no lease may expire
- * @param terms all else that shapes the restored database
+ * @param instead the cluster that the backup replaces at the operator's request; 0 for none
+ * @param time when it was proposed, in milliseconds since 1970. This time decides which leases in a
+ *     backup have expired, so that all initial members agree on them. 0 if no lease may expire
+ * @param terms the other parameters that determine the restored database
  */
 public record Ballot(
     long number,
@@ -35,7 +35,7 @@ public record Ballot(
    */
   public record InitialMember(String name, String peerUrl) {}
 
-  /** Ballots that builds before 1.0.0 have saved have no backup, or no terms. */
+  /** Fills in the backup and the terms, which ballots saved by builds before 1.0.0 may lack. */
   public Ballot {
     founders = List.copyOf(founders);
     backup = backup == null ? "" : backup;
@@ -48,8 +48,8 @@ public record Ballot(
   }
 
   /**
-   * Whether another node's promise is for this ballot. Terms count only if they bind all initial
-   * members, because a promise that a build before 1.0.0 has saved has none.
+   * Whether the ballot that another node has voted for is this one. The terms are compared only if
+   * they bind all initial members, because a vote saved by a build before 1.0.0 has no terms.
    */
   public boolean isSame(Ballot other) {
     return (terms.bindAll() || other.terms.bindAll())

@@ -3,9 +3,9 @@ package sh.crit.e2d.internal.cluster;
 import java.util.regex.Pattern;
 
 /**
- * Makes the names of bootstraps safe to display. Names proposed by a build before 1.0.0 begin with
- * {@code cluster.token}, which must not be shown. They occur in ballots, in texts from other nodes,
- * and in this node's files.
+ * Makes the name of a bootstrap (its ballot's token) safe to display. Names proposed by a build
+ * before 1.0.0 begin with {@code cluster.token}, which must not be shown. They occur in ballots, in
+ * texts from other nodes, and in this node's files.
  */
 public final class BootstrapNames {
   /** The beginning of a name. The proposer's instance and the ballot's number follow it. */
@@ -16,7 +16,7 @@ public final class BootstrapNames {
 
   private BootstrapNames() {}
 
-  /** Returns the text with {@link #PREFIX} at the beginning of each name of a bootstrap. */
+  /** Returns the text with the cluster token in each bootstrap name replaced by {@link #PREFIX}. */
   public static String withoutClusterToken(String text) {
     return CLUSTER_TOKEN.matcher(text).replaceAll(PREFIX);
   }

@@ -17,7 +17,7 @@ public record BootstrapRecord(List<Ballot> votes, boolean committed) {
     votes = List.copyOf(votes);
   }
 
-  /** The valid ballot. */
+  /** Returns the last ballot that this node voted for, which is the only valid one. */
   public Optional<Ballot> current() {
     return votes.isEmpty() ? Optional.empty() : Optional.of(votes.get(votes.size() - 1));
   }

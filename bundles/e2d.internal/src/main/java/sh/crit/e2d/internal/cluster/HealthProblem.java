@@ -5,9 +5,10 @@ import sh.crit.e2d.api.service.MemberView;
 /**
  * What is wrong with a member that is alive.
  *
- * @param member its name; empty if all members have the health problem alike, or none can be blamed
- * @param summary one sentence with the member, the cause and the figures, without a capital letter
- *     at its start and without a full stop
+ * @param member the member's name; empty if the problem affects all members alike, or cannot be
+ *     attributed to one
+ * @param summary one sentence with the member, the cause and the measurements, without a capital
+ *     letter at its start and without a full stop
  * @param remedy what the operator can do, in the same form
  */
 public record HealthProblem(String member, Cause cause, String summary, String remedy) {

@@ -14,7 +14,7 @@ import sh.crit.e2d.api.model.CloudMachine;
  */
 public record MachineInfo(
     String id, String zone, Tenure tenure, List<Placement> placements, boolean losesVolume) {
-  /** A tenure of a later version is read as unknown. */
+  /** A tenure that only a later e2d version knows is read as unknown. */
   public MachineInfo {
     tenure = tenure == null ? Tenure.UNKNOWN : tenure;
     placements = List.copyOf(placements);
@@ -22,7 +22,7 @@ public record MachineInfo(
 
   /** Whether a machine is expected to keep running. */
   public enum Tenure {
-    /** Its platform is being asked for the first time. */
+    /** The first query to the machine's platform is still in progress. */
     UNKNOWN,
     STAYING,
     /**

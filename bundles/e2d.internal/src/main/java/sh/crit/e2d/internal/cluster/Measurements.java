@@ -3,8 +3,8 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * What a node has measured about its machine and its etcd in the last seconds. These are figures,
- * not judgements. They are rounded, so that those of a healthy node rarely change.
+ * What a node has measured about its machine and its etcd in the last seconds. The values are not
+ * yet interpreted. They are rounded, so that those of a healthy node rarely change.
  *
  * @param links one for each other node that was probed
  */
@@ -17,7 +17,7 @@ public record Measurements(
     Crashes crashes,
     List<Link> links,
     Comparison comparison) {
-  /** A figure that could not be measured. It never counts as unhealthy. */
+  /** Stands for a value that could not be measured. Such a value never counts as unhealthy. */
   public static final int UNKNOWN = -1;
 
   /** The measurements of a node that has measured nothing. */
@@ -78,16 +78,17 @@ public record Measurements(
    * example because the whole machine was suspended, does not count.
    *
    * @param pid the process that was measured; 0 if none runs
-   * @param silentMillis for how long it has not answered a request for its status, or has applied
-   *     none of the entries that wait in its log
-   * @param idleMillis for how much of that time, without a break until now, it has neither used nor
+   * @param silentMillis for how long etcd has not answered a status request, or has applied none of
+   *     the entries that wait in its log
+   * @param idleMillis the most recent unbroken part of that time in which etcd has neither used nor
    *     waited for a CPU or a disk, apart from what its log and its connections need
    * @param served whether this process has begun to serve clients
-   * @param answersPeers whether its peer port answers requests, as that of an etcd that waits for a
-   *     quorum does
+   * @param answersPeers whether its peer port answers requests, as it does while etcd waits for a
+   *     quorum
    * @param behindMillis for how long it has not reached a revision that another member had
    * @param behindRevisions how many revisions it lacks
-   * @param reachedFileLimit its limit of open files, if it has no space for more clients; else 0
+   * @param reachedFileLimit its limit of open files, if that keeps it from accepting more clients;
+   *     else 0
    */
   public record Progress(
       long pid,

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Compares the URLs of members without their scheme. While a cluster changes to TLS, its member
- * list and its nodes may differ in that.
+ * list and its nodes may have different schemes.
  */
 public final class MemberUrls {
   private MemberUrls() {}

@@ -22,14 +22,14 @@ import sh.crit.e2d.api.model.Stance;
  * @param founding its votes for bootstrapping a cluster
  * @param recovery its vote for the recovery of a cluster that has lost its majority
  * @param recoveries the recoveries that its data includes
- * @param stance the state that its operator has set
+ * @param stance the mode that its operator has set
  * @param rewind an operation to restore the running cluster from a backup
- * @param letGoBy the cluster that has removed it, while it has no new data. Until then it neither
- *     bootstraps nor restores another cluster. 0 for none
+ * @param letGoBy the cluster that has removed this node; 0 for none. It is set until the node has
+ *     new data, and meanwhile the node neither bootstraps nor restores another cluster
  * @param backup the backups that it can read; empty while its etcd is running
- * @param vitals what it has measured; empty if that cannot be read
- * @param machine what it knows of machines
- * @param owner what it knows of the store's owner; empty only before 1.1.0
+ * @param vitals its measurements; empty if they cannot be read
+ * @param machine what it knows about its own machine and those of its peers
+ * @param owner what it knows about the cluster that owns the backup store; empty only before 1.1.0
  */
 public record NodeInfo(
     String name,

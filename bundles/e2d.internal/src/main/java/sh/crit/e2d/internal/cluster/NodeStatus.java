@@ -28,8 +28,8 @@ public enum NodeStatus {
       "etcd serves its clients, but refuses this node's password, so the node changes nothing";
 
   /**
-   * A similar reason, reported by a voter when another node has returned with the data of an older
-   * cluster.
+   * The reason reported by a voter whose etcd serves clients, when another node has returned with
+   * the data of an older cluster.
    */
   public static final String OLDER_CLUSTER_STOPPED =
       "etcd serves its clients, but another cluster exists, which has older data and does not run";

@@ -19,7 +19,7 @@ public record PodSet(String name, int replicas, List<Pod> pods) {
   /**
    * One of the pods.
    *
-   * @param uid tells it from earlier and later pods of the same name
+   * @param uid distinguishes it from earlier and later pods of the same name
    * @param outdated whether it was made from an earlier template, and it is up to e2d to replace it
    * @param running whether all its containers run
    * @param terminating whether it was deleted; its etcd may still serve for a while

@@ -24,7 +24,10 @@ public record RecoveryBallot(
     long lastTerm,
     long lastIndex,
     String backup) {
-  /** Ballots of builds before 1.0.0 have no backup. Their messages must be read to refuse them. */
+  /**
+   * Accepts ballots without a backup field, as builds before 1.0.0 send them. The messages of such
+   * nodes must be readable, so that the nodes can be refused.
+   */
   public RecoveryBallot {
     backup = backup == null ? "" : backup;
   }

@@ -22,8 +22,8 @@ public record RecoveryRecord(long clusterId, long term, long index, List<Long> g
   }
 
   /**
-   * Whether the copy has entries that the recovery did not include, as far as it is known: a
-   * running etcd does not show the term of its last entry.
+   * Whether a member's data has entries that the recovery did not include. The answer may be
+   * inexact, because a running etcd does not report the term of its last entry.
    */
   public boolean isBehind(DataDescriptor copy) {
     boolean termUnknown = copy.lastTerm() == 0;
@@ -32,9 +32,9 @@ public record RecoveryRecord(long clusterId, long term, long index, List<Long> g
   }
 
   /**
-   * Whether the copy includes the recovery. If the node failed before the recovery was complete,
-   * its copy still lists the voters that would have been removed. Learners do not count: some
-   * versions of etcd leave them in the list.
+   * Whether a member's data includes the recovery. If the node failed before the recovery was
+   * complete, its data still lists the voters that would have been removed. Learners are ignored,
+   * because some versions of etcd leave them in the list.
    */
   public boolean tookPlaceIn(DataDescriptor copy) {
     return copy.isIntact()

@@ -1,19 +1,21 @@
 package sh.crit.e2d.internal.cluster;
 
 /**
- * What shapes a restored database besides its backup. It is decided once, for a {@link Ballot}, so
- * that all initial members get the same database whatever each of them knows.
+ * The parameters that, together with the backup, determine a restored database. They are decided
+ * once for a {@link Ballot}, so that all initial members get the same database regardless of what
+ * each of them knows.
  *
  * @param replay how recorded changes are applied
- * @param revision the revision of the restored cluster; 0 in a proposal without terms, and in a
- *     promise that 1.1.0 or older has saved when an initial member did not know the question for
- *     terms. Revision and age then follow from the ballot's time
- * @param ageMillis for how long time has gone on for the leases; {@link #DERIVED} if each initial
- *     member derives that from the ballot's time
- * @param leases the SHA-256 of what is known of single leases; empty if nothing is
- * @param index the Raft index at which the cluster begins; 0 in such a promise, and in a state file
- *     of schema 3. Leases are not restored strictly then
- * @param login the SHA-256 of the nodes' user in etcd, which replaces the backup's; empty for none
+ * @param revision the revision of the restored cluster. It is 0 in a proposal without terms, and in
+ *     a vote that 1.1.0 or older saved when an initial member did not support the request for
+ *     terms. Revision and age are then derived from the ballot's time
+ * @param ageMillis the time that counts as elapsed for the leases; {@link #DERIVED} if each initial
+ *     member derives it from the ballot's time
+ * @param leases the SHA-256 of what is known about individual leases; empty if nothing is known
+ * @param index the Raft index at which the cluster begins; 0 in such an old vote, and in a state
+ *     file of schema 3. Leases are not restored strictly then
+ * @param login the SHA-256 of the etcd user that the nodes log in as, which replaces that user in
+ *     the backup; empty for none
  */
 public record RestoreTerms(
     Replay replay, long revision, long ageMillis, String leases, long index, String login) {

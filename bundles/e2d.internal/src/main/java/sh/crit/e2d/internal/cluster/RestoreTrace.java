@@ -1,6 +1,6 @@
 package sh.crit.e2d.internal.cluster;
 
-/** The evidence in a store that a cluster was restored after that cluster's own last backup. */
+/** The evidence in a backup store that a cluster was restored after its own last backup. */
 public enum RestoreTrace {
   NONE,
   /** A restore was begun. It may have been given up, or have been a test. */

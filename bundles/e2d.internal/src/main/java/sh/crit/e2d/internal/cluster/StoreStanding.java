@@ -4,10 +4,10 @@ import java.util.Set;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * What a node has found out about the ownership of the backup store.
+ * What a node has found out about which cluster owns the backup store.
  *
  * @param owner the cluster that the store records as its owner, for display
- * @param trace what the store shows of a cluster that was restored in place of this node's
+ * @param trace the store's evidence that another cluster was restored to replace this node's
  * @param replaced the clusters that the owner has replaced
  * @param machines the {@link CloudMachine#id}s of the owner's members, as far as they are known
  * @param asked whether this node has had to ask the owner
@@ -29,7 +29,7 @@ public record StoreStanding(
   /** There is no verdict yet, because the backups are still being listed. */
   public static final StoreStanding LISTING = of(Verdict.ASKING, "").with(Finding.UNLISTED);
 
-  /** What a verdict is based on, where that has lasting consequences. */
+  /** The evidence behind a verdict, in the cases where that evidence has lasting consequences. */
   public enum Finding {
     NONE,
     /** Only the owner's record was read. The listing of backups may still contradict it. */

@@ -18,10 +18,10 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface CertificateFiles {
   /**
-   * Creates the missing ones of {@code ca}, {@code server}, {@code peer} and {@code client}, each a
-   * {@code .crt} and a {@code .key} in PEM; only the owner can read keys. Existing files are never
-   * changed; an existing CA signs the new certificates. Nothing is written before all existing
-   * files were read and checked.
+   * Creates whichever of {@code ca}, {@code server}, {@code peer} and {@code client} are missing,
+   * each as a {@code .crt} and a {@code .key} file in PEM; only the owner can read keys. Existing
+   * files are never changed; an existing CA signs the new certificates. Nothing is written before
+   * all existing files were read and checked.
    */
   Report init(Request request) throws E2dException;
 

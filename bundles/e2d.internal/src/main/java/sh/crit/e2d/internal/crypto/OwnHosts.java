@@ -16,13 +16,18 @@ public final class OwnHosts {
   /** Every node is also reachable at these from its own machine. */
   public static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
 
-  /** Read first, because Java resolves the host name, which may take long. */
+  /**
+   * The first source of the host name, because Java's own lookup resolves it, which may be slow.
+   */
   private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
 
   private static final int MAX = 253;
   private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 
-  /** A name of digits and dots only is a mistyped address or the id of a container. */
+  /**
+   * Matches a host name. Only digits and dots do not match: that is a mistyped address or a
+   * container ID.
+   */
   private static final Pattern NAME =
       Pattern.compile("(\\*\\.)?(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*\\.?");
 
@@ -50,7 +55,7 @@ public final class OwnHosts {
         }
       }
     } catch (SocketException e) {
-      // An interface has disappeared meanwhile; the others are still valid.
+      // An interface has disappeared meanwhile. The addresses found so far are still valid.
       return hosts;
     }
     return hosts;

@@ -8,7 +8,10 @@ import java.util.Optional;
 public enum SealFormat {
   /** e2d's own format: each chunk is authenticated before it is used, and the key has an id. */
   SEALED("E2DSNAP\n", 2),
-  /** The format of the Go version of e2d: one code at the end authenticates the whole object. */
+  /**
+   * The format of the Go version of e2d: one authentication code at the end covers the whole
+   * object.
+   */
   E2D("ENCRYPTED:", 0);
 
   /** How many bytes at the beginning of an object identify its format. */

@@ -49,7 +49,8 @@ public interface SnapshotCipher {
 
   /**
    * Encrypts like {@link #seal}, and pads the object so that it reveals the size of its content
-   * only roughly. This is meant for compressed content, whose size depends on what it says.
+   * only roughly. This is meant for compressed content, whose size reveals something about the
+   * data.
    */
   FinishingOutputStream sealPadded(Path caKey, OutputStream to) throws E2dException, IOException;
 

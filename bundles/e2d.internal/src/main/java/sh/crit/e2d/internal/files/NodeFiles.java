@@ -58,7 +58,7 @@ public record NodeFiles(Path dataDir) {
     return member().resolve("recovered");
   }
 
-  /** Which database has a vote when the members' data differs; may be lost. */
+  /** Records which database is trusted to vote when the members' data differs; may be lost. */
   public Path trustedDatabase() {
     return member().resolve("trusted");
   }
@@ -78,7 +78,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("backups.seen");
   }
 
-  /** The members whose backups still have to be marked, because their data differed. */
+  /** The members whose data differed from the others', and whose backups have yet to be marked. */
   public Path contradicted() {
     return home().resolve("contradicted");
   }
@@ -93,7 +93,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("deletions.json");
   }
 
-  /** This node's copy of what the cluster remembers of its clients' certificates. */
+  /** This node's copy of the client certificates that the cluster tracks. */
   public Path clientCertificates() {
     return home().resolve("client-certificates.json");
   }
@@ -143,7 +143,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.flags");
   }
 
-  /** How the next e2d process starts etcd before anything else; absent unless all is well. */
+  /** The record from which the next e2d process starts etcd early; absent unless all is well. */
   public Path etcdRestart() {
     return home().resolve("etcd.restart");
   }
@@ -180,7 +180,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("log");
   }
 
-  /** What the status page shows of the past, and the alerts that were sent; may be lost. */
+  /** The history that the status page shows, and the alerts that were sent; may be lost. */
   public Path history() {
     return home().resolve("history");
   }
@@ -195,7 +195,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("past");
   }
 
-  /** The owner's record as it was last read, with a secret link to read it again. */
+  /** The last read record of the backup store's owner, with a secret link to read it again. */
   public Path ownerBookmark() {
     return home().resolve("owner.bookmark");
   }
@@ -208,7 +208,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.first");
   }
 
-  /** What a node remembers of its store's owner. */
+  /** What this node remembers about the cluster that owns its backup store. */
   public Path storeOwner() {
     return home().resolve("owner");
   }
@@ -258,7 +258,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("restore.leases");
   }
 
-  /** The nodes' user in etcd that the initial members of a restore have agreed on; may be lost. */
+  /** The etcd user for the nodes, as agreed by the initial members of a restore; may be lost. */
   public Path restoreLogin() {
     return home().resolve("restore.login");
   }

@@ -20,7 +20,9 @@ import java.util.Optional;
  * @param command the executable it runs
  */
 public record ProcessRecord(long pid, String started, String command) {
-  /** In /proc/PID/stat, counted after the parenthesised command name. */
+  /**
+   * The index of the start time in /proc/PID/stat, counted after the parenthesised command name.
+   */
   private static final int START_TICKS_FIELD = 19;
 
   /** The kernel appends this to the name of a deleted executable. */
@@ -65,7 +67,10 @@ public record ProcessRecord(long pid, String started, String command) {
     }
   }
 
-  /** Below a regular file there can be no record, so this is not a read error. */
+  /**
+   * Whether a parent of the path is a regular file. Then no record exists, which is not a read
+   * error.
+   */
   private static boolean isBelowAFile(Path file) {
     for (Path above = file.getParent(); above != null; above = above.getParent()) {
       if (Files.isRegularFile(above)) {

@@ -50,7 +50,7 @@ public interface RecoveryFiles {
   }
 
   /**
-   * Everything in a bundle except its backup.
+   * Everything in a recovery bundle except its backup.
    *
    * @param configuration as {@link EffectiveConfiguration.Export#document}
    * @param files certificates and keys, by name

@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * Checks whether another process sees the same files at a path as this one. A process in a
- * container does not, so an etcd there has a different data directory. A process in the mount
- * namespace that a service manager creates for each start of a service does.
+ * container sees other files, so an etcd there has a different data directory. A process in the
+ * mount namespace that a service manager creates for each start of a service sees the same files.
  *
  * <p>Safe for use by any thread.
  */
@@ -49,7 +49,7 @@ public final class SharedFiles {
       place = place.getParent();
     }
     try {
-      // By device and inode, because links are resolved from the root of the other process.
+      // Compare device and inode, because links are resolved from the root of the other process.
       Object ours = Files.getAttribute(place, "unix:ino");
       Path theirs = root.resolve(place.getRoot().relativize(place));
       return ours.equals(Files.getAttribute(theirs, "unix:ino"))

@@ -23,7 +23,7 @@ public final class KeyNames {
 
   private static final Pattern QUOTED = Pattern.compile("«[^»]*»?");
 
-  /** Control and direction characters, blanks, quotes, and what no terminal draws. */
+  /** Matches control and text direction characters, spaces, quotes, and invisible characters. */
   private static final Pattern UNPRINTABLE =
       Pattern.compile(
           "[\\p{C}\\p{Z}\\\\'«»\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u180b-\\u180f\\u2800\\u3164"
@@ -87,7 +87,7 @@ public final class KeyNames {
     return quote(text(Arrays.copyOf(key, end)) + "...");
   }
 
-  /** The name between « and ». These two characters are written as their bytes inside of it. */
+  /** Puts the name between « and ». Inside the name, these two characters are escaped as bytes. */
   public static String quote(String name) {
     return "«" + name.replace("«", "\\xc2\\xab").replace("»", "\\xc2\\xbb") + "»";
   }

@@ -10,12 +10,12 @@ package sh.crit.e2d.internal.keyspace;
  * @param keys how many were deleted, without those that had a lease
  * @param from a time shortly before the deletion began, ISO-8601 in UTC
  * @param to when its last key was seen to be gone
- * @param revisionBefore the last revision before it began, whose state brings the keys back
+ * @param revisionBefore the last revision before it began, from which the keys can be restored
  * @param lastRevision the revision that deleted its last key
  * @param ended false while more keys may follow
  * @param summary one sentence
- * @param command the line for a shell that brings the keys back; empty if the cluster has been
- *     restored since
+ * @param command the shell command that restores the keys; empty if the cluster has been restored
+ *     since
  */
 public record MassDeletionView(
     String scope,

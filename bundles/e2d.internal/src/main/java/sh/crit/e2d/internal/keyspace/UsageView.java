@@ -3,19 +3,20 @@ package sh.crit.e2d.internal.keyspace;
 import java.util.List;
 
 /**
- * What the keys with one prefix take of the database. Sizes are the bytes of keys and values.
+ * How much of the database the keys with one prefix use. Sizes are the bytes of keys and values.
  *
  * @param revision the revision that was counted
  * @param time when it was counted, ISO-8601 in UTC
- * @param watchedSeconds the last seconds that growth and writes refer to; 0 if they are unknown
- * @param total all keys with the prefix that was asked for
+ * @param watchedSeconds the recent period over which growth and writes were measured; 0 if they are
+ *     unknown
+ * @param total all keys with the requested prefix
  * @param parts the largest parts of the total, largest first; they do not overlap
- * @param rest what the parts leave of the total; it has no prefix
- * @param namespaces the largest namespaces of Kubernetes over all resources, without prefixes;
- *     empty unless all of Kubernetes' keys were asked for
+ * @param rest the total minus the parts; it has no prefix
+ * @param namespaces the largest Kubernetes namespaces over all resources, without prefixes; empty
+ *     unless all of Kubernetes' keys were requested
  * @param busiestParts the parts with the most writes, whatever their size
  * @param leases the leases of the whole database
- * @param notes what else the reader must know, such as the age of the answer
+ * @param notes remarks for the reader, such as the age of the answer
  */
 public record UsageView(
     long revision,

@@ -8,8 +8,9 @@ import java.util.concurrent.Future;
  * Compares the data of this node's member with that of the other voters.
  *
  * <p><b>Lifecycle.</b> Optional: without it, nothing is compared. <b>Threading.</b> Any thread; all
- * methods return at once, and so must listeners. <b>Errors.</b> None; what cannot be compared
- * neither agrees nor differs. <b>Cancellation.</b> A comparison goes on when nobody waits for it.
+ * methods return at once, and so must listeners. <b>Errors.</b> None; data that cannot be compared
+ * counts as neither equal nor different. <b>Cancellation.</b> A comparison continues even if nobody
+ * waits for it.
  */
 public interface DataComparison {
   /**
@@ -31,7 +32,10 @@ public interface DataComparison {
 
   void removeListener(Listener listener);
 
-  /** A member whose data a majority of the voters contradicts, or was given up in a dispute. */
+  /**
+   * A member whose data differs from that of a majority of the voters, or was given up in a
+   * dispute.
+   */
   record Contradiction(long clusterId, long memberId, String name) {}
 
   /** Is notified of members whose data differs. */

@@ -16,7 +16,7 @@ public record CompanionView(boolean records, String recorder) {
   public static final String REFUSAL =
       "this node is a companion of an etcd that somebody else runs, and does not manage it";
 
-  /** Whether another companion is known to record, and so to send the alerts. */
+  /** Whether another companion is known to record. That companion also sends the alerts. */
   public boolean standsBy() {
     return !records && !recorder.isEmpty();
   }

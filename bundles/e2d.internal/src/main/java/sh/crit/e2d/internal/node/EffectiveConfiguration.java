@@ -10,7 +10,7 @@ public interface EffectiveConfiguration {
   /** The folder of the files that a document refers to, relative to the document. */
   String FOLDER = "pki";
 
-  /** Begins the warning about settings that are in force, but are not in the file. */
+  /** The prefix of the warning about settings that are in force, but are not in the file. */
   String UNSAVED = "changed in Config Admin, but not in the file: ";
 
   /**

@@ -18,8 +18,7 @@ public enum HealingCause {
   }
 
   /**
-   * Returns the healing that a decision is a step of; empty if the decision is unrelated or only
-   * waits.
+   * Returns the cause that a decision acts on; empty if the decision is unrelated or only waits.
    */
   public static Optional<HealingCause> of(ExplanationView decision) {
     return Stream.of(values())

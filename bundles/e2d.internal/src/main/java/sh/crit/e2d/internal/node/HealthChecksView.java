@@ -22,7 +22,7 @@ public record HealthChecksView(
    */
   public record Check(String name, boolean passed, String detail) {}
 
-  /** Answers of 1.0.0 and older have no health problem and no assessment. */
+  /** Fills in the health problem and the assessment, which answers of 1.0.0 and older lack. */
   public HealthChecksView {
     sickness = sickness == null ? "" : sickness;
     assessment = assessment == null ? Assessment.NONE : assessment;

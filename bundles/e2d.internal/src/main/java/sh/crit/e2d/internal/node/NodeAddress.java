@@ -17,8 +17,8 @@ public interface NodeAddress {
   boolean isProvisional();
 
   /**
-   * Returns normally if the current address remains in force. Otherwise changes the address, which
-   * restarts the components that use it.
+   * Selects this node's address from the discovered peers. Returns normally if the current address
+   * remains in force. Otherwise changes the address, which restarts the components that use it.
    *
    * @param peers gossip addresses, which may include this node's
    * @throws E2dException if the address has changed or is changing, so the caller must not use it

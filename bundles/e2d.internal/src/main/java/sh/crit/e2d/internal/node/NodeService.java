@@ -77,7 +77,7 @@ public interface NodeService extends Appliance {
   /** The health problems as in {@link #nodeStatus}, from what is known already. Never blocks. */
   List<HealthProblem> healthProblems();
 
-  /** The restores that are under way on this node, that of the cluster first. Never blocks. */
+  /** The restores in progress on this node, the cluster's own restore first. Never blocks. */
   List<RestoreView> restores();
 
   /** What this node has last measured. Never blocks. */

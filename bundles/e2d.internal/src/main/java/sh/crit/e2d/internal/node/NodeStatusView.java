@@ -29,16 +29,16 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * @param gossip this node's gossip address
  * @param gossipSecured whether gossip is encrypted and authenticated
  * @param present the names of the recently active nodes, this one included
- * @param paused those of them that are paused, so that they observe and change nothing
+ * @param paused the present nodes that are paused, and so only observe
  * @param lastSnapshot the newest backup, empty if there is none
  * @param certificates the certificates that this node uses, empty if none are configured
  * @param waitingFor what must happen before this node can continue; empty if it waits for nothing
  * @param warnings problems that an operator should solve although the node works
- * @param alarms those of them for which etcd accepts no writes
- * @param standby the cluster's part beside a standby; empty if it has none and is none
- * @param ailments what is wrong with members that are alive, the most urgent first
- * @param restores those that are under way on this node
- * @param companion empty unless somebody else runs the cluster. The URLs are then those of the
+ * @param alarms the warnings that make etcd refuse writes
+ * @param standby the cluster's role in a standby setup; empty if it neither has nor is a standby
+ * @param ailments the health problems of members that are alive, the most urgent first
+ * @param restores the restores in progress on this node
+ * @param companion empty unless the cluster is managed externally. The URLs are then those of the
  *     member that this node reads, and the client URL is empty while there is none
  * @param codedWaits {@code waitingFor} with codes; on a companion, its wait for the cluster
  * @param codedWarnings {@code warnings} with codes

@@ -18,7 +18,8 @@ public interface Orchestrator {
   Optional<PodSet> read(Query query) throws E2dException;
 
   /**
-   * Evicts this very pod, and never its successor. It is terminating or gone when this returns.
+   * Evicts exactly this pod, never a later one of the same name. It is terminating or gone when
+   * this returns.
    *
    * @throws E2dException REFUSED_FOR_NOW if the disruption budget forbids it; after UNREACHABLE the
    *     pod may be evicted nevertheless

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A wait or a warning with its code.
+ * A warning, or a condition that the node waits for, with its code.
  *
  * @param code a stable name in lower case with hyphens, such as {@code no-quorum}
  * @param message one line, whose wording may change in any release

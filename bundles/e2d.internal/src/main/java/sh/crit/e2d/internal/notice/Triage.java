@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * Decides from a node's status whether clients can write, whether data is at risk, and what to do.
  * The commands, the status page and the alerts all use this pure function.
  *
- * <p>A node without a quorum may be cut off from a majority that works, so it speaks only for
- * itself. Warnings are referred to by their codes, because their messages may contain names of
+ * <p>A node without a quorum may be cut off from a working majority, so its assessment applies only
+ * to itself. Warnings are referred to by their codes, because their messages may contain names of
  * keys, which {@code /health} must not reveal.
  */
 public final class Triage {
@@ -77,7 +77,10 @@ public final class Triage {
         : last;
   }
 
-  /** Whether backups go to a store that is not in the configuration file, where a restore looks. */
+  /**
+   * Whether backups go to a store that is missing from the configuration file, which a restore
+   * uses.
+   */
   public static boolean isStoreUnsaved(NodeStatusView status) {
     return status.warnings().stream()
         .filter(warning -> warning.startsWith(EffectiveConfiguration.UNSAVED))
@@ -360,7 +363,9 @@ public final class Triage {
     return failing ? BackupHealth.FAILING : status.backups();
   }
 
-  /** Whether the missing answer from etcd says nothing about its quorum. */
+  /**
+   * Whether this node cannot query etcd, so that a missing answer says nothing about the quorum.
+   */
   private boolean isBlind() {
     if (status.companion().isPresent()) {
       return status.state() == NodeStatus.STARTING || status.state() == NodeStatus.REFUSED;
@@ -371,7 +376,7 @@ public final class Triage {
     return status.etcdPid() != 0 && unchecked && !waits(WaitingState.QUORUM);
   }
 
-  /** A conflict or the loss of another member does not stop an etcd that already runs. */
+  /** Whether the local etcd serves. A conflict or a lost member does not stop a running etcd. */
   private boolean servesLocally() {
     return status.state() == NodeStatus.RUNNING
         || (status.state() == NodeStatus.DEGRADED
@@ -419,8 +424,8 @@ public final class Triage {
   }
 
   /**
-   * A store conflict does not prove a split brain, because the other cluster may be unrelated or
-   * gone.
+   * Whether there is a split brain. A store conflict does not prove one, because the other cluster
+   * may be unrelated or gone.
    */
   private boolean isSplit() {
     return warns(WarningCode.SPLIT_BRAIN);
@@ -457,10 +462,7 @@ public final class Triage {
     return status.companion().isEmpty() && !List.of("", status.node()).contains(status.leader());
   }
 
-  /**
-   * Whether the leader's node is unreachable, which shows as a member without an administrative
-   * state.
-   */
+  /** Whether the leader's node is unreachable, in which case no mode is known for its member. */
   private boolean isLeaderUnreachable() {
     return warns(WarningCode.NODE_SILENT)
         && status.members().stream()

@@ -124,13 +124,13 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     /** The whole running cluster is restored from a backup, whose id is the subject. */
     RESTORE(true, true),
     /**
-     * A standby, or a cluster that was fenced for one, becomes the primary. With the subject {@code
-     * force} it does not wait for the other cluster or its store.
+     * A standby, or a cluster that was fenced for a failover, becomes the primary. With the subject
+     * {@code force} it does not wait for the other cluster or its store.
      */
     TAKEOVER(true, false),
     /**
      * The whole cluster moves its data aside and becomes a standby of the store whose URL is the
-     * subject; without one, of its successor or primary.
+     * subject. Without a subject, it follows its successor or its primary.
      */
     FOLLOW(true, true),
     /**
@@ -170,7 +170,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
 
   /** What is requested, with typed arguments. There is one record for each {@link Kind}. */
   public sealed interface Intent {
-    /** The operation for it, which is not confirmed yet and does not skip the backup. */
+    /** Returns the operation for this intent, unconfirmed and with its backup not skipped. */
     Operation operation();
   }
 
@@ -214,7 +214,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** Restarts the local etcd. If a node is named, it must be this one. */
+  /** Restarts the local etcd. If a node is specified, it must be this one. */
   public record Restart(Optional<String> node) implements Intent {
     @Override
     public Operation operation() {
@@ -301,10 +301,10 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
   }
 
   /**
-   * Brings deleted keys back. The texts are as the operator has typed them, and empty if they were
-   * not given.
+   * Restores deleted keys. The texts are as the operator has typed them, and empty if they were not
+   * given.
    *
-   * @param file the absolute path of a snapshot file that has the keys, instead of the history
+   * @param file the absolute path of a snapshot file to read the keys from, instead of the history
    */
   public record Undelete(
       String key,

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A node that wants to know which cluster owns its store.
+ * A node that wants to know which cluster owns its backup store.
  *
  * @param party its cluster, or the nodes with which it would restore one
  */
@@ -21,7 +21,9 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     SERVING
   }
 
-  /** What the node may do about the store's ownership. An owner answers questions in any case. */
+  /**
+   * What the node may do about the store's ownership. An owner answers questions with any intent.
+   */
   public enum Intent {
     /** The node only reads the owner's record. */
     WATCH,
@@ -33,21 +35,23 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     ORDER,
     /**
      * The node only asks whether its own cluster has a quorum elsewhere. The verdict is TAKEN after
-     * an answer, FREE after a timeout or a proof, ASKING until then, and VACANT if there is no
-     * cluster to ask.
+     * an answer, FREE after a timeout or once the other machines are known to be gone or empty,
+     * ASKING until then, and VACANT if there is no cluster to ask.
      */
     PROBE
   }
 
   /** Facts that a node has saved, or has learned from the other members. */
   public enum Mark {
-    /** Its data comes from another address or machine, and has not owned the store since. */
+    /**
+     * The node's data was moved from another address or machine, and has not owned the store since.
+     */
     MOVED,
-    /** Another member knows that the cluster is a copy. */
+    /** Another member knows that the cluster runs on a copy of the owner's data. */
     COPY,
-    /** It started etcd on the owner's record alone, before the backups were listed. */
+    /** The node started etcd based only on the owner's record, before the backups were listed. */
     UNLISTED,
-    /** It has saved that its cluster was replaced. */
+    /** The node has saved that another cluster has replaced its own. */
     REPLACED,
     /**
      * A check of a directory has allowed the node's start, but the real store may have been mounted
@@ -62,10 +66,10 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    * @param address its own, as in {@link Party#machines}
    * @param fingerprint distinguishes its machine from one at the same address in another network;
    *     may be empty
-   * @param present the clusters whose data the present nodes have, by address; empty for no data
+   * @param present the cluster whose data each present node has, by address; empty for no data
    * @param gone the IDs of machines that will never return
-   * @param patience how long an owner that has answered before must be unresponsive until it is
-   *     restored
+   * @param patience how long an owner that has answered before must be unresponsive before its
+   *     cluster is restored from a backup
    * @param boot identifies the running kernel; may be empty
    * @param members the fingerprints of its cluster's members by address, including its own; an
    *     empty text where the fingerprint is not known
@@ -86,9 +90,9 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
   /**
    * Where the cluster comes from.
    *
-   * @param restored whether it was restored, and has stored no backup here since
+   * @param restored whether it was restored, and has stored no backup in this store since
    * @param fromHere whether it was restored from the history of this store
-   * @param instead the cluster that it has replaced by an operation; or empty
+   * @param instead the cluster that it has replaced on an operator's command; or empty
    * @param servedMillis {@link Long#MAX_VALUE} if it was replaced while it served. Other values
    *     mean nothing, because the clocks of two sites cannot be compared
    * @param startedMillis when it started without an answer from the store, if it has not owned the
@@ -146,14 +150,14 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     return !place.address().isEmpty();
   }
 
-  /** Whether this node has saved that its cluster is a copy. */
+  /** Whether this node has saved that its cluster runs on a copy of the owner's data. */
   boolean isKnownCopy() {
     return knowsMachines() && party.leftTimeline() != 0;
   }
 
   /**
-   * Returns the cluster as the record will show it once it owns the store, at which point it stops
-   * being a copy.
+   * Returns the cluster as the owner's record will show it after it takes the store, when it stops
+   * counting as a copy.
    */
   Party asOwner() {
     return isKnownCopy() ? party.leaving(0) : party;

@@ -9,39 +9,40 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartPermit.Answer;
 
 /**
- * The launcher's rule: whether a member with a {@link RestartPermit} starts before the framework.
+ * The launcher's decision whether a member with a {@link RestartPermit} starts before the OSGi
+ * framework.
  */
 public enum EarlyStart {
 
   /** It starts, because a running quorum lists it. */
   REJOINS,
 
-  /** It starts without a quorum, because there is no sign of a successor. */
+  /** It starts without a quorum, because there is no sign that its cluster was replaced. */
   RESUMES,
 
   /** It waits, because a member objects, or too few can be reached. */
   MEMBERS_IN_DOUBT,
 
-  /** It waits, because the store does not confirm its cluster. */
+  /** It waits, because the backup store does not confirm its cluster as the owner. */
   OWNER_IN_DOUBT,
 
   /** It waits, because after so long an outage only a shared store could show what has happened. */
   OFF_TOO_LONG,
 
-  /** It waits, because a successor may run on other nodes that discovery lists. */
+  /** It waits, because discovery lists other nodes, on which a replacement cluster may run. */
   OTHER_NODES;
 
-  /** After this time a cluster may have replaced the member. */
+  /** After a longer outage, another cluster may have replaced the member's. */
   private static final Duration MAX_OUTAGE = Duration.ofMinutes(5);
 
-  /** Where the owner's record was found unchanged. */
+  /** Where the record of the backup store's owner was found unchanged. */
   public enum Evidence {
     NO_STORE,
 
     /** The record has changed, or cannot be compared. */
     NONE,
 
-    /** In a directory that may be this node's own, which proves nothing. */
+    /** In a directory that may be local to this node, which proves nothing. */
     DIRECTORY,
 
     /** In a directory that the members share. A successor may use a replica of it. */

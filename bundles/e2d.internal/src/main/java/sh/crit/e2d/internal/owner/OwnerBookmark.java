@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.owner.Claimant.Role;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
- * The owner's record as a node last read it, so that the launcher can compare it without a key or a
- * storage bundle.
+ * The record of the backup store's owner as a node last read it. The launcher can compare it with
+ * the current one without an encryption key or a storage plugin.
  *
  * @param cluster the owner's ID
  * @param content the stored bytes, {@linkplain #encode encoded}
@@ -19,8 +19,8 @@ import sh.crit.e2d.spi.storage.ObjectLink;
 public record OwnerBookmark(String cluster, ObjectLink link, String content, boolean shared) {
 
   /**
-   * Whether a node that owns the store may bookmark this record. Any cluster that wants the store
-   * has to change the record.
+   * Whether a node that owns the store may bookmark this record. The bookmark detects a new owner,
+   * because any cluster that wants the store has to change the record.
    */
   public static boolean fits(OwnerRecord record, Claimant me) {
     return me.role() == Role.SERVING
@@ -54,7 +54,7 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
         "");
   }
 
-  /** Empty if the text is damaged. */
+  /** Parses the content of the file; empty if it is damaged. */
   public static Optional<OwnerBookmark> parse(String text) {
     List<String> lines = text.lines().toList();
     try {

@@ -5,14 +5,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.internal.owner.OwnerRule.Answer;
 
-/** Tracks one node's questions to one owner, and the answers. One thread at a time. */
+/**
+ * Tracks one node's questions whether the cluster that owns the backup store is alive, and the
+ * answers. Both are written to the store. One thread at a time.
+ */
 final class OwnerInquiry {
   /** The interval at which an owner that has answered is asked again. */
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
   /**
-   * The longest pause between two reads that keeps a question valid. In a longer one, the store may
-   * have been down for the owner too.
+   * The longest pause between two reads that keeps a question valid. During a longer pause, the
+   * store may have been down for the owner too.
    */
   private static final Duration UNWATCHED = Duration.ofSeconds(20);
 
@@ -61,10 +64,7 @@ final class OwnerInquiry {
     }
   }
 
-  /**
-   * Estimates the clock skew. The time for which the answer was unread can only increase the
-   * result.
-   */
+  /** Estimates the clock skew. Any delay in reading the answer can only increase the estimate. */
   void compareClocks(OwnerRecord.Exchange answer, long nowMillis) {
     skewMillis = answer.answeredMillis() == 0 ? 0 : nowMillis - answer.answeredMillis();
   }
@@ -82,9 +82,9 @@ final class OwnerInquiry {
       lastSeenNanos = OptionalLong.of(nowNanos);
       restart();
     }
-    // A question may vanish because an owner with another key has overwritten it. Only an empty
-    // node restarts the wait then: anybody can damage the record, which must not block a cluster
-    // that has its data.
+    // A question may vanish because an owner with another encryption key has overwritten it. Only a
+    // node without data restarts the wait then: anybody can damage the record, and that must not
+    // block a cluster that has its data.
     if ((empty && !exchange.isOpen()) || begunNanos - readNanos > UNWATCHED.toNanos()) {
       restart();
     }

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.owner.Claimant.Mark;
 
 /**
- * Compares the machines in the owner's record with those that a node knows. A cluster ID is not an
- * identity, because a clone of a disk has the same one.
+ * Compares the machines in the record of the backup store's owner with those that a node knows. The
+ * cluster ID alone does not identify the owner, because a disk clone has the same ID.
  */
 record OwnerMachines(OwnerRecord record, Claimant me) {
   /**
@@ -52,7 +52,10 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
             || me.party().cluster().equals(place.present().get(address)));
   }
 
-  /** Whether an answer may come from a member of this node's cluster that it has not identified. */
+  /**
+   * Whether an answer may come from a member of this node's cluster that the node has not
+   * identified.
+   */
   boolean mayBeOwnAnswer(OwnerRecord.Exchange exchange) {
     if (!record.owner().isSame(me.party())) {
       return false;
@@ -107,9 +110,9 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether this node differs from the recorded machines. A single empty node that sees a
-   * difference delays a restore, so an unrecorded node reports one only if enough other nodes are
-   * unrecorded too.
+   * Whether this node differs from the recorded machines. One empty node that reports a difference
+   * is enough to delay a restore. A node that is not in the record therefore reports one only if
+   * enough other nodes are missing from it too.
    */
   private boolean differs(Map<String, String> recorded, String own) {
     if (recorded.containsKey(me.place().address())) {

@@ -20,25 +20,30 @@ import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
 import sh.crit.e2d.internal.owner.OwnerRecord.History;
 
 /**
- * One node's side of the store ownership protocol: it carries out what {@link OwnerRule} decides.
- * It has no threads and never waits, so that the simulator can run it. One thread at a time.
+ * One node's side of the protocol that decides which cluster owns the backup store: it carries out
+ * what {@link OwnerRule} decides. It has no threads and never waits, so that the simulator can run
+ * it. One thread at a time.
  *
- * <p>Empty nodes ask the owner before they choose a backup, because a live owner keeps storing
- * backups. They claim the store only when their data is ready, so an owner that returns during a
- * download keeps its store.
+ * <p>Nodes without data ask whether the owner is alive before they choose a backup, because a live
+ * owner keeps storing backups. They claim the store only when their data is ready, so an owner that
+ * returns during a download keeps its store.
  */
 public final class OwnerProtocol {
   /**
-   * How often a turn is attempted. Each lost race means that another node has written the record.
+   * The maximum attempts per turn. An attempt is repeated if another node has written the record
+   * first.
    */
   private static final int ATTEMPTS = 5;
 
-  /** A rival cluster that has not asked for this long counts as gone. */
+  /**
+   * A rival (another cluster that serves with this store) counts as gone if it has not asked for
+   * this long.
+   */
   private static final Duration RIVAL = Duration.ofSeconds(90);
 
   /**
-   * The stored term is updated after this many ordinary elections, so that they never add up to the
-   * jump of a recovery.
+   * The stored term is updated after this many ordinary elections, so that they are never mistaken
+   * for the term jump of a recovery.
    */
   private static final long TERMS = 1000;
 
@@ -48,13 +53,15 @@ public final class OwnerProtocol {
   private OwnerInquiry inquiry = new OwnerInquiry();
   private List<Object> subject = List.of();
 
-  /** The cluster as which this node has asked while it served. Cleared when it owns the store. */
+  /**
+   * This node's cluster at the time when it asked while serving. Cleared when it owns the store.
+   */
   private Optional<Party> askedAs = Optional.empty();
 
   private long lastQuestion = -1;
   private long lastQuestionNanos;
 
-  /** The record in a store. */
+  /** Access to the owner's record in a store. */
   public interface Ledger {
     /** Reads the record; empty if it is missing, damaged or not authentic. */
     Optional<OwnerRecord> read() throws E2dException;
@@ -249,8 +256,8 @@ public final class OwnerProtocol {
     Claimant me = rule.me();
     Exchange next = exchange(rule).withQuestion(millis.getAsLong());
     if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
-      // Omit the machines if this cluster may still turn out to be the owner, because machines
-      // recorded for a rival may not restore.
+      // Omit the machines if this cluster may still turn out to be the owner, because machines that
+      // are recorded as a rival's are not allowed to restore.
       boolean undecided =
           !rule.isCopy() && me.party().cluster().equals(rule.record().owner().cluster());
       next = next.withRivals(List.of(undecided ? me.party().on(Map.of()) : me.party()));
@@ -272,7 +279,8 @@ public final class OwnerProtocol {
       lastQuestion = before.asked();
       lastQuestionNanos = nanos.getAsLong();
     }
-    // The rival was this node itself if its etcd was empty for a while, and has its data back.
+    // Also drop the rival if it was this node itself, whose etcd was empty for a while and has its
+    // data back.
     boolean alone =
         nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
             || askedAs.filter(previous -> previous.isAmong(before.rivals())).isPresent();
@@ -313,8 +321,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * Ignores a full or read-only store, which must not stop a node that needs no answer. The next
-   * timeline identifies the owner.
+   * Writes the record, but ignores a full or read-only store, which must not stop a node that needs
+   * no answer. The next timeline then identifies the owner.
    */
   private static void writeIfAllowed(Ledger ledger, OwnerRecord next) throws E2dException {
     try {

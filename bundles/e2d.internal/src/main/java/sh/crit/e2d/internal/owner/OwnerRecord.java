@@ -10,18 +10,18 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
- * The record of which cluster owns a store. Questions and answers are part of it, so a
- * conditionally written claim cannot race with an answer.
+ * The record of which cluster owns a backup store. It also holds the questions whether the owner is
+ * alive and their answers, so a conditionally written claim cannot race with an answer.
  *
  * @param fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
  * @param timeline the highest one in the store when the owner last wrote the record
- * @param replaced previous owners, which do not simply start again; the latest first
+ * @param replaced previous owners, which may not simply start again; the latest first
  * @param mayReturn the previous owners that get the store back if they serve and the owner does not
  *     answer
  * @param exchange the questions that every node with the owner's data answers
- * @param boots the kernels on which the owner has last served, by address. A record written by
- *     1.0.0 has none, and empty nodes then ask
+ * @param boots the boot IDs of the kernels on which the owner has last served, by address. A record
+ *     written by 1.0.0 has none, and nodes without data then ask the owner
  * @param quorum the questions that only nodes with a quorum answer
  * @param replacedMillis when the previous owners before the last one were replaced. A record
  *     written by 1.0.0 lacks this, and the time of the last claim is used instead
@@ -44,7 +44,9 @@ public record OwnerRecord(
   public enum Reason {
     /** It has the highest timeline, as the first cluster of a store does. */
     TIMELINE,
-    /** The previous owner's machines were back empty or gone, or it was replaced in place. */
+    /**
+     * The previous owner's machines are gone or returned without data, or it was replaced in place.
+     */
     PROOF,
     /** The previous owner did not answer. */
     SILENCE,
@@ -99,7 +101,9 @@ public record OwnerRecord(
           : this;
     }
 
-    /** An answer without a quorum counts only for the rival that has asked for it. */
+    /**
+     * Sets the rivals. An answer without a quorum is valid only for the rival that asked for it.
+     */
     Exchange withRivals(List<Party> others) {
       return new Exchange(
           asked, answered, others, answeredBy, answeredMillis, withoutQuorum && others.isEmpty());
@@ -113,8 +117,8 @@ public record OwnerRecord(
   /**
    * The history that restores use.
    *
-   * @param cluster that of its newest backup
-   * @param ancestors the clusters from which that was restored
+   * @param cluster the cluster that made its newest backup
+   * @param ancestors the clusters from which that cluster was restored
    */
   public record History(Party cluster, long timeline, List<Party> ancestors) {}
 
@@ -299,8 +303,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Drops the rivals. A previous owner that was a rival of its successor and has stopped gets the
-   * store back only by a command.
+   * Drops the rivals. A previous owner that kept serving alongside its successor and has since
+   * stopped gets the store back only by an operator's command.
    */
   OwnerRecord withoutRivals() {
     return new OwnerRecord(

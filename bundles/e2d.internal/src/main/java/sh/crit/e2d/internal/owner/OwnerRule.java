@@ -9,14 +9,17 @@ import sh.crit.e2d.internal.owner.Claimant.Mark;
 import sh.crit.e2d.internal.owner.Claimant.Role;
 import sh.crit.e2d.internal.owner.OwnerRecord.Reason;
 
-/** Decides who owns a store, and whether a node's cluster may serve. It is a pure function. */
+/**
+ * Decides which cluster owns a backup store, and whether a node's cluster may serve. It is a pure
+ * function.
+ */
 record OwnerRule(OwnerRecord record, Claimant me) {
   /** Lower numbers belong to backups that were written without a timeline. */
   private static final long FIRST_TIMELINE = 2;
 
   /**
-   * The extended time to answer, because an owner lists the store before it replaces a record that
-   * it cannot read.
+   * The extended time that an owner has to answer if it may be unable to read the record. It lists
+   * the store before it replaces such a record.
    */
   private static final Duration TIME_TO_REWRITE = Duration.ofSeconds(90);
 
@@ -49,7 +52,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Decides.
+   * Decides what the store's ownership means for this node.
    *
    * @param skewMillis how far this node's clock is ahead of the owner's; 0 if that is not known
    */
@@ -102,7 +105,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
         && (!me.isKnownCopy() || machines().areOwn());
   }
 
-  /** Whether this is the owner or a clone of it. */
+  /** Whether this node's cluster is the owner or a clone of it. */
   boolean hasOwnersData() {
     return record.owner().isSame(me.asOwner());
   }
@@ -120,8 +123,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether an answer does not show that another cluster runs. A node without a quorum may be a
-   * member that has yet to join the recovered cluster.
+   * Whether an answer fails to prove that another cluster is running. For example, a node without a
+   * quorum may be a member that has yet to join the recovered cluster.
    */
   boolean isInconclusive(OwnerRecord.Exchange answer) {
     return machines().mayBeOwnAnswer(answer)
@@ -144,8 +147,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether the owner may have another key. Such an owner cannot read a question, and overwrites it
-   * with a record that this node cannot read.
+   * Whether the owner may have another encryption key. Such an owner cannot read a question, and
+   * overwrites it with a record that this node cannot read.
    */
   boolean mayMeetOtherKey() {
     return me.role() == Role.SERVING && me.has(Mark.MOVED) && record.owner().machines().isEmpty();
@@ -192,8 +195,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether this node's data continues a previous owner. A recovery does not make replaced data
-   * current. A claim without a cluster ID is compared by its machines.
+   * Whether this node's data descends from a previous owner's. Replaced data stays outdated even
+   * after a recovery. A claim without a cluster ID is compared by its machines.
    */
   private boolean continues(Party previous) {
     Party own = me.party();
@@ -264,8 +267,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     if (past.restored() && inPlace) {
       return unlessCopy(machines().areOwn() || machines().areGone(), answer);
     }
-    // Any other cluster has unrelated data, so it stays apart however long the owner is
-    // unresponsive.
+    // Any other cluster has unrelated data, so its backups are kept apart, however long the owner
+    // is unresponsive.
     return past.restored() && (past.fromHere() || isOnMachineOf(record.owner()))
         ? unlessAlive(answer, Verdict.APART)
         : Ruling.of(Verdict.APART);

@@ -6,13 +6,13 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * A cluster as a store identifies it. etcd's cluster ID alone does not distinguish two clusters,
- * because it survives a recovery, and an emptied cluster may get it again.
+ * A cluster as a backup store identifies it. etcd's cluster ID alone does not distinguish two
+ * clusters, because it survives a recovery, and an emptied cluster may get it again.
  *
  * @param cluster the ID in hexadecimal digits; empty for nodes that have no data yet
  * @param term Raft's term, which jumps in a recovery; 0 if it is not known
- * @param leftTimeline the timeline of this ID that a copy or a companion's cluster does not
- *     continue; or 0
+ * @param leftTimeline for a cloned cluster or a companion's cluster, the timeline of this ID that
+ *     it does not continue; or 0
  * @param machines the address of each member, with its platform's ID or an empty text. A companion
  *     lists none
  * @param node the name of one of its nodes
@@ -43,7 +43,7 @@ public record Party(
     return new Party(cluster, term, timeline, machines, node);
   }
 
-  /** Whether both have the same data, apart from its age. */
+  /** Whether both are the same cluster with the same history, although one may be more recent. */
   public boolean isSame(Party other) {
     return !cluster.isEmpty()
         && cluster.equals(other.cluster)

@@ -22,6 +22,9 @@ public interface StoreOwnership {
   /** The time that an owner has to answer. */
   Duration TIME_TO_ANSWER = Duration.ofSeconds(25);
 
-  /** Reads the record once, and answers, asks or claims as far as that is due. */
+  /**
+   * Reads the owner's record once, then answers a question, asks the owner or claims the store as
+   * needed.
+   */
   StoreStanding turn(Claimant claimant) throws E2dException;
 }

@@ -46,8 +46,8 @@ public final class Loop implements AutoCloseable {
   public static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
   /**
-   * The consecutive failures that count as a problem. Fewer can happen while a bundle is replaced,
-   * and the next turn recovers.
+   * The number of consecutive failures that counts as a problem. Fewer can happen while an OSGi
+   * bundle is replaced, and the next turn then recovers.
    */
   private static final int FAILURES = 3;
 
@@ -115,7 +115,7 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Does one turn on this thread, and returns its result, or the other value if it has failed. */
+  /** Does one turn on this thread, and returns its result, or {@code afterFailure} if it fails. */
   public <T> T turn(Supplier<T> work, T afterFailure) {
     progress();
     turning = Thread.currentThread();
@@ -161,7 +161,7 @@ public final class Loop implements AutoCloseable {
    *
    * @param first the pause before the first turn
    * @param pause the pause after each turn
-   * @return the thread, for those who want to interrupt its last turn or wait for it
+   * @return the thread, so that the caller can interrupt its last turn or wait for it
    */
   public Thread start(String threadName, Duration first, Duration pause, Runnable work) {
     return start(threadName, first, () -> pause, work);

@@ -64,7 +64,7 @@ public final class SideChannel implements WarningSource {
   /** Writes one line, and may block. */
   @FunctionalInterface
   public interface Write {
-    /** Writes it. */
+    /** Writes the line. */
     void run() throws IOException;
   }
 
@@ -117,7 +117,7 @@ public final class SideChannel implements WarningSource {
       thread.start();
       hasThread = true;
     } catch (OutOfMemoryError e) {
-      // The next line tries again.
+      // Starting the thread is tried again when the next line is offered.
       failure = "no thread can be started";
     }
   }
@@ -150,7 +150,7 @@ public final class SideChannel implements WarningSource {
     }
   }
 
-  /** Returns null when the thread is to end. */
+  /** Waits for the next line. Returns null when the thread should exit. */
   private synchronized Line next() {
     long end = System.nanoTime() + IDLE_NANOS;
     try {
@@ -158,7 +158,7 @@ public final class SideChannel implements WarningSource {
         TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
       }
     } catch (InterruptedException e) {
-      // Without lines the thread ends, and the next line starts another.
+      // If no lines are queued, the thread exits, and the next line starts a new thread.
       movedNanos = System.nanoTime();
     }
     hasThread = !lines.isEmpty();

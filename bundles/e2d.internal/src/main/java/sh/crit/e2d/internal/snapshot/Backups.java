@@ -40,16 +40,17 @@ public interface Backups {
   long progress();
 
   /**
-   * The ID of what {@link #newest} last refused to offer without an operator's command. That is a
-   * backup that lacks the required encryption; or, as {@code ID@REVISION}, the last working state
-   * of a backup whose changes cannot all be applied; or the state that waits for a {@link #choice}.
+   * Returns the ID of the state that {@link #newest} last refused to offer without an operator's
+   * command. This is one of: a backup that lacks the required encryption; the last working state
+   * ({@code ID@REVISION}) of a backup whose changes cannot all be applied; or the state that waits
+   * for a {@link #choice}.
    */
   Optional<String> withheld();
 
   /**
-   * The choice that was last put to the operator, for example when the newest keys can be restored
-   * only with outdated users. While a required choice is open, {@link #newest} fails with its text.
-   * {@link #release} makes the choice, with any state in the store. Returns at once.
+   * The choice that the operator was last asked to make, for example when the newest keys can be
+   * restored only with outdated users. While a required choice is open, {@link #newest} fails with
+   * its text. {@link #release} makes the choice, with any state in the store. Returns at once.
    */
   Optional<BackupState.Choice> choice();
 
@@ -160,13 +161,14 @@ public interface Backups {
    * A backup that can be restored.
    *
    * @param id its permanent name in this store; the same for all nodes that use the store
-   * @param revision the store's revision in it; 0 where that is not known
+   * @param revision etcd's revision in it; 0 if it is not known
    * @param time when it was made
    * @param verified whether it was read back since
-   * @param clusterId the cluster it is of; 0 where that is not known
-   * @param term the raft term when it was made; 0 where that is not known
-   * @param index a raft index up to which it surely holds everything; 0 where that is not known
-   * @param follows the cluster from whose backup its own was restored; 0 for none that is known
+   * @param clusterId its cluster; 0 if it is not known
+   * @param term the raft term when it was made; 0 if it is not known
+   * @param index a raft index up to which it is known to be complete; 0 if it is not known
+   * @param follows the cluster from whose backup this backup's cluster was restored; 0 if none is
+   *     known
    */
   record Offer(
       String id,

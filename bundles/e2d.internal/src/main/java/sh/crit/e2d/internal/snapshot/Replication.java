@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * Access to the store between a primary cluster and its standbys: the backups and changes of any
- * store, and small texts that are stored with them.
+ * Access to the backup stores through which a primary cluster and its standbys communicate: the
+ * backups and changes of any store, and small texts that are stored with them.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link Backups}. Each URL has the form of
  * {@code snapshot.file}. A {@link Tail} belongs to one thread at a time.
@@ -42,7 +42,7 @@ public interface Replication {
   /** The history to which a backup, or a state after it, belongs. */
   History history(String url, String backup) throws E2dException;
 
-  /** Raft's term at a backup, or at the one that a state follows; 0 if it is unknown. */
+  /** Raft's term at a backup, or at the backup that a state is based on; 0 if it is unknown. */
   long term(String url, String backup) throws E2dException;
 
   /** The version of this member's users and roles, which each change raises; 0 if it is unknown. */
@@ -95,8 +95,8 @@ public interface Replication {
     Optional<Changes> after(long revision, boolean search) throws E2dException;
 
     /**
-     * The latest version of the primary's users that is known; 0 for none. It includes every change
-     * of users before a revision that {@link #after} has returned. This lists nothing.
+     * The latest known version of the primary's users; 0 for none. It includes every change of
+     * users before a revision that {@link #after} has returned. This call does not list the store.
      */
     long users() throws E2dException;
 

@@ -3,14 +3,15 @@ package sh.crit.e2d.internal.snapshot;
 import java.util.List;
 
 /**
- * A copy of a store as it was at some time. Times are ISO-8601 in UTC.
+ * The result of a rescue, which copies a backup store as it was at a given time. Times are ISO-8601
+ * in UTC.
  *
  * @param url of the new store
  * @param asOf the time by the source store's clock
  * @param objects how many were copied
  * @param bytes their size
  * @param state what a restore from the new store uses: a backup, or {@code ID@REVISION}
- * @param clusterId of the cluster whose data that is; empty if it is not known
+ * @param clusterId the cluster whose data that state holds; empty if it is not known
  * @param fromTime the start of the point-in-time recovery window; empty without changes
  * @param toTime the end of that window
  * @param backups all that were copied, the newest first

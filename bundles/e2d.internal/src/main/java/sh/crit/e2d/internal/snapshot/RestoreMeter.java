@@ -89,12 +89,15 @@ public final class RestoreMeter implements Consumer<String> {
     expected.putAll(forecast);
   }
 
-  /** Adds a forecast for making the data directory from that database, unless there is one. */
+  /**
+   * Adds a forecast for creating the data directory from a database of this size, unless there is
+   * one.
+   */
   public synchronized void expectDatabase(long bytes) {
     expected.putIfAbsent(Phase.CREATING, usualCreation(bytes));
   }
 
-  /** Returns how long an ordinary machine takes to make a data directory from that database. */
+  /** Returns the typical time to create a data directory from a database of this size. */
   public static Duration usualCreation(long bytes) {
     return Duration.ofMillis(500 + bytes / 250_000);
   }
@@ -206,7 +209,8 @@ public final class RestoreMeter implements Consumer<String> {
     if (forecast == 0) {
       return spent * (1 - share) / share;
     }
-    // The forecast counts like one more second of work, so that a slow beginning distorts little.
+    // Weight the forecast like one more second of work, so that a slow start barely distorts the
+    // estimate.
     double weight = Math.min(1, SETTLING / Math.max(1, spent)) * Math.min(SETTLING, forecast / 4);
     return (1 - share) * (spent + weight) / (share + weight / forecast);
   }

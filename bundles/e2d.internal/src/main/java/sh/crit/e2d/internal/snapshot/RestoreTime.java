@@ -18,8 +18,8 @@ public record RestoreTime(long millis) {
   public static final long TERM_BUMP = 100_000;
 
   /**
-   * How fast the revision of a restore grows with its time. It is above what ten restores by builds
-   * before 1.0.0 have added, and stays exact in JSON for centuries.
+   * How fast the revision of a restore grows with its time. The resulting revision exceeds what ten
+   * restores by builds before 1.0.0 have added, and stays exact in JSON for centuries.
    */
   private static final long REVISIONS_PER_MILLI = 1000;
 
@@ -30,8 +30,8 @@ public record RestoreTime(long millis) {
   private static final long MIN_LEAD = 1000 * REVISIONS_PER_MILLI;
 
   /**
-   * The smallest revision increase that counts as a jump, which equals ten seconds. No backup is
-   * made and followed between two jumps that are closer.
+   * The smallest revision increase that counts as a jump, which equals ten seconds of time-based
+   * revisions. Two jumps that are closer leave no time to make and follow a backup.
    */
   private static final long LEAST_JUMP = 10_000 * REVISIONS_PER_MILLI;
 
@@ -69,12 +69,12 @@ public record RestoreTime(long millis) {
   }
 
   /**
-   * Whether a recovery that may have lost writes happened between two states of a cluster. Every
-   * backup has its term, regardless of what made it. If a term is unknown (0), the revisions
-   * decide.
+   * Whether a recovery that may have lost writes happened between two states of a cluster. The
+   * terms are compared, because every backup has one, regardless of what made it. If a term is
+   * unknown (0), the revisions are compared instead.
    */
   public static boolean hasJumped(long term, long revision, long laterTerm, long laterRevision) {
-    // The recovered member may have missed some elections.
+    // Half the bump is enough, because the recovered member may have missed some elections.
     return (term == 0 || laterTerm == 0)
         ? laterRevision - revision >= LEAST_JUMP
         : laterTerm - term >= TERM_BUMP / 2;

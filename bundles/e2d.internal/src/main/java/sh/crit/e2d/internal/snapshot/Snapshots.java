@@ -46,8 +46,8 @@ public interface Snapshots {
 
   /**
    * Stores the data that this node's member has and the store lacks, because the member's data is
-   * about to be lost. The local etcd must be stopped. Blocks until a restore would bring all of it
-   * back.
+   * about to be lost. The local etcd must be stopped. Blocks until all of that data can be
+   * restored.
    *
    * @throws E2dException if that could not be achieved
    */
@@ -72,15 +72,14 @@ public interface Snapshots {
 
   /**
    * Makes a backup before an operation that may be a mistake, like {@link #make} without {@code
-   * replaceNewer}. No old backup is deleted for it, because the operation may be a restore of that
-   * one.
+   * replaceNewer}. No old backup is deleted, because the operation may be about to restore it.
    */
   BackupView safeguard(Consumer<String> progress) throws E2dException;
 
   /**
-   * Makes the newest state in the store hold every write that was acknowledged before this call, by
-   * a backup if the recorded changes lack some. If the cluster does not answer, the progress says
-   * so, and the store stays as it is.
+   * Ensures that the newest state in the store has every write that was acknowledged before this
+   * call. Makes a backup if the recorded changes lack some. If the cluster does not answer, this is
+   * reported as progress, and the store stays as it is.
    */
   void catchUp(Consumer<String> progress) throws E2dException;
 
@@ -193,14 +192,14 @@ public interface Snapshots {
    * @param problem why the last attempt failed, or that a backup is overdue, in one line; empty if
    *     there is no problem
    * @param nextTime when the next one is due, ISO-8601 in UTC; empty if none is
-   * @param reach up to where the changes after the newest backup are stored, in one line; empty if
+   * @param reach how far the stored changes after the newest backup reach, in one line; empty if
    *     this node stores none
    * @param provenTime when the newest verified backup was made, ISO-8601 in UTC; empty for none
    * @param currentTime the last time at which a verified backup was known to be complete. It is
    *     later than {@code provenTime} if nothing has changed since. Empty for never
    * @param warnings how many warnings this node has about the store and its backups
-   * @param changesOverdue that changes have not reached the store in the promised time, in one
-   *     line; empty if they do, or if this node cannot tell
+   * @param changesOverdue a one-line message if changes have not reached the store in the promised
+   *     time; empty if they have, or if this node does not know
    */
   record State(
       String url,

@@ -31,7 +31,7 @@ public interface StoredHistory {
   /** Lists the store of a primary, and reads the cluster that a restore from it would use. */
   Reading followed(String url) throws E2dException;
 
-  /** The history as it was listed. Changes that prove unreadable drop out of it. */
+  /** The history as it was listed. Changes that turn out to be unreadable are removed from it. */
   interface Reading extends AutoCloseable {
 
     /** Returns the backups that are not known to be bad, in the order of their revisions. */
@@ -44,9 +44,10 @@ public interface StoredHistory {
     List<Stretch> recorded();
 
     /**
-     * Passes on consecutive revisions, each after its chunk was checked, until one is missing.
+     * Passes consecutive revisions to the receiver until one is missing. Each stored chunk of
+     * changes is checked first.
      *
-     * @return the last one that was passed on; {@code after} if there was none
+     * @return the last revision that was passed; {@code after} if there was none
      */
     long changes(long after, long upTo, Receiver receiver) throws E2dException;
 
@@ -62,7 +63,7 @@ public interface StoredHistory {
     /** Whether the store also has backups of clusters or timelines outside this history. */
     boolean hasOthers();
 
-    /** Returns the damage and the doubts that the reading has met so far, one line each. */
+    /** Returns the damage and suspicious data that the reading has found so far, one line each. */
     List<String> problems();
 
     @Override

@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.snapshot.Backups;
  * <p><b>Threading.</b> Methods may be called from any thread.
  */
 public interface StandbyControl extends StandbyOperations, AutoCloseable {
-  /** The local etcd, which starts read-only where the cluster's role says so. */
+  /** The local etcd, which starts read-only if the cluster's role requires it. */
   EtcdProcess process();
 
   /** The backups to restore: those of the followed store for a standby, and otherwise its own. */

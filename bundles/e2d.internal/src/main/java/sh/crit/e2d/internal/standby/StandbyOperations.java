@@ -9,7 +9,9 @@ public interface StandbyOperations {
   /** Plans a failover; with force it does not wait for the other cluster or its store. */
   PreparedOperation failover(boolean force) throws E2dException;
 
-  /** Plans to follow a store; for an empty URL that of the cluster's successor or primary. */
+  /**
+   * Plans to follow a store. An empty URL means the store of the cluster's successor or primary.
+   */
   PreparedOperation follow(String url) throws E2dException;
 
   /** Whether this node has the data of a standby; never blocks. */

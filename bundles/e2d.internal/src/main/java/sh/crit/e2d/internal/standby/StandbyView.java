@@ -28,7 +28,7 @@ public record StandbyView(
     PRIMARY,
     /** It applies the changes of another cluster. */
     STANDBY,
-    /** It takes no writes, because another cluster takes over or has done so. */
+    /** It accepts no writes, because a failover to another cluster is in progress or complete. */
     FENCED
   }
 }

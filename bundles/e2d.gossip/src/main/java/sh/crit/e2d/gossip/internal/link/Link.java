@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Link extends Socket {
   private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
-  /** For the TLS handshake of an outgoing connection. */
+  /** The timeout for the TLS handshake of an outgoing connection. */
   private static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
   private static final String[] PROTOCOLS = {"TLSv1.3"};

@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jgroups.util.DefaultSocketFactory;
 
 /**
- * Creates the sockets of JGroups, secured in the same way in both directions. All sockets but those
- * for members are refused, so that gossip uses one port only.
+ * Creates the sockets of JGroups, secured in the same way in both directions. Only the sockets that
+ * connect group members are created, so that gossip uses a single port.
  */
 public final class LinkFactory extends DefaultSocketFactory {
   private final Security security;

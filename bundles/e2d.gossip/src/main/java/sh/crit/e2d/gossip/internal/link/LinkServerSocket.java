@@ -110,7 +110,7 @@ final class LinkServerSocket extends ServerSocket {
       Supplier<Boolean> turn = this::receiveNext;
       while (!isClosed()) {
         if (!loop.turn(turn, false) && !isClosed()) {
-          // Most likely there are no free file descriptors or threads: do not spin until there are.
+          // Most likely there are no free file descriptors or threads. Pause to avoid a busy loop.
           LockSupport.parkNanos(PAUSE_NANOS);
         }
       }
@@ -171,7 +171,7 @@ final class LinkServerSocket extends ServerSocket {
     checkedByAddress.computeIfPresent(from, (address, count) -> count > 1 ? count - 1 : null);
   }
 
-  /** Logged at DEBUG only, because any port scanner causes it. */
+  /** Closes a link. Logs at DEBUG only, because any port scanner causes such a failure. */
   private static void discard(Link link, Throwable reason) {
     LOG.debug("connection from {} closed: {}", link.getRemoteSocketAddress(), reason);
     link.discard();

@@ -112,7 +112,9 @@ public final class MismatchedPeers {
     });
   }
 
-  /** A host may run several nodes, so its outgoing entries are all shown. */
+  /**
+   * Adds the outgoing mismatches. All ports of a host are shown, because it may run several nodes.
+   */
   private void addOutgoing(List<String> lines, Set<InetAddress> shown, boolean alone) {
     Set<InetAddress> before = Set.copyOf(shown);
     outgoing.forEach((to, entry) -> {

@@ -9,11 +9,11 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * How the connections of a node are secured. While a cluster changes to TLS node by node, nodes
- * that have their key already also accept those that have none yet. Thread-safe.
+ * How the connections of a node are secured. During a rolling change to TLS, nodes that already
+ * have their key also accept nodes that have none yet. Thread-safe.
  */
 public final class Security {
-  /** After this time a node may have got its key, so TLS is tried again. */
+  /** How long a node is contacted without TLS. Then TLS is retried, as it may have got its key. */
   private static final Duration PLAIN_PERIOD = Duration.ofSeconds(20);
 
   private final Optional<SSLContext> tls;

@@ -14,7 +14,7 @@ final class SecurityMismatch extends IOException {
   private static final long serialVersionUID = 1L;
   private static final int MAX_CAUSES = 8;
 
-  /** How the two differ. */
+  /** How the security of the two nodes differs. */
   enum Kind {
     /** Both sides use TLS, but the other one has a different key or none. */
     OTHER_KEY,

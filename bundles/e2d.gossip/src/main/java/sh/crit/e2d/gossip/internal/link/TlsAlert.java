@@ -47,8 +47,8 @@ enum TlsAlert {
   }
 
   /**
-   * Whether these bytes begin like an alert. A gossip message begins with its length, and none is
-   * that long.
+   * Whether these bytes begin like a TLS alert. A gossip message cannot be mistaken for one: it
+   * begins with its length, and no message is that long.
    */
   static boolean begins(byte[] bytes, int offset, int length) {
     return length >= 2

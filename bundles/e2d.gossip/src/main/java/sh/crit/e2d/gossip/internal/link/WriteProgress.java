@@ -8,7 +8,7 @@ import java.time.Duration;
 /**
  * Detects a write that makes no progress. A socket has no write timeout: when the send buffer for a
  * dead machine is full, a write blocks until TCP gives up, which takes about 15 minutes on Linux.
- * JGroups sends to one peer after the other, so the live peers would hear nothing either.
+ * JGroups sends to one peer after the other, so the live peers would receive nothing either.
  */
 final class WriteProgress {
   /** Short, because each dead peer can delay the messages to the live ones by this time. */

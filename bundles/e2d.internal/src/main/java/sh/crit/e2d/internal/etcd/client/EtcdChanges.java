@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
  */
 public interface EtcdChanges {
   /**
-   * Opens a feed of all changes of all keys from a revision on, which may lie in the future.
+   * Opens a feed of all changes of all keys, starting at a revision that may be in the future.
    *
    * @param from the first revision to return
    * @param deadline for the member's confirmation
@@ -46,7 +46,9 @@ public interface EtcdChanges {
   /** Returns the fingerprint of a lease's keys, as {@link KnownLeases.Lease} has it. */
   long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException;
 
-  /** Like {@link #leaseKeys}, and passes on the keys in any order. They may not fit the heap. */
+  /**
+   * Like {@link #leaseKeys}, but also streams the keys in any order, as they may not fit the heap.
+   */
   long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
       throws E2dException;
 
@@ -102,8 +104,8 @@ public interface EtcdChanges {
      *
      * @return the new revision
      * @throws E2dException PRECONDITION_FAILED if they do not fit the current state: a key to put
-     *     has a different history, or a key to delete is missing. If only the number of keys in a
-     *     deleted range shows that, they were applied
+     *     has a different history, or a key to delete is missing. If the mismatch shows only in the
+     *     number of keys in a deleted range, the changes have been applied nevertheless
      */
     long apply(Revision revision) throws E2dException;
 

@@ -33,9 +33,9 @@ public interface EtcdCluster {
   MemberStatus status(String endpoint, Duration deadline) throws E2dException;
 
   /**
-   * Whether a member that returns no status still takes part in its cluster, because its peer port
-   * answers for that cluster. An etcd that accepts clients without answering them is hung, and does
-   * not count.
+   * Whether a member that returns no status still takes part in its cluster, which is assumed if
+   * its peer port answers for that cluster. The result is false for a hung etcd, which accepts
+   * clients without answering them.
    *
    * @param proxied whether e2d serves the client ports of the cluster, so that they say nothing
    *     about etcd
@@ -71,10 +71,11 @@ public interface EtcdCluster {
   void handOver(String leader, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * Releases the free space in a member's database. The member does not answer meanwhile, and
-   * continues after the deadline. Fails with REFUSED_FOR_NOW while this node reads a snapshot of
-   * the member, which would not answer until the snapshot is complete. A learner refuses this call.
-   * A leader lets leases expire meanwhile, so e2d prefers a {@link Defragmenter}.
+   * Releases the free space in a member's database. The member does not answer meanwhile, and keeps
+   * defragmenting after the deadline. Fails with REFUSED_FOR_NOW while this node reads a snapshot
+   * of the member, because the member would then not answer until the snapshot is complete. A
+   * learner refuses this call. A leader lets leases expire meanwhile, so e2d prefers a {@link
+   * Defragmenter}.
    */
   void defragment(String endpoint, Duration deadline) throws E2dException;
 
@@ -82,19 +83,19 @@ public interface EtcdCluster {
   boolean isSendingSnapshot(String endpoint);
 
   /**
-   * The short leases by their IDs, each with the time that it was granted for.
+   * Returns the granted TTL of each short lease, by lease ID.
    *
-   * @param longest longer ones are left out
-   * @param deadline for each of the calls, of which there is one for each lease
+   * @param longest leases with a longer TTL are left out
+   * @param deadline for each call; there is one call per lease
    */
   Map<Long, Duration> leases(String endpoint, Duration longest, Duration deadline)
       throws E2dException;
 
-  /** Passes on the keys that are attached to a lease. */
+  /** Passes each key that is attached to a lease to the consumer. */
   void leasedKeys(String endpoint, long lease, Consumer<byte[]> keys, Duration deadline)
       throws E2dException;
 
-  /** Gives a lease its full time again, and returns whether it still exists. */
+  /** Resets a lease to its full TTL, and returns whether it still exists. */
   boolean renewLease(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
@@ -112,7 +113,10 @@ public interface EtcdCluster {
    */
   record KeysHash(long revision, long compactedRevision, long hash) {}
 
-  /** Disarms all CORRUPT alarms, except those that are fences of a standby. */
+  /**
+   * Disarms all CORRUPT alarms, except those that e2d raised as fences to block writes for a
+   * standby.
+   */
   void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException;
 
   /** Removes a member; NOT_FOUND if it was removed already. */
@@ -175,7 +179,7 @@ public interface EtcdCluster {
       problems = List.copyOf(problems);
     }
 
-    /** Whether the member reports a CORRUPT alarm that is not a fence of a standby. */
+    /** Whether the member reports a CORRUPT alarm, other than a standby's fence against writes. */
     public boolean reportsCorruption() {
       return problems.stream()
           .anyMatch(p -> p.contains("CORRUPT") && EtcdStandby.fences(List.of(p)).isEmpty());

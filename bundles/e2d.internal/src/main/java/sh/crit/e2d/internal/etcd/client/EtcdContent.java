@@ -35,13 +35,13 @@ public interface EtcdContent {
 
   /**
    * Deletes all keys with a prefix and writes a marker key there, in one revision, unless the
-   * marker already has that value. So a second call changes nothing, nor does one in a cluster with
-   * a {@link EtcdStandby#fence}.
+   * marker already has that value. A second call therefore changes nothing. Neither does a call in
+   * a cluster with a {@link EtcdStandby#fence}.
    *
    * @param prefix of the keys to delete. For {@code /_e2d} these are the key {@code /_e2d} and all
    *     below {@code /_e2d/}, but not {@code /_e2dx}; with a slash at its end only those below
    * @param marker a key below the prefix
-   * @return whether this call has done it, and not an earlier one
+   * @return whether this call has made the change, and not an earlier one
    */
   boolean mark(
       List<String> endpoints, String prefix, String marker, String value, Duration deadline)
@@ -81,8 +81,9 @@ public interface EtcdContent {
   long askAuthVersion(String endpoint, Duration deadline) throws E2dException;
 
   /**
-   * Whether the keys and values of the changes between two revisions have more than so many bytes.
-   * It reads about that much from the file of an etcd that may be running, and asks etcd nothing.
+   * Whether the keys and values of the changes between two revisions exceed {@code bytes}. Reads
+   * about that many bytes from the file of an etcd that may be running, and sends no request to
+   * etcd.
    *
    * @throws E2dException also if the file lacks most of these changes
    */
@@ -106,7 +107,9 @@ public interface EtcdContent {
      */
     boolean memberAnswers(Duration time);
 
-    /** Any thread may call this, also repeatedly. A reader then fails. */
+    /**
+     * Closes the snapshot, which makes a reader fail. Any thread may call this, also repeatedly.
+     */
     @Override
     void close();
   }

@@ -47,7 +47,7 @@ public interface EtcdKeys {
   /** The result of a conditional write. */
   enum Outcome {
     WRITTEN,
-    /** A key has changed, or a lease has ended. */
+    /** A key has changed, or a lease no longer exists. */
     CONFLICT,
     /** The member does not accept so many keys or bytes in one request. */
     TOO_LARGE

@@ -30,7 +30,7 @@ public interface EtcdLock {
       throws E2dException;
 
   /**
-   * The claim of the lock's holder, as far as one member knows. That needs no quorum.
+   * Returns who holds the lock and why, as far as one member knows. Needs no quorum.
    *
    * @return empty if the lock is free, and always for a companion's lock
    */
@@ -48,7 +48,7 @@ public interface EtcdLock {
     /** The caller has the lock. */
     record Taken(Hold hold) implements Answer {}
 
-    /** Another node has it, with this claim. */
+    /** Another node holds the lock. The claim says who holds it and why. */
     record HeldBy(String claim) implements Answer {}
 
     /**
@@ -61,7 +61,7 @@ public interface EtcdLock {
   /** The lock as its holder uses it; one thread at a time. */
   interface Hold extends AutoCloseable {
     /**
-     * Extends the lock by its full life from now.
+     * Resets the lock to its full lifetime.
      *
      * @throws E2dException PRECONDITION_FAILED if the lock is lost, STORAGE_UNUSABLE if the
      *     database is full and the lock was not extended; otherwise as {@link EtcdLock}

@@ -43,9 +43,9 @@ public interface EtcdRecords {
   record KeyAt(Bytes name, long revision) {}
 
   /**
-   * The place of a record, which is the same on all members.
+   * The position of a record, which is the same on all members.
    *
-   * @param change its number within the revision
+   * @param change the record's number within the revision
    */
   record Position(long revision, long change) {
     public static final Position FIRST = new Position(0, 0);
@@ -56,14 +56,15 @@ public interface EtcdRecords {
   }
 
   /**
-   * Consecutive records. Different digests do not prove that members serve different data.
+   * A digest of consecutive records. Different digests do not prove that members serve different
+   * data.
    *
    * @param end where the next slice begins
-   * @param firstKeys those of the first few records
-   * @param revision the last one that the file had when the reading began
+   * @param firstKeys the keys of the first few records
+   * @param revision the file's last revision when the read began
    * @param compacted the revision of the last compaction that has begun; 0 for none
-   * @param settled whether no compaction was at work during the reading
-   * @param damage why the rest of the slice is not valid data of etcd; empty if all is valid
+   * @param settled whether no compaction was running during the read
+   * @param damage why the rest of the slice is not valid etcd data; empty if all is valid
    */
   record Slice(
       Position end,

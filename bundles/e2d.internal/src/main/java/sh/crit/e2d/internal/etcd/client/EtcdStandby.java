@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
- * What a standby and its primary need of their etcds: the cluster's role, changes of another
- * cluster, and a fence against writes.
+ * The etcd requests that a standby cluster and its primary need: storing the cluster's role,
+ * applying the changes of another cluster, and fencing a cluster against writes.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}; each call has a
  * deadline of some seconds. A {@link Mirror} or {@link Leases} belongs to one thread at a time.
@@ -97,8 +97,7 @@ public interface EtcdStandby {
   void expireLeases(String endpoint, State read, Duration age) throws E2dException;
 
   /**
-   * Removes from leases the keys that they had released on the primary, unless the role has
-   * changed.
+   * Removes the keys that their leases had released on the primary, unless the role has changed.
    */
   void releaseLocks(String endpoint, State read, LastSessions sessions) throws E2dException;
 
@@ -152,7 +151,7 @@ public interface EtcdStandby {
    * A change that did not come from the primary.
    *
    * @param key one of its keys
-   * @param expired whether a lease has run out, and nobody has written
+   * @param expired whether the change was a lease expiry, and not a client's write
    */
   record LocalChange(Bytes key, long revision, boolean expired) {}
 
@@ -173,14 +172,16 @@ public interface EtcdStandby {
     /** Whether the revision after the position is applied in part: some of its keys are deleted. */
     boolean hasBegunNext() throws E2dException;
 
-    /** The first change since the last call, or else since the last applied revision. */
+    /**
+     * Returns the first local change since the last call, or else since the last applied revision.
+     */
     Optional<LocalChange> localChange(State read) throws E2dException;
 
     /** Revokes some of the leases that have no keys any more. */
     void dropUnusedLeases(State read) throws E2dException;
   }
 
-  /** Keeps the leases of a standby alive, because only the primary may end them. */
+  /** Keeps the leases of a standby alive, because only the primary may expire or revoke them. */
   interface Leases extends AutoCloseable {
 
     /** Finds new leases, and connects again after a failure. Called about once a second. */

@@ -13,10 +13,10 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface EtcdStatistics {
   /**
-   * The status that a member gave when it was last asked, by anybody in this e2d process. Returns
-   * at once, and asks nobody.
+   * Returns the status from the last request that any code in this e2d process sent to a member.
+   * Returns at once, and sends no request.
    *
-   * @return empty if it gave no answer then, or was never asked
+   * @return empty if the member gave no answer then, or was never asked
    */
   Optional<EtcdCluster.MemberStatus> lastStatus(String endpoint);
 
@@ -32,8 +32,8 @@ public interface EtcdStatistics {
       throws E2dException;
 
   /**
-   * Finds out whether a member is to blame for a missing status. Asks over a new connection and
-   * without a login, because a login needs a quorum.
+   * Checks whether the member itself is the cause of a missing status. Uses a new connection and no
+   * login, because a login needs a quorum.
    */
   Reaction reaction(String endpoint, Duration deadline);
 
@@ -44,7 +44,7 @@ public interface EtcdStatistics {
    */
   Reaction lastingReaction(String endpoint, Duration deadline);
 
-  /** What became of a request for a member's status. */
+  /** The outcome of a request for a member's status. */
   enum Reaction {
     /** The member has answered from its database. A refusal alone does not count. */
     ANSWER,

@@ -12,9 +12,10 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface EtcdUsers {
   /**
-   * Whether etcd lets the owner of a certificate read all keys. That is so while authentication is
-   * disabled, and if its common name is a user with the role root, or with a role that has one
-   * permission to read everything. It is never so for a certificate that etcd's flags keep out.
+   * Whether etcd lets the owner of a certificate read all keys. This is true while authentication
+   * is disabled. It is also true if the common name is a user with the role root, or with a role
+   * that has a single permission to read everything. It is never true for a certificate that etcd's
+   * flags reject.
    *
    * @param client a certificate of the cluster's CA, which the caller has verified
    */

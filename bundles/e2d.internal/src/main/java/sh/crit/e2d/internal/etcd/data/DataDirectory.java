@@ -39,8 +39,8 @@ public interface DataDirectory {
   Path moveAside(String reason) throws E2dException;
 
   /**
-   * Deletes data that was moved aside if etcd needs its space, except for the newest of each
-   * reason. It may be called during the other methods.
+   * Deletes data that was moved aside if etcd needs the space, but keeps the newest directory for
+   * each reason. May be called concurrently with the other methods.
    *
    * @return a warning if too little space is left, with the same text while that lasts
    */

@@ -9,19 +9,19 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
  * Reads keys and their history from a database file. The service reads the file of this node's
- * etcd, which may be running. It takes no lock and asks etcd nothing, so it needs neither a quorum
- * nor a login. The file is up to 100 ms behind what etcd serves.
+ * etcd, which may be running. It takes no lock and sends no request to etcd, so it needs neither a
+ * quorum nor a login. The file is up to 100 ms behind what etcd serves.
  *
- * <p>The file has every record after the last compaction. Of the time before, it has at least the
- * last record of each key that existed then. A compaction may remove records during a reading; who
- * cannot bear that looks at {@link #extent} afterwards.
+ * <p>The file has every record after the last compaction. From before it, the file has at least the
+ * last record of each key that existed then. A compaction may remove records during a read; a
+ * caller that cannot tolerate this must check {@link #extent} afterwards.
  *
  * <p><b>Lifecycle.</b> Nothing stays open, not even while a visitor is called.
  *
- * <p><b>Threading.</b> Any thread may call. Visitors run on that thread, and may take their time.
+ * <p><b>Threading.</b> Any thread may call. Visitors run on that thread, and may be slow.
  *
  * <p><b>Errors.</b> NOT_FOUND if there is no database yet, and STORAGE_UNUSABLE if it cannot be
- * read or is damaged. What a visitor throws is passed on.
+ * read or is damaged. A visitor's exceptions are propagated.
  *
  * <p><b>Cancellation.</b> An interrupt ends a call with CANCELLED.
  */
@@ -51,14 +51,14 @@ public interface DatabaseRecords {
    */
   Bytes value(Position position) throws E2dException;
 
-  /** Passes on the ID of each lease that has not ended. */
+  /** Passes the ID of each existing lease to the visitor. */
   void leases(LongConsumer visitor) throws E2dException;
 
   /**
    * The revisions of a file.
    *
-   * @param revision the last one
-   * @param compacted that of the last compaction that has begun; 0 for none
+   * @param revision the last revision
+   * @param compacted the revision of the last compaction that has begun; 0 for none
    * @param settled whether that compaction has removed all its records
    */
   record Extent(long revision, long compacted, boolean settled) {}

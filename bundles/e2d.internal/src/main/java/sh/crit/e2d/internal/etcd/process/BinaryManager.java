@@ -50,9 +50,10 @@ public interface BinaryManager {
   void reviewFlags(BooleanSupplier serves) throws E2dException;
 
   /**
-   * The part of {@link #check} that finds flags for the next start, perhaps previous ones.
+   * Runs the part of {@link #check} that selects flags for the next start, which may be previous
+   * flags.
    *
-   * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if there are none
+   * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if there are no usable flags
    */
   void checkFlags() throws E2dException;
 
@@ -168,8 +169,8 @@ public interface BinaryManager {
   Defragmenter defragmenter() throws E2dException;
 
   /**
-   * Checks that a start would change neither the minor version nor the writability of data that e2d
-   * has never run, unless the operator has confirmed that.
+   * Checks a start on adopted data, which e2d has never run. The start must change neither the
+   * minor version nor whether the data is writable, unless the operator has confirmed the change.
    *
    * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING with the cause and the remedies
    */

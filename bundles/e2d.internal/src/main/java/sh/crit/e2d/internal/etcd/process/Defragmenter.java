@@ -21,7 +21,7 @@ public interface Defragmenter {
   void check(long inUse) throws E2dException;
 
   /**
-   * Defragments the database. Takes as long as it makes progress.
+   * Defragments the database. There is no time limit as long as it makes progress.
    *
    * @throws E2dException PRECONDITION_FAILED if etcd runs, CANCELLED, STORAGE_UNUSABLE, FAILED
    */

@@ -65,9 +65,10 @@ public interface EtcdProcess {
 
   /**
    * Sets the condition under which the clients of a {@link #isReadOnly read-only} etcd get data.
-   * They get none before the first call. If it does not hold now, their connections end.
+   * They get none before the first call. If the condition is false at this call, their connections
+   * are closed.
    *
-   * @param admitted asked after etcd has sent data and before a client gets it, by any thread
+   * @param admitted evaluated after etcd has sent data and before a client gets it, on any thread
    */
   void admitClients(BooleanSupplier admitted);
 
@@ -86,7 +87,7 @@ public interface EtcdProcess {
    */
   void permitRestart(RestartPermit permit) throws E2dException;
 
-  /** Changes when the permit must be given again, because the configuration has changed. */
+  /** Returns a number that changes with the configuration. The permit must then be given again. */
   int configurationStamp();
 
   /**

@@ -6,11 +6,12 @@ import sh.crit.e2d.api.model.HostPort;
 /**
  * Allows a member to start again at once after an interruption, before the rest of e2d runs.
  *
- * <p>Whoever starts it asks the other members first. If one answers, it must list the same members.
+ * <p>The code that starts the member queries the other members first. Each member that answers must
+ * list the same members.
  *
  * @param clusterId the member's cluster
  * @param memberId the member
- * @param peerUrl where the cluster lists it
+ * @param peerUrl its peer URL in the member list
  * @param others the other members
  */
 public record RestartPermit(long clusterId, long memberId, String peerUrl, List<Other> others) {
@@ -21,8 +22,9 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
   /**
    * Another member of the cluster.
    *
-   * @param memberId its ID, by which members distinguish diverged continuations of one cluster
-   * @param peerUrl where the cluster lists it
+   * @param memberId its ID, by which members recognize that a cluster has split into diverged
+   *     copies
+   * @param peerUrl its peer URL in the member list
    * @param gossip where its node is reachable
    */
   public record Other(long memberId, String peerUrl, HostPort gossip) {}

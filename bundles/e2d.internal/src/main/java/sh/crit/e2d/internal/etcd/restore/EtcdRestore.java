@@ -42,7 +42,7 @@ public interface EtcdRestore {
    */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException;
 
-  /** Starts a temporary etcd with the given pace, if the provider supports it. */
+  /** Starts a temporary etcd with the given pace (its timeouts), if the provider supports that. */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException;
 
@@ -87,10 +87,10 @@ public interface EtcdRestore {
    */
   void keepVersion(Path prepared, String version) throws E2dException;
 
-  /** Returns the user as which this node logs in to etcd with a password; empty if it has none. */
+  /** Returns the user name for this node's password login to etcd; empty if there is none. */
   String loginName();
 
-  /** Returns that user with a new hash of its password, for {@link Request#login}. */
+  /** Returns this node's etcd user with a new hash of its password, for {@link Request#login}. */
   Optional<Bytes> login() throws E2dException;
 
   /**
@@ -105,8 +105,8 @@ public interface EtcdRestore {
   enum Pace {
     USUAL,
     /**
-     * For work that failed at the usual pace. No lease is shorter than a minute, and a request may
-     * take as long; so may the start.
+     * For work that failed at the usual pace. Leases last at least a minute, and each request and
+     * the start may take up to a minute.
      */
     PATIENT
   }
@@ -121,17 +121,18 @@ public interface EtcdRestore {
    * @param initialMembers all members of the new cluster, this node among them
    * @param token a new one for each restore, so that members of two restores never connect
    * @param bumpRevision added to the revision, so that clients that watched the lost cluster never
-   *     see a revision twice; all older revisions are marked as compacted. 0 to leave the revision,
-   *     and if the tool does not support it
-   * @param age the age of the database. Leases that had less time to live have expired by now: they
-   *     are revoked, and their keys deleted, before the data is created. Zero leaves all leases as
-   *     they are, unless some are known. All initial members of a cluster need the same age
+   *     see a revision twice; all older revisions are marked as compacted. 0 to keep the revision,
+   *     and if the tool does not support a bump
+   * @param age the age of the database. Leases with a shorter time to live count as expired: they
+   *     are revoked, and their keys deleted, before the data is created. Zero keeps all leases,
+   *     unless {@code leases} lists some. All initial members of a cluster need the same age
    * @param revision the revision that the data gets, with any tool, and up to which it counts as
-   *     compacted. Only a database that has reached it already gets the bump instead. 0 for none
-   * @param leases overrules the age for single leases
+   *     compacted. A database that has already reached it gets {@code bumpRevision} instead. 0 for
+   *     none
+   * @param leases what is known about individual leases, which overrides {@code age} for them
    * @param index the Raft index at which the member begins; 0 leaves it to the tool. etcd answers a
-   *     request with an old token only once it has reached the index in that token
-   * @param login replaces the user of its name, if the database has authentication enabled
+   *     request with an old auth token only once it has reached the index in that token
+   * @param login replaces the user with the same name, if the database has authentication enabled
    */
   record Request(
       Path database,

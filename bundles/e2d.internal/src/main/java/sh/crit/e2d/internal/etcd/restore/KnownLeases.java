@@ -16,7 +16,8 @@ import java.util.OptionalLong;
  * @param leases sorted by ID
  * @param complete whether every live lease without keys is listed, so that unlisted ones have ended
  * @param strict whether a lease loses its keys if they differ from its last known ones, regardless
- *     of its time to live. False for saved terms without a Raft index. Not part of {@link #toBytes}
+ *     of its time to live. False if the saved restore terms have no Raft index. Not part of {@link
+ *     #toBytes}
  */
 public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) {
   private static final int LEASE_BYTES = 3 * Long.BYTES + 1;
@@ -69,8 +70,8 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     }
 
     /**
-     * Whether the lease is unrenewed and its last known keys differ from the found ones. It then
-     * ends after the found keys have moved to another lease.
+     * Whether no client was seen to renew the lease, and its last known keys differ from those
+     * found in the database. The found keys then move to another lease, and this one is revoked.
      */
     public boolean isOutdated(long found) {
       return unrenewedKeys != ANY_KEYS && unrenewedKeys != found;
@@ -117,7 +118,8 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
    */
   public long restoredTtl(long id, long ttlSeconds, long keys, long ageSeconds) {
     boolean hasKeys = keys != 0;
-    // Clients choose IDs, so one with keys and another time to live is another lease.
+    // Clients can choose and reuse lease IDs. A lease that has keys and a different TTL is
+    // therefore not the known lease.
     Optional<Lease> known = find(id).filter(l -> l.ttlSeconds() == ttlSeconds || !hasKeys);
     if (known.isEmpty()) {
       return ttlSeconds > ageSeconds && (hasKeys || !complete) ? ttlSeconds : 0;
@@ -150,7 +152,10 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
         .findAny();
   }
 
-  /** Returns the leases that the restored database must have, unless they have an heir. */
+  /**
+   * Returns the leases that the restored database must have, unless another lease takes over their
+   * keys.
+   */
   public List<Lease> alive() {
     return leases.stream()
         .filter(lease -> lease.livesWithoutKeys() && !(strict && lease.isOutdated(0)))

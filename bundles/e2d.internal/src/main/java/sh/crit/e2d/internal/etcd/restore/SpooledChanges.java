@@ -80,7 +80,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     }
 
     /**
-     * Begins a revision that a restore needs, which may use more of the space that is kept for
+     * Creates a builder for a restore, which may use more of the disk space that is reserved for
      * etcd.
      */
     public static Builder forRepair(Path directory) {
@@ -135,7 +135,8 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
 
     private void spool() throws IOException {
       if (file == null) {
-        // Free the files of earlier lists, which would pile up in a loop that fails repeatedly.
+        // Collect garbage to free the files of earlier lists, which would pile up in a loop that
+        // fails repeatedly.
         System.gc();
         file = TemporaryFile.openUnnamed(Files.createDirectories(directory));
         out =

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.TextTable;
 
 /** Formats the answers of {@code history} and {@code diff}. */
 public final class ChangesText {
-  /** Limits the lines of values, because nobody would read more, and each takes memory. */
+  /** Limits the printed lines of values, because nobody would read more, and each takes memory. */
   private static final int MAX_VALUE_LINES = 20_000;
 
   private static final int MAX_VALUE_LENGTH = 1 << 16;
@@ -103,7 +103,7 @@ public final class ChangesText {
     }
   }
 
-  /** Keeps the words in a binary value readable, such as those in an object of Kubernetes. */
+  /** Escapes a binary value but keeps its text readable, such as that in a Kubernetes object. */
   private static String escaped(byte[] value) {
     StringBuilder text = new StringBuilder();
     for (byte b : Arrays.copyOf(value, Math.min(value.length, MAX_VALUE_LENGTH + 1))) {

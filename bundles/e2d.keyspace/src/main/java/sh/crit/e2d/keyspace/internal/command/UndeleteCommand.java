@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** Brings deleted keys back. It works on a companion too. */
+/** Restores deleted keys. It works on a companion too. */
 @Component
 @CommandSpec(
     name = "undelete",

@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Changes in a temporary file, in their order. They are read in blocks, so that it can be done in
- * both directions with little memory. One thread appends, and any may read.
+ * Stores changes in a temporary file, in order. They are read in blocks, so that the file can be
+ * read in both directions with little memory. One thread appends, and any may read.
  */
 final class ChangeLog implements AutoCloseable {
 

@@ -20,12 +20,13 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 
 /**
- * The records that a companion answers from. They come from a member's database file while that
- * keeps up with the cluster, and otherwise from a copy of the last backup and the changes after it.
- * One thread runs the turns, and any may read.
+ * The key records that a companion (a node that accompanies an externally managed etcd) answers
+ * from. They come from a member's database file while that keeps up with the cluster, and otherwise
+ * from a copy of the last backup and the changes after it. One thread runs the turns, and any may
+ * read.
  *
- * <p>The copy is stored in the companion's data directory. Leases and old revisions are then
- * counted from its backup.
+ * <p>The copy is stored in the companion's data directory. While it is used, leases and old
+ * revisions are counted from its backup.
  */
 final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
@@ -46,7 +47,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private final ClusterProbe cluster;
   private final InstantSource clock;
 
-  /** The cluster's revision in the last turn, which a member's file has by now. */
+  /** The cluster's revision in the last turn, which a member's file should have reached by now. */
   private long expected;
 
   /** When the file last had the expected revision; empty if it never had. */
@@ -78,7 +79,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     readsFile = file.isPresent();
   }
 
-  /** Takes a turn, and returns whether the next one is due at once. */
+  /** Runs one turn of the update loop, and returns whether the next one is due at once. */
   boolean turn(Optional<StoredHistory> history) {
     Optional<CopyKeeper.Present> now = file.isPresent() ? judge(file.get()) : cluster.now();
     if (readsFile) {
@@ -105,7 +106,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   /**
    * Decides whether the member's file is usable. The file is read before the cluster is queried, so
-   * a member's file is never ahead.
+   * the file of a real member is never ahead of the cluster.
    */
   private Optional<CopyKeeper.Present> judge(DatabaseRecords member) {
     Optional<String> problem = Optional.empty();

@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
- * Keeps a {@link BackupCopy} up to date. The store brings it close to the present, and a watch of
- * etcd does the rest, so that the store gets few requests and {@code undelete} sees the latest
- * writes. One thread runs the turns, and any may get the copy.
+ * Keeps a {@link BackupCopy} up to date. Most changes are read from the backup store, and the
+ * latest ones from a watch on etcd, so that the store gets few requests and {@code undelete} sees
+ * the latest writes. One thread runs the turns, and any may get the copy.
  */
 final class CopyKeeper implements AutoCloseable {
 
@@ -70,7 +70,7 @@ final class CopyKeeper implements AutoCloseable {
     return copy;
   }
 
-  /** Takes a turn of some seconds, and returns whether the next one is due at once. */
+  /** Updates the copy for some seconds, and returns whether the next turn is due at once. */
   boolean turn(StoredHistory history, Present now) throws E2dException {
     try {
       // End the watch if the cluster has gone back to an earlier revision, because it would deliver

@@ -12,7 +12,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
-/** Chooses the files to save. Essential files come first, so that others cannot displace them. */
+/**
+ * Chooses the control plane files to save. Essential files are read first, so that others cannot
+ * use up the limits.
+ */
 final class ControlPlaneCollector {
   private static final String KUBESPRAY_ETCD = "/etc/ssl/etcd/ssl";
   private static final Pattern LOG_OR_BACKUP =
@@ -21,8 +24,8 @@ final class ControlPlaneCollector {
               + "|.*\\.(log|bak|backup|old|orig|tmp|swp|db|snapshot|tar|tgz|gz|zip)([-_.]?\\d[-_.:\\dTZ]*)?");
 
   /**
-   * Add-ons that are not saved, because kubespray has applied them, so they are in etcd. Their CRDs
-   * can exceed the size limit.
+   * Add-ons that are not saved, because their CRDs can exceed the size limit. kubespray has applied
+   * them, so they are in etcd anyway.
    */
   private static final Set<String> KUBESPRAY_ADD_ONS =
       Set.of(KubeadmLayout.HOME + "/addons", KubeadmLayout.HOME + "/kdd-crds.yml");

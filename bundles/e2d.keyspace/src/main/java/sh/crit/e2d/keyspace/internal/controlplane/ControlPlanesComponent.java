@@ -10,7 +10,9 @@ import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.internal.snapshot.ControlPlanes;
 
-/** Needs neither a configuration nor a node, and does nothing until it is called. */
+/**
+ * The control plane service. It needs neither a configuration nor a node, and is idle until called.
+ */
 @Component
 public final class ControlPlanesComponent implements ControlPlanes {
   private final DatabaseFiles databases;

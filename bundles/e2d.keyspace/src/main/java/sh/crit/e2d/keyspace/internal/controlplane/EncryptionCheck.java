@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 record EncryptionCheck(EncryptionProviders providers, FileFindings findings) {
   private static final int MAX_NAMED = 3;
 
-  /** From the best to the worst. */
+  /** How well the saved encryption keys fit a stored object, from best to worst. */
   private enum Fit {
     READABLE,
     IN_KMS,

@@ -41,7 +41,7 @@ final class EncryptionProviders {
     }
   }
 
-  /** Decodes a field of bytes in a file of Kubernetes. Returns no bytes if it is invalid. */
+  /** Decodes a base64 field in a Kubernetes file. Returns no bytes if it is invalid. */
   static byte[] base64(String text) {
     try {
       return Base64.getDecoder().decode(text.replaceAll("[\r\n]", ""));
@@ -71,7 +71,7 @@ final class EncryptionProviders {
     return found;
   }
 
-  /** Returns an empty text if there is no configuration. */
+  /** Returns the configuration's name for messages; empty if there is no configuration. */
   String source() {
     return source;
   }

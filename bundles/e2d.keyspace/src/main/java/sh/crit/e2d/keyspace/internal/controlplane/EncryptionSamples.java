@@ -31,7 +31,7 @@ final class EncryptionSamples {
   private long stride = 1;
   private boolean complete = true;
 
-  /** The objects of a resource with one key, such as {@code aescbc:v1:key1}. */
+  /** The objects of a resource that use one encryption key, such as {@code aescbc:v1:key1}. */
   record Group(String resource, String key) {}
 
   private record Sample(long index, long revision, Bytes head) {}

@@ -149,7 +149,8 @@ final class HostFileReader {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();
         String child = StaticPod.clean(path + "/" + name);
-        // The volumes of Secrets and ConfigMaps repeat their files in directories such as ..data.
+        // Skip directories such as ..data, in which Secret and ConfigMap volumes repeat their
+        // files.
         if (!name.startsWith("..") && !omitted.test(child) && problems.size() <= MAX_PROBLEMS) {
           visit(child, required, omitted);
         }

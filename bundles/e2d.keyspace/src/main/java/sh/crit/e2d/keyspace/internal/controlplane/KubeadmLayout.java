@@ -18,7 +18,10 @@ record KubeadmLayout(HostFileSet files, String manifests) {
   private static final Pattern INPUT_FLAG =
       Pattern.compile("(?!log[-_]file).*(file|config|certificate|key)");
 
-  /** Ignores manifests elsewhere in /etc/kubernetes, which are copies or were moved away. */
+  /**
+   * Finds the directory of the manifests. Manifests elsewhere in /etc/kubernetes are ignored,
+   * because they are copies or were moved away.
+   */
   static KubeadmLayout find(HostFileSet files) {
     List<String> directories =
         files

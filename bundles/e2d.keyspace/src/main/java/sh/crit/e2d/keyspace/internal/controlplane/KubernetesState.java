@@ -39,7 +39,10 @@ final class KubernetesState {
   private final Map<String, Bytes> configMaps = new HashMap<>();
   private final Map<String, Bytes> bootstraps = new HashMap<>();
 
-  /** The Nodes that may belong to the control plane. Those beyond the limit have no value. */
+  /**
+   * The Nodes that may belong to the control plane. Beyond the size limit, only their names are
+   * kept.
+   */
   private final Map<String, Bytes> nodes = new TreeMap<>();
 
   private final Set<String> nodesWithApiServer = new HashSet<>();
@@ -143,7 +146,10 @@ final class KubernetesState {
         nodes.keySet().stream().filter(node -> isControlPlane(node, providers)).toList());
   }
 
-  /** If the Node cannot be read, the name of the API server's mirror pod decides. */
+  /**
+   * Whether a Node has a control plane role. An unreadable Node counts if it has an API server
+   * mirror pod.
+   */
   private boolean isControlPlane(String node, EncryptionProviders providers) {
     return providers
         .read("nodes", nodes.get(node))

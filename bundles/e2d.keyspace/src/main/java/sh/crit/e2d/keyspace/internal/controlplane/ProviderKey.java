@@ -20,8 +20,9 @@ import sh.crit.e2d.keyspace.internal.values.Fields;
 /**
  * One key of an encryption provider of the API server.
  *
- * <p>A key fits if the plaintext begins as an object does. Authentication tags are not checked, so
- * that the first bytes of a value are enough. The backup's own checksum detects damage.
+ * <p>A key fits a value if the plaintext begins like a Kubernetes object. Authentication tags are
+ * not checked, so that the first bytes of a value are enough. The backup's own checksum detects
+ * damage.
  */
 final class ProviderKey {
   static final ProviderKey IDENTITY =

@@ -30,7 +30,10 @@ record RancherLayout(HostFileSet files, String system) {
         .reduce((first, last) -> last);
   }
 
-  /** A later file replaces a value, or appends to it if the key ends with a plus. */
+  /**
+   * Returns the values of a setting. A later file replaces them, or appends if the key ends with a
+   * plus.
+   */
   private List<String> values(String key) {
     String names = Pattern.quote(config()) + "(\\.d/[^/]*\\.(?i:ya?ml))?";
     List<String> values = new ArrayList<>();

@@ -102,7 +102,10 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
         .findFirst();
   }
 
-  /** If there is a manifest, only the file in its flag counts, as it does for the API server. */
+  /**
+   * Finds the encryption configuration. If the API server has a manifest, only the file in its flag
+   * is used, as the API server does.
+   */
   private EncryptionProviders providers(ControlPlaneFiles saved) {
     HostFileSet files = new HostFileSet(saved.files());
     KubeadmLayout layout = KubeadmLayout.find(files);

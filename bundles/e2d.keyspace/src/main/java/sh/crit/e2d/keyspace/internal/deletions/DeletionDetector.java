@@ -69,7 +69,7 @@ final class DeletionDetector {
     to = toMillis;
   }
 
-  /** Takes the next record. Only the values of namespaces and definitions are read. */
+  /** Processes the next record. Only the values of namespaces and CRDs are read. */
   void take(KeyRecord record, Value value) throws E2dException {
     long revision = record.revision();
     if (!pending.isEmpty() && revision != sum.last()) {

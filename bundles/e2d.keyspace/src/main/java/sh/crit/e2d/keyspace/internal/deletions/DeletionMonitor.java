@@ -49,7 +49,10 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
    */
   private static final String EVENTS = KubernetesKey.ROOT + "events/";
 
-  /** A restore raises the revision of its backup by at least twice this. */
+  /**
+   * A revision jump of this size means a restore, which raises the revision by at least twice as
+   * much.
+   */
   private static final long JUMP = 500_000_000;
 
   private static final long SECOND_JUMP = 100_000;
@@ -57,7 +60,9 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   /** For how long a lower revision is attributed to a member that is receiving its data again. */
   private static final Duration CATCHING_UP = Duration.ofMinutes(5);
 
-  /** A deletion may have happened this long before a poll that did not find it in the file. */
+  /**
+   * How far the database file may lag, so that a poll misses a deletion that has already happened.
+   */
   private static final long LAG_MILLIS = 200;
 
   private static final Duration SAVED_WHILE_BUSY = Duration.ofMinutes(1);

@@ -19,7 +19,9 @@ record DeletionScope(String kind, String name) {
     return new DeletionScope(path.isEmpty() ? MassDeletionView.ALL : MassDeletionView.PREFIX, path);
   }
 
-  /** The resource of an object and its namespace, and what is deleted along with it. */
+  /**
+   * Returns the scopes of an object: its resource, its namespace, and any scope that it defines.
+   */
   static List<DeletionScope> of(KubernetesKey object) {
     List<DeletionScope> all = new ArrayList<>();
     all.add(new DeletionScope(MassDeletionView.RESOURCE, object.resource()));
@@ -30,7 +32,7 @@ record DeletionScope(String kind, String name) {
     return all;
   }
 
-  /** The scope of an object that is a namespace or the definition of a resource. */
+  /** Returns the scope that an object defines, if it is a namespace or a CRD. */
   static Optional<DeletionScope> definedBy(KubernetesKey object) {
     return switch (object.resource()) {
       case KubernetesKey.NAMESPACES ->

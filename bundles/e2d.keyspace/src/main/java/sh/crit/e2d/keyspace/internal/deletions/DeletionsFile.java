@@ -89,7 +89,8 @@ final class DeletionsFile {
       if (Files.exists(file)) {
         Content content = GSON.fromJson(Files.readString(file), Content.class);
         if (content.format == FORMAT) {
-          // Content with missing parts fails here instead of in every round.
+          // Use the content once, so that missing parts cause a failure here instead of in every
+          // round.
           content.detector.settle();
           LOG.debug("{} mass deletions are known", content.views().size());
           return content;

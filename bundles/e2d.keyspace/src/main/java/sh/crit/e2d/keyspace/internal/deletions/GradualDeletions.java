@@ -33,7 +33,7 @@ final class GradualDeletions {
    */
   private static final int WEIGHT_OF_CREATION = 2;
 
-  /** The scope that has not lost a key for the longest time comes first. */
+  /** The declines by scope, beginning with the scope whose last deletion is the oldest. */
   private final Map<DeletionScope, Decline> declines = new LinkedHashMap<>();
 
   /** The deletions in one scope since it began to shrink. */
@@ -53,7 +53,7 @@ final class GradualDeletions {
     /** The highest balance so far, minus the keys that recent growth accounts for. */
     long peakLoss;
 
-    /** The keys up to that peak. Later ones are ordinary churn. */
+    /** The keys that were deleted up to the peak loss. Later deletions are ordinary churn. */
     DeletedKeys keysAtPeak;
 
     /** How many of the keys have also counted in each wider scope. */
@@ -108,7 +108,7 @@ final class GradualDeletions {
     }
   }
 
-  /** Takes one key, or a range of objects, with its scopes, the widest first. */
+  /** Counts a deleted key, or a deleted range of objects, in its scopes, the widest first. */
   void deleted(
       DeletedKeys key,
       List<DeletionScope> scopes,

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** Treats keys as paths. A path has one character for each byte of the key's beginning. */
+/** Treats keys as paths. A path is the beginning of a key, with one character for each byte. */
 final class KeyPaths {
-  /** Longer than the keys of Kubernetes up to the name of an object. */
+  /** The maximum length of a path. It covers any Kubernetes key up to the object's name. */
   private static final int MAX = 384;
 
   private static final int DEEPEST = 6;

@@ -20,7 +20,7 @@ final class LeasedKeys {
   private int size;
   private long revision;
 
-  /** A bit for each hash that found the table full. */
+  /** Has a bit for each hash that could not be added because the table was full. */
   private BitSet overflow = new BitSet(0);
 
   /**

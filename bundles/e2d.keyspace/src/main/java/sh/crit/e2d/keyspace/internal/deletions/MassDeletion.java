@@ -43,7 +43,7 @@ record MassDeletion(DeletionScope scope, DeletedKeys keys) {
 
   /**
    * Removes the revision from the command. A standby has its own revisions and sees deletions late,
-   * so its primary must find the state.
+   * so the primary must find the state to restore from by its own history.
    */
   static MassDeletionView forPrimary(MassDeletionView own) {
     return new MassDeletionView(

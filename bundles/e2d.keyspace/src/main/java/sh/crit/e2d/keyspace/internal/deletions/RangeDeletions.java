@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class RangeDeletions {
   private static final int MAX = 64;
 
-  /** The number of batches from which they count as the routine of a queue. */
+  /** From this many consecutive batches on, the deletions count as a queue's routine. */
   private static final int ROUTINE = 3;
 
   private static final Duration REMEMBERED = Duration.ofHours(1);
@@ -25,8 +25,8 @@ final class RangeDeletions {
   private final List<Series> open = new ArrayList<>();
 
   /**
-   * The batches seen in each directory. Path segments with digits are dropped from the key, because
-   * batches are often numbered.
+   * The batches seen in each directory. Path segments with digits are dropped from the map key,
+   * because batches are often numbered.
    */
   private final Map<String, BatchHistory> habits = new LinkedHashMap<>();
 
@@ -63,7 +63,7 @@ final class RangeDeletions {
     }
   }
 
-  /** Takes a revision that has deleted many keys. */
+  /** Processes a revision that has deleted many keys. */
   void deleted(
       DeletedKeys keys,
       DeletedKeys firstKey,
@@ -104,7 +104,9 @@ final class RangeDeletions {
     return batches;
   }
 
-  /** Takes a smaller revision if it is the rest of a series, and returns whether it is. */
+  /**
+   * Adds a revision with fewer deletions if it is the rest of a series, and returns whether it is.
+   */
   boolean takeRest(DeletedKeys keys) {
     for (Series series : open) {
       if (!series.routine

@@ -7,13 +7,13 @@ import java.util.Objects;
 
 /**
  * Counts by how many keys each directory has grown in the last 30 to 60 minutes. A queue may lose
- * that many again.
+ * that many keys again without a mass deletion.
  */
 final class RecentCreations {
   private static final long PERIOD = Duration.ofMinutes(30).toMillis();
   private static final int MAX_DIRECTORIES = 1024;
 
-  /** The directory that has not grown for the longest time comes first. */
+  /** The counts by directory, beginning with the directory whose last growth is the oldest. */
   private final Map<String, Count> counts = new LinkedHashMap<>();
 
   private long period;

@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Tracks how Kubernetes deletes a namespace or a custom resource. Kubernetes marks the defining
- * object for deletion, deletes the contents with long pauses, and deletes that object last. The
- * deletion counts from the mark, because a restored state with the mark would be deleted again.
+ * Tracks how Kubernetes deletes a namespace or a CRD. Kubernetes marks the defining object for
+ * deletion, deletes the contents with long pauses, and deletes that object last. The deletion
+ * counts from the time of the mark, because a restored state with the mark would be deleted again.
  */
 final class Teardowns {
   /** The minimum size of a reported teardown. An unused namespace has three keys. */
@@ -33,14 +33,17 @@ final class Teardowns {
 
   private final Map<DeletionScope, Teardown> open = new LinkedHashMap<>();
 
-  /** Whether a namespace or a definition is marked for deletion. */
+  /** Whether a namespace or a CRD is marked for deletion. */
   enum Mark {
     ABSENT,
     PRESENT,
     /** The value is encrypted. */
     UNKNOWN;
 
-    /** Definitions are stored as JSON. Namespaces are protobuf, in which their phase is a text. */
+    /**
+     * Finds the mark in a value. CRDs are stored as JSON. Namespaces are protobuf, with their phase
+     * as text.
+     */
     static Mark in(Bytes value) {
       String text = new String(value.toArray(), StandardCharsets.ISO_8859_1);
       if (text.startsWith("{")) {
@@ -67,7 +70,8 @@ final class Teardowns {
   }
 
   /**
-   * Handles a write of the object that defines a scope, which is passed as a deletion of zero keys.
+   * Handles a write of the object that defines a scope. The write is passed as a deletion of zero
+   * keys.
    */
   void written(DeletionScope scope, Mark mark, DeletedKeys none, Consumer<MassDeletion> ended) {
     if (mark == Mark.ABSENT) {
@@ -96,7 +100,9 @@ final class Teardowns {
     }
   }
 
-  /** Takes a deleted object if it is part of a teardown, and returns whether it is. */
+  /**
+   * Adds a deleted object to the teardowns that it is part of, and returns whether there are any.
+   */
   boolean take(
       KubernetesKey object, DeletedKeys key, boolean lasting, Consumer<MassDeletion> ended) {
     List<Teardown> affected =

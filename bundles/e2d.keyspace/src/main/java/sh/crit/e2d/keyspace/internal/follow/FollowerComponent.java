@@ -12,7 +12,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Runs the node's one follower for all services of the type {@link RecordListener}. */
+/**
+ * Runs the node's single reader of new database records for all {@link RecordListener} services.
+ */
 @Component(immediate = true)
 public final class FollowerComponent {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerComponent.class);

@@ -54,8 +54,8 @@ public final class RecordFollower {
       deliveries.removeIf(each -> !each.ends());
       inStep = whole ? deliveries.stream().map(Delivery::listener).toList() : List.of();
     } catch (E2dException e) {
-      // No warning is needed: a spare has no database, and the comparison of members reports a
-      // damaged one.
+      // No warning is needed: a spare node has no database, and the data comparison between members
+      // reports a damaged one.
       LOG.debug("the new records cannot be read: {}", e.getMessage());
     }
   }

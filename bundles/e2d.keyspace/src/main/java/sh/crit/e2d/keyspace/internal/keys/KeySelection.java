@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** The keys that a command is about. Two selections are equal if they are typed alike. */
+/** The keys that a command selects. Two selections are equal if they have the same arguments. */
 public final class KeySelection {
   private static final byte[] OWN = "/_e2d/".getBytes(StandardCharsets.US_ASCII);
 
@@ -52,7 +52,7 @@ public final class KeySelection {
     return new KeySelection(key, any -> Arrays.equals(any, wanted), word(text), "the key " + text);
   }
 
-  /** The keys with a prefix. Those of e2d itself are among them only if it begins with /_e2d. */
+  /** The keys with a prefix. e2d's own keys are included only if the prefix begins with /_e2d. */
   public static KeySelection prefix(Bytes prefix) {
     if (prefix.size() == 0) {
       return all();
@@ -160,7 +160,7 @@ public final class KeySelection {
     return matches(key.toArray());
   }
 
-  /** What to tell an operator who has found nothing, and may have typed a prefix as a key. */
+  /** Returns a hint for an operator who has found nothing, and may have typed a prefix as a key. */
   public Optional<String> hintIfEmpty() {
     if (arguments.contains(UNREAD)) {
       return Optional.of(

@@ -25,7 +25,7 @@ public final class KeyText {
     return KeyNames.text(key);
   }
 
-  /** The key that an operator has typed. All but {@code \xNN} stands for itself, in UTF-8. */
+  /** Parses a typed key. {@code \xNN} stands for one byte; everything else is taken as UTF-8. */
   public static Bytes parse(String text) {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
     Matcher escape = ESCAPE.matcher(text);

@@ -8,17 +8,17 @@ import java.util.Optional;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The object of Kubernetes that a key holds. Its API server stores objects at {@code
+ * The Kubernetes object that a key holds. The API server stores objects at {@code
  * ROOT[GROUP/]RESOURCE/[NAMESPACE/]NAME}. All parts are written as {@link KeyText}.
  *
  * @param root the {@code --etcd-prefix} of the API server, with a slash at its end
- * @param resource as kubectl names it: {@code pods}, or {@code widgets.example.com} for a custom
+ * @param resource its name in kubectl: {@code pods}, or {@code widgets.example.com} for a custom
  *     one
- * @param namespace empty for an object of the whole cluster, such as a namespace itself
+ * @param namespace empty for a cluster-scoped object, such as a namespace itself
  * @param name the name of the object
  */
 public record KubernetesKey(String root, String resource, String namespace, String name) {
-  /** The root unless the API server is given another. */
+  /** The API server's default root. */
   public static final String ROOT = "/registry/";
 
   /** The resource of the namespaces themselves. */
@@ -46,17 +46,17 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
     return new KubernetesKey(ROOT, resource, namespace, name);
   }
 
-  /** The object of a key, if it has the form of Kubernetes below the default root. */
+  /** Parses a key as a Kubernetes object below the default root; empty if it is not one. */
   public static Optional<KubernetesKey> of(Bytes key) {
     return of(key.toArray());
   }
 
-  /** The object of a key, if it has the form of Kubernetes below the default root. */
+  /** Parses a key as a Kubernetes object below the default root; empty if it is not one. */
   public static Optional<KubernetesKey> of(byte[] key) {
     return of(ROOT, key);
   }
 
-  /** The object of a key, if it has the form of Kubernetes below a root. */
+  /** Parses a key as a Kubernetes object below a root; empty if it is not one. */
   public static Optional<KubernetesKey> of(String root, byte[] key) {
     byte[] prefix =
         root.contains("\\") ? KeyText.parse(root).toArray() : root.getBytes(StandardCharsets.UTF_8);

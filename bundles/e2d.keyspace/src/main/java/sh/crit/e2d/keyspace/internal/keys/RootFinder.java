@@ -13,11 +13,12 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * Finds each {@code --etcd-prefix} that is in use, from keys and their values.
+ * Finds each {@code --etcd-prefix} (root) that is in use, from keys and their values.
  *
- * <p>A readable object contains its name and namespace, so the rest of its key is certain. For an
- * encrypted object, only a well-known resource in the key shows where the prefix ends. That may
- * mislead within another root, where a namespace or a custom resource can have such a name.
+ * <p>A readable object contains its name and namespace, so its root is certain. For an encrypted
+ * object, only a well-known resource in the key shows where the root ends. This guess may be wrong
+ * below another root, where a namespace or a custom resource can have the same name as such a
+ * resource.
  *
  * <p>If several API servers share the cluster, --namespace and --resource refer to /registry/, and
  * another root has to be specified with --prefix. Mass deletions are reported by namespace and
@@ -46,7 +47,9 @@ public final class RootFinder {
   private final Set<String> certain = new HashSet<>();
   private final Set<String> likely = new HashSet<>();
 
-  /** How many values of each directory were read. One with a known root needs no more. */
+  /**
+   * How many values were read in each directory. Reading stops once the directory's root is known.
+   */
   private final Map<String, Integer> valuesRead = new HashMap<>();
 
   /** Examines a key, and reads its value if that may reveal a new root. */

@@ -21,10 +21,10 @@ import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 import sh.crit.e2d.keyspace.internal.past.ChangesView.Moment;
 
 /**
- * Counts all changes of an answer, and keeps as many as the heap can spare.
+ * Counts all changes of an answer, and keeps as many as fit its memory limit.
  *
- * <p>That is at most 5,000 changes and 1 MiB of keys and values. The text cuts a value after 65,536
- * characters, whereas JSON has whole values.
+ * <p>The limit is 5,000 changes and 1 MiB of keys and values. The text output truncates a value
+ * after 65,536 characters, whereas JSON has whole values.
  */
 final class ChangeList {
   private static final int MAX_ROWS = 5000;
@@ -62,7 +62,7 @@ final class ChangeList {
     this.limit = limit;
   }
 
-  /** Adds a row, in place of the first ones if the list is full. */
+  /** Adds a row, and drops the first rows if the list is full. */
   void addKeepingLast(Row row) {
     add(row);
     while (overflows()) {
@@ -70,7 +70,7 @@ final class ChangeList {
     }
   }
 
-  /** Adds a row, unless the list has been full. */
+  /** Adds a row, unless it does not fit or an earlier row was dropped. */
   void addKeepingFirst(Row row) {
     add(row);
     if (isFull() || overflows()) {
@@ -100,7 +100,8 @@ final class ChangeList {
   ChangesView view(PastReading past, KeySelection keys, long from, long to, List<Past.Gap> gaps)
       throws E2dException {
     RevisionTimes times = past.times();
-    // Look up the times in the order of revisions, so that each chunk is read once.
+    // Look up the times in the order of revisions, so that each stored chunk of changes is read
+    // once.
     Map<Long, Moment> moments = new HashMap<>();
     for (long revision :
         LongStream.concat(LongStream.of(from, to), rows.stream().mapToLong(Row::revision))

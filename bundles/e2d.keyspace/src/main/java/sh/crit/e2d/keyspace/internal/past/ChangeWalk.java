@@ -13,12 +13,12 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 import sh.crit.e2d.keyspace.internal.past.Past.Gap;
 
 /**
- * Passes on the changes between two revisions; single use. Each range comes from the cheapest
- * source that has it: the member's file, the recorded changes, or etcd's history within the next
- * backup.
+ * Passes the changes between two revisions to a receiver; single use. Each range comes from the
+ * cheapest source that has it: the member's file, the recorded changes, or etcd's history within
+ * the next backup.
  *
  * <p>To fill gaps it unpacks the newest backup that it needs, and older ones up to a total of 2
- * GiB. The rest is reported as a gap, which an earlier --to reaches.
+ * GiB. The rest is reported as a gap, which the operator can read with an earlier --to.
  */
 final class ChangeWalk {
   /** Beyond the newest backup that is needed, older ones are only unpacked within this total. */
@@ -86,7 +86,7 @@ final class ChangeWalk {
     }
   }
 
-  /** Whether the first of these backups may be unpacked, as the later ones matter more. */
+  /** Whether the first of these backups fits the unpacking limit. The later ones have priority. */
   private boolean isAffordable(List<FullBackup> backups, long end) throws E2dException {
     long later = 0;
     for (int i = 1; i < backups.size(); i++) {
@@ -98,8 +98,8 @@ final class ChangeWalk {
   }
 
   /**
-   * Passes on what the member's file still has of a gap. A compaction leaves the last change of
-   * each key that still exists.
+   * Reads the changes in a gap that the member's file still has. A compaction leaves the last
+   * change of each key that still exists.
    */
   private void readCompactedRemains(long upTo, String reason) throws E2dException {
     if (sources.follows()) {
@@ -109,7 +109,7 @@ final class ChangeWalk {
     }
   }
 
-  /** Passes on what a file has. What it has compacted becomes a gap with that reason. */
+  /** Reads the changes that a file has. Compacted revisions become a gap with the given reason. */
   private void read(DatabaseRecords file, long upTo, String reason) throws E2dException {
     file.oldestFirst(
         at + 1,

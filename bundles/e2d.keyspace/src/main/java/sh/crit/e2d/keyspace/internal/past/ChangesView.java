@@ -86,6 +86,6 @@ public record ChangesView(
    */
   public record Value(boolean base64, String content) {}
 
-  /** The revisions after one, up to and including another, whose changes are not all known. */
+  /** A range of revisions whose changes are not all known, after {@code from} up to {@code to}. */
   public record Gap(Moment from, Moment to, String reason) {}
 }

@@ -53,7 +53,7 @@ final class DiffQuery {
     if (hasAllChanges(from, to) && compareTouched(from, to)) {
       return view(from, to);
     }
-    // The later state comes first, because etcd may compact it while a backup is read.
+    // Read the later state first, because etcd may compact it while a backup is read.
     try (KeyState after = state(question.to(), to);
         KeyState before = state(question.from(), from)) {
       join(before, after.keys(), after::value, true);
@@ -113,7 +113,10 @@ final class DiffQuery {
         : past.stateAtOrBefore(keys::matches, revision);
   }
 
-  /** Returns false, and lists nothing, if the changes turn out to have a gap. */
+  /**
+   * Compares only the keys that were changed. Returns false, and lists nothing, if the changes turn
+   * out to have a gap.
+   */
   private boolean compareTouched(long from, long to) throws E2dException {
     BitSet touched = new BitSet(FILTER_BITS);
     try (LastChanges after = new LastChanges(past.sources().node().temporary())) {

@@ -20,10 +20,10 @@ public interface KeyHistory {
   ChangesView diff(Question question, Consumer<String> progress) throws E2dException;
 
   /**
-   * What an operator has typed. What was not given is empty.
+   * The arguments that an operator has typed. Omitted ones are empty.
    *
    * @param values whether the answer includes values
-   * @param limit the most changes that are listed
+   * @param limit the maximum number of changes to list
    */
   record Question(
       String key,

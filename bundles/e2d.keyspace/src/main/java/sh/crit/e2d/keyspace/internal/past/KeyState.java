@@ -19,7 +19,9 @@ public interface KeyState extends AutoCloseable {
   /** Begins to read the keys, in etcd's order. */
   Cursor keys();
 
-  /** Looks for one key. A state that was read from the history finds it without a walk. */
+  /**
+   * Looks up one key. A state that was read from the history does not need a full scan for this.
+   */
   default Optional<Key> find(Bytes name) throws E2dException {
     Cursor cursor = keys();
     Optional<Key> next = cursor.next();

@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * Keeps the last change of each key, in the order of the keys. It is an external merge sort, so its
- * memory does not depend on their number. Values stay where they were first written.
+ * memory does not depend on the number of keys. Values stay where they were first written.
  */
 final class LastChanges implements AutoCloseable {
   private static final int BUFFER_BYTES = 3 << 20;

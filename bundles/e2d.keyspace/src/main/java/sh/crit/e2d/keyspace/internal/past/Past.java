@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
 /**
- * Provides the earlier states of keys, from the member's file or from the store, whichever has
- * them. It is a service within this bundle, and is thread-safe.
+ * Provides the earlier states of keys, from the member's database file or from the backup store,
+ * whichever has them. It is a service within this OSGi bundle, and is thread-safe.
  */
 public interface Past {
 
@@ -53,11 +53,11 @@ public interface Past {
     WriteTime time(long revision) throws E2dException;
 
     /**
-     * Passes on the changes of some keys, in the order in which they were made.
+     * Passes the changes of some keys to the receiver, in the order in which they were made.
      *
      * @param after the last revision that is left out
      * @param upTo the last revision that is included
-     * @return the stretches of which only some changes, or none, were passed on
+     * @return the ranges of revisions in which some or all changes are missing
      */
     List<Gap> changes(Predicate<Bytes> keys, long after, long upTo, Receiver receiver)
         throws E2dException;

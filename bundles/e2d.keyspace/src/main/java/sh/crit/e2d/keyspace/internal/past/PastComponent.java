@@ -26,7 +26,9 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 
-/** Offers the past of keys to commands and to this bundle, and samples the times of revisions. */
+/**
+ * Provides the history of keys to commands and to this bundle, and samples the times of revisions.
+ */
 @Component(
     configurationPid = "sh.crit.e2d.keyspace",
     configurationPolicy = ConfigurationPolicy.REQUIRE,
@@ -52,7 +54,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   private final RevisionSamples samples;
   private final Semaphore questions = new Semaphore(MAX_QUESTIONS);
 
-  /** Only the follower's thread uses it. */
+  /** The cluster ID for new samples. Only the thread that delivers the records uses it. */
   private String sampledCluster = "";
 
   private interface Query {

@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.keys.RootFinder;
 
-/** Connects the parts of one reading. */
+/** One reading of the history, which combines its sources with the times of their revisions. */
 record PastReading(PastSources sources, RevisionTimes times) implements Past.Reading {
 
   static PastReading open(

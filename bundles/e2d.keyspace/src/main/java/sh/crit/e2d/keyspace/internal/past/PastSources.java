@@ -24,17 +24,17 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 
 /**
- * What one reading has open: the member's file, the store once it is needed, and at most one
- * unpacked backup. A standby's file has other revisions than its primary's store, so the two are
- * never used together.
+ * The sources that one reading of the history has open: the member's file, the backup store once it
+ * is needed, and at most one unpacked backup. A standby's file has other revisions than its
+ * primary's store, so the two are never used together.
  *
- * <p>If etcd has compacted changes that are still on their way to the store, a reading waits up to
- * 12 seconds for them. If the store cannot be opened, the member's file answers alone, and a note
- * says so.
+ * <p>If etcd has compacted changes that have not reached the store yet, a reading waits up to 12
+ * seconds for them. If the store cannot be opened, only the member's file is used, and a note says
+ * so.
  *
  * <p>The history from before a restore appears once the restored cluster has made a backup. It is
- * left out if its revisions were used again, and so is a cluster that only shares the store. A
- * standby reads its primary's store, and shows the primary's revisions. After a failover it reads
+ * left out if its revisions were used again. A cluster that only shares the store is left out too.
+ * A standby reads its primary's store, and shows the primary's revisions. After a failover it reads
  * only its own file and store.
  */
 final class PastSources implements AutoCloseable {
@@ -49,7 +49,7 @@ final class PastSources implements AutoCloseable {
   private Optional<Unpacked> unpacked = Optional.empty();
 
   /**
-   * What the node has at the moment.
+   * The sources that the node has at the moment.
    *
    * @param clusterId hexadecimal; empty if it is not known
    * @param followed the primary's store; empty unless this is a standby
@@ -95,7 +95,9 @@ final class PastSources implements AutoCloseable {
     owned = Optional.of(copy);
   }
 
-  /** Whether the revisions are those of a primary. */
+  /**
+   * Whether this is a standby that reads its primary's store, and so uses the primary's revisions.
+   */
   boolean follows() {
     return follows;
   }
@@ -109,7 +111,9 @@ final class PastSources implements AutoCloseable {
     return follows ? Long.MAX_VALUE : node.member().extent().compacted();
   }
 
-  /** Returns the store; empty without backups, or with a note if it cannot be used. */
+  /**
+   * Returns the store; empty if there are no backups. Also empty, with a note, if it is unusable.
+   */
   Optional<StoredHistory.Reading> store() throws E2dException {
     if (!opened && node.history().isPresent()) {
       opened = true;

@@ -32,10 +32,10 @@ final class RevisionSamples {
   private long saved;
 
   /**
-   * A time during which the cluster was at one revision, in milliseconds.
+   * A period during which the cluster was at one revision, in milliseconds.
    *
-   * @param reached when it had that revision at the latest
-   * @param held when it still had no later one
+   * @param reached the time by which it had reached that revision
+   * @param held the last time at which it still had no later revision
    */
   record Sample(long revision, long reached, long held) {}
 
@@ -70,7 +70,7 @@ final class RevisionSamples {
       samples.clear();
       cluster = clusterId;
     }
-    // The clock may have been set back.
+    // Drop samples from the future, because the clock may have been set back.
     while (!samples.isEmpty() && samples.getLast().reached() > now) {
       samples.removeLast();
     }

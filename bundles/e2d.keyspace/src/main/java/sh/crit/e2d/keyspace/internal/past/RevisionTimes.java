@@ -17,13 +17,13 @@ import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
 
 /**
- * Converts between revisions and times. Recorded changes have their times. Other revisions are
+ * Converts between revisions and times. Recorded changes have their own times. Other revisions are
  * bounded by two samples of this node, or by two backups.
  *
  * <p>A typed time stands for the last revision that is known to have existed by then, and a note
- * says if a later one may have existed too. Samples are 5 seconds apart, and older ones up to a
- * hundredth of their age. A recorder that catches up, or a member that was cut off, got its changes
- * late, so their times are late too.
+ * says if a later one may have existed too. Samples are 5 seconds apart; older ones may be as far
+ * apart as a hundredth of their age. A recording node that catches up, or a member that was cut
+ * off, receives its changes late, so their times are late too.
  */
 final class RevisionTimes {
   /** How far the member's file lags behind what etcd serves. */
@@ -78,7 +78,10 @@ final class RevisionTimes {
     return new WriteTime(earliest, latest);
   }
 
-  /** Bounds are rounded outwards to seconds, so that only a recorded time has a fraction. */
+  /**
+   * Returns a revision with its time. Bounds are rounded outwards to seconds, so that only a
+   * recorded time has a fraction.
+   */
   ChangesView.Moment moment(long revision) throws E2dException {
     WriteTime time = time(revision);
     if (time.earliest().equals(time.latest())) {
@@ -125,7 +128,7 @@ final class RevisionTimes {
       return requireKnown(Long.parseLong(typed), "revision " + typed);
     }
     Instant time = parse(typed);
-    // A time that was printed a moment ago may have been rounded up.
+    // Allow one second, because a time that was printed a moment ago may have been rounded up.
     boolean future = time.isAfter(now.toInstant().plusSeconds(1));
     long revision = requireKnown(future ? Long.MAX_VALUE : knownAt(time), HumanText.time(time));
     if (revision < sources.latest()

@@ -79,8 +79,8 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
       }
     }
     for (FullBackup backup : candidates(revision)) {
-      // Check the reach again, because a previous attempt may have found a damaged chunk that this
-      // backup needs too.
+      // Check again how far the recorded changes reach, because a previous attempt may have found a
+      // damaged chunk of them that this backup needs too.
       Optional<DatabaseRecords> file =
           sources.reach(backup.revision()) >= revision ? sources.unpack(backup) : Optional.empty();
       String name = "backup " + backup.id() + " of " + backup.whose();
@@ -124,8 +124,8 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     LastChanges changes = new LastChanges(sources.node().temporary());
     Optional<KeyState> state = Optional.empty();
     try {
-      // Read newest first. A compaction removes the oldest records first, so a reader in that order
-      // might see a key and then miss its deletion.
+      // Read newest first. A compaction removes the oldest records first, so a reader that begins
+      // with the oldest might see a key and then miss its deletion.
       file.newestFirst(
           1,
           last,

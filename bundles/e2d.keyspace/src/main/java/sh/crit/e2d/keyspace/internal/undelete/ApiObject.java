@@ -25,11 +25,11 @@ record ApiObject(
 
   /** How an object relates to the state that the undelete restores. */
   enum Origin {
-    /** It is taken from that state. */
+    /** The object is being restored from that state. */
     RETURNING,
-    /** It was created by then, and is unchanged since that state. */
+    /** The object existed in that state, and is unchanged since. */
     UNCHANGED,
-    /** It was created by then, and was written since. */
+    /** The object existed in that state, and was written since. */
     CHANGED,
     /** It was created after that state. */
     LATER
@@ -71,7 +71,7 @@ record ApiObject(
     return meta.isEmpty() && !Fields.hasSignature(value);
   }
 
-  /** Empty if it cannot be read. */
+  /** Returns the object's UID; empty if it cannot be read. */
   String uid() {
     return meta.map(ObjectMeta::uid).orElse("");
   }

@@ -14,7 +14,7 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
 /**
- * Reads the changes of some keys from the newest to the oldest, a stretch of revisions at a time.
+ * Reads the changes of some keys from the newest to the oldest, one range of revisions at a time.
  */
 final class BackwardChanges {
   private static final long FIRST_STRETCH = 512;
@@ -33,8 +33,8 @@ final class BackwardChanges {
     /** Kubernetes has written the object with a deletionTimestamp. */
     MARKED,
     /**
-     * An encrypted object has changed, and objects of its resource are marked before they are
-     * deleted.
+     * An encrypted object has changed. The change may be a deletionTimestamp, because objects of
+     * its resource get one before they are deleted.
      */
     PERHAPS_MARKED,
     /** A key that is known to have had a lease was deleted. */

@@ -12,9 +12,7 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 
-/**
- * The namespaces and definitions that restored objects need, but that are not restored themselves.
- */
+/** The namespaces and CRDs that restored objects need, but that are not restored themselves. */
 final class Containers {
   private final KubernetesRoots roots;
   private final KeySample keys = new KeySample();
@@ -29,7 +27,7 @@ final class Containers {
   }
 
   /**
-   * Returns a line about those that do not exist.
+   * Returns a line about the needed namespaces and CRDs that do not exist.
    *
    * @throws E2dException PRECONDITION_FAILED if one is being deleted
    */

@@ -29,7 +29,10 @@ final class DeletionPredictor {
   /** Caches whether each namespace, definition and owner that was checked survives. */
   private final Map<Object, Boolean> known = new HashMap<>();
 
-  /** The objects whose owners are being judged. They may own each other. */
+  /**
+   * The objects whose owners are being evaluated. This breaks cycles, as objects may own each
+   * other.
+   */
   private final Set<Bytes> open = new HashSet<>();
 
   /**
@@ -85,8 +88,8 @@ final class DeletionPredictor {
   }
 
   /**
-   * Whether a namespace or definition is not being deleted. If it does not exist, Kubernetes leaves
-   * its objects alone.
+   * Whether a namespace or CRD is not being deleted. A missing one also passes, because Kubernetes
+   * then leaves its objects alone.
    */
   private boolean containerStays(Optional<Bytes> key) throws E2dException {
     return key.isEmpty() || remembered(key.get(), () -> !goes(objects.at(key.get())));
@@ -165,9 +168,9 @@ final class DeletionPredictor {
   }
 
   /**
-   * Whether the garbage collector may still consider an owner of the PVC deleted. If it sees the
-   * PVC before its owner, it judges that owner by its cache of deleted objects. No pause is sure to
-   * be longer than its lag.
+   * Whether the garbage collector may still consider an owner of the PVC deleted. If the collector
+   * sees the PVC before its owner, it checks that owner against its cache of deleted objects. No
+   * pause is guaranteed to be longer than the collector's lag.
    */
   private boolean isUnsettled(ApiObject claim) throws E2dException {
     for (ObjectMeta.Owner owner : claim.owners()) {

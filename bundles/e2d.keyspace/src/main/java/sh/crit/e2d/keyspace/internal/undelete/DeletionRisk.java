@@ -43,7 +43,7 @@ enum DeletionRisk {
     this.choices = choices;
   }
 
-  /** Continues a sentence that has named the objects and ends with "that". */
+  /** Returns the reason as a clause that follows "the objects that". */
   String reason() {
     return reason;
   }

@@ -17,15 +17,15 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * Reports which encryption keys the API server needs for the restored objects. One object that it
- * cannot decrypt fails every list of that resource. Its configuration is not in etcd, but the
- * newest value of a resource shows the key that it writes with.
+ * Reports which encryption keys the API server needs for the restored objects. A single object that
+ * it cannot decrypt makes every list request for that resource fail. Its configuration is not in
+ * etcd, but the newest value of a resource shows the key that it writes with.
  */
 final class EncryptionKeys {
   private static final int MAX_KINDS = 1000;
   private static final Bytes NONE = Bytes.of("identity");
 
-  /** The encryption keys of the returning objects, by their resource. */
+  /** The encryption keys of the restored objects, by their resource. */
   private final Map<KubernetesKey, Set<Bytes>> needed = new LinkedHashMap<>();
 
   void add(ApiObject object) {

@@ -22,13 +22,14 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 
 /**
- * Groups objects with everything that they own, owners first. Kubernetes garbage-collects a
- * dependent whose owner is missing, and an owner's controller replaces missing dependents, both
- * within milliseconds. So an owner and its children should be restored in one transaction. A volume
- * counts as a child of its PVC.
+ * Groups objects with everything that they own into families, owners first. Kubernetes
+ * garbage-collects a dependent whose owner is missing, and an owner's controller replaces missing
+ * dependents, both within milliseconds. So an owner and its children should be restored in one
+ * transaction. A volume counts as a child of its PVC.
  *
- * <p>Further generations follow in waves. If the garbage collector sees a pod before its
- * ReplicaSet, it judges the ReplicaSet by its cache of deleted Deployments, and collects it.
+ * <p>Further generations follow in waves, with pauses between them. Otherwise the garbage collector
+ * may see a pod before its ReplicaSet, check the ReplicaSet against its cache of deleted
+ * Deployments, and collect it.
  */
 final class Families {
   /** The time for controllers to see what has been written. */
@@ -48,7 +49,7 @@ final class Families {
 
   private final List<Write> writes;
 
-  /** The objects by their UIDs, and by their names where no UID can be read or is referred to. */
+  /** The objects by their UIDs, and by their names if no UID can be read or references use none. */
   private final Map<String, List<Integer>> known = new HashMap<>();
 
   private final List<List<String>> references = new ArrayList<>();
@@ -125,7 +126,8 @@ final class Families {
     }
     Map<Integer, Map<Integer, List<Write>>> waves = new TreeMap<>();
     for (int i : sorted) {
-      // An owner that was restored earlier may still be cached as deleted, so it counts too.
+      // An owner that was restored earlier may still be cached as deleted, so it counts as a
+      // generation too.
       int least = references.get(i).isEmpty() ? 0 : 1;
       depth[i] = owners(i).stream().mapToInt(owner -> depth[owner] + 1).max().orElse(least);
       waves

@@ -9,14 +9,14 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 enum KeyRole {
   /** A namespace, whose deletion also deletes its objects. */
   NAMESPACE,
-  /** The definition of a custom resource, whose deletion also deletes its objects. */
+  /** A CRD, whose deletion also deletes its custom objects. */
   DEFINITION,
   /** An object of a kind that Kubernetes itself deletes all the time. */
   TRANSIENT,
   /** Any other object of Kubernetes. */
   OBJECT,
   /**
-   * What e2d or the API server records about the current state. An old value would mislead them.
+   * A key in which e2d or the API server records current state. An old value would mislead them.
    */
   BOOKKEEPING,
   PLAIN;

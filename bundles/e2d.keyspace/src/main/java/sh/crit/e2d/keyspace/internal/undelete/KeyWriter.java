@@ -20,12 +20,13 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 
 /**
- * Carries out one plan, in transactions that keep families together where etcd's limits allow.
+ * Carries out one undelete plan, in transactions that keep each family (an owner with its
+ * dependents) together where etcd's limits allow.
  *
  * <p>The garbage collector caches up to 500 deleted owners, even after they were restored. If it
- * sees a pod before its ReplicaSet, it judges that ReplicaSet by this cache and deletes it. That is
- * the reason for the pauses between generations, and for rewriting collected objects before a
- * deleted namespace is restored.
+ * sees a pod before its ReplicaSet, it checks that ReplicaSet against this cache and deletes it.
+ * That is the reason for the pauses between generations, and for rewriting collected objects before
+ * a deleted namespace is restored.
  */
 final class KeyWriter {
   private static final int MAX_CONFLICTS = 20;
@@ -131,7 +132,7 @@ final class KeyWriter {
 
   /**
    * Rewrites, with longer pauses, objects that the garbage collector has deleted because it lagged
-   * by more than a pause. Nothing can take their place while the namespace is absent.
+   * by more than a pause. No other object can take their place while the namespace is absent.
    */
   private void repair(List<Write> written, Families.Wave next) throws E2dException {
     for (int i = 1; i <= MAX_REPAIRS && !absent(next.endangered()).isEmpty(); i++) {
@@ -153,9 +154,9 @@ final class KeyWriter {
   }
 
   /**
-   * Removes the deletion marks of terminating namespaces and definitions. A pass of their
-   * controller that has already begun keeps deleting, and then removes its finalizer. So this waits
-   * until no more keys disappear, and the same keys are written again with the others.
+   * Removes the deletion marks of terminating namespaces and CRDs. A controller pass that has
+   * already begun keeps deleting, and then removes its finalizer. So this waits until no more keys
+   * disappear. The namespaces and CRDs are later written again with the other keys.
    */
   private void endDeletions(List<Write> portion) throws E2dException {
     boolean ended = false;
@@ -210,8 +211,8 @@ final class KeyWriter {
   }
 
   /**
-   * Adds a family to the batch, and pauses between families. Within a family it pauses only if that
-   * is too large to outrun a controller anyway.
+   * Adds a family to the batch, and pauses between families. It pauses within a family only if the
+   * family is too large to be written before a controller reacts anyway.
    */
   private void add(List<Write> family) throws E2dException {
     long bytes = family.stream().mapToLong(write -> LiveKeys.bytes(write.key())).sum();
@@ -234,7 +235,7 @@ final class KeyWriter {
     }
   }
 
-  /** Writes the batch, and returns when that began. */
+  /** Writes the batch, and returns the time at which the write began. */
   private long flush() throws E2dException {
     long begin = System.nanoTime();
     write(batch);

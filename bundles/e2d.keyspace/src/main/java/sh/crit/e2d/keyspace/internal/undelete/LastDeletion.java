@@ -16,7 +16,7 @@ import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Step;
  *
  * <p>Keys that were deleted with short pauses between them count as one deletion. It reaches no
  * further back than the creation of one of its keys, because an earlier state would lack that key.
- * The deletion of a namespace or a definition begins exactly when Kubernetes marks it.
+ * The deletion of a namespace or a CRD begins exactly when Kubernetes marks it for deletion.
  */
 final class LastDeletion {
   private static final Duration PAUSE = Duration.ofSeconds(30);
@@ -36,7 +36,7 @@ final class LastDeletion {
   private final boolean withTransient;
   private final KeySample deleted = new KeySample();
 
-  /** The objects whose last state without a mark has not been reached yet. */
+  /** The objects whose last version without a deletion mark has not been reached yet. */
   private final KeySample unsettled = new KeySample();
 
   private final KeySample markedContainers = new KeySample();
@@ -44,7 +44,9 @@ final class LastDeletion {
   private long first;
   private long firstMarkOfContainer;
 
-  /** For each pause, the oldest revision that is known to lie within it. */
+  /**
+   * For each pause length, the oldest revision known to be at most that long before the deletion.
+   */
   private final Map<Duration, Long> near = new HashMap<>();
 
   /**
@@ -76,12 +78,12 @@ final class LastDeletion {
     return deletion.first == 0 ? Optional.empty() : Optional.of(deletion);
   }
 
-  /** The last revision before it began. */
+  /** The last revision before the deletion began. */
   long before() {
     return (isOfContainer() ? firstMarkOfContainer : first) - 1;
   }
 
-  /** About how many keys it has deleted. */
+  /** The approximate number of deleted keys. */
   long keys() {
     return keys;
   }
@@ -90,7 +92,9 @@ final class LastDeletion {
     return firstMarkOfContainer != 0;
   }
 
-  /** Whether a key is known to be among those that it has deleted or marked. */
+  /**
+   * Whether a key is known to have been deleted, or marked for deletion, as part of this deletion.
+   */
   boolean includes(Bytes key) {
     return deleted.contains(key);
   }
@@ -188,7 +192,8 @@ final class LastDeletion {
     if (markedContainers.remove(step.key())) {
       return !markedContainers.isEmpty();
     }
-    // An API server may still admit an object just after the mark of its namespace.
+    // Continue past a creation if the namespace was marked, because an API server may still admit
+    // an object just after the mark.
     boolean certainlyMarked = isOfContainer() && !guessed;
     return certainlyMarked || step.kind() != Kind.CREATED || !deleted.contains(step.key());
   }

@@ -29,7 +29,7 @@ final class LiveKeys {
     this.endpoints = endpoints;
   }
 
-  /** The bytes that a key adds to a request, whose condition contains the key a second time. */
+  /** The bytes that a key adds to a request. The key counts twice, as the condition repeats it. */
   static long bytes(KeyState.Key key) {
     return 2L * key.name().size() + key.size() + 64;
   }

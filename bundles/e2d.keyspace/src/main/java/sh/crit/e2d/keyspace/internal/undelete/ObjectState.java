@@ -14,12 +14,12 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key, Origin> origin)
     implements Lookup, AutoCloseable {
 
-  /** Receives objects with what etcd knows of their keys. */
+  /** Receives objects together with etcd's metadata of their keys. */
   interface Visitor {
     void take(KeyState.Key key, ApiObject object) throws E2dException;
   }
 
-  /** Objects that an operation takes from its state. */
+  /** Returns the objects that an undelete restores from a state. */
   static ObjectState returning(KeyState state, KubernetesRoots roots) {
     return new ObjectState(state, roots, key -> Origin.RETURNING);
   }

@@ -17,16 +17,17 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Adds the absent volumes of selected PVCs to a state, and the absent PVCs of selected volumes.
- * Kubernetes erases a volume that is restored alone, and a PVC is useless without its volume.
+ * Adds partners to a state: the absent volumes of selected PVCs, and the absent PVCs of selected
+ * volumes. Kubernetes erases a volume that is restored alone, and a PVC is useless without its
+ * volume.
  *
  * <p>If volumes or PVCs were deleted directly in etcd, and the PVC's owner has an owner itself, the
- * volume needs a second run, and the plan says so. That run needs --at, once the garbage collector
- * has left the PVC alone for a minute. An encrypted volume is restored only with a readable PVC
- * that refers to it, or with all keys of its API server.
+ * volume needs a second undelete, and the plan says so. Run it with --at, once the garbage
+ * collector has left the PVC alone for a minute. An encrypted volume is restored only with a
+ * readable PVC that refers to it, or with all keys of its API server.
  */
 final class Partners {
-  /** How long before the selected keys their partners may have been deleted. */
+  /** How many revisions before the selected keys their partners may have been deleted. */
   private static final long MAX_EARLIER_REVISIONS = 10_000;
 
   private final Undeletion order;
@@ -45,7 +46,7 @@ final class Partners {
     this.live = live;
   }
 
-  /** Returns the state with its partners, and closes it if that fails. */
+  /** Returns the state with its partners. Closes the state on a failure. */
   KeyState addTo(KeyState state) throws E2dException {
     KeyState joined =
         StateChoice.closingOnFailure(

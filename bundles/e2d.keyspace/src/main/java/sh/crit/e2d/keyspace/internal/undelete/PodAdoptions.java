@@ -14,14 +14,14 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** Refuses to write a controller that would take over pods that exist, and delete some of them. */
+/** Refuses to write a controller that would adopt existing pods and delete some of them. */
 final class PodAdoptions {
   private static final int MAX_ORPHANS = 20_000;
 
   /** A pod or a replica set without an owner. */
   private record Orphan(Bytes key, Map<String, String> labels, long pods, boolean later) {}
 
-  /** The orphans by resource and namespace, as a key without a name. */
+  /** The orphans, grouped by resource and namespace. Each map key has an empty name. */
   private final Map<KubernetesKey, List<Orphan>> orphans = new HashMap<>();
 
   private int count;

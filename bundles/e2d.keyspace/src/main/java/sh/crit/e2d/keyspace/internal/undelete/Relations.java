@@ -53,15 +53,14 @@ final class Relations {
     countingOwners(object).forEach(replenished::add);
   }
 
-  /**
-   * Records that some PVC of the state may be permanently gone, though it is unknown which volume
-   * it had.
-   */
+  /** Records that some PVC of the state may be permanently gone, and that its volume is unknown. */
   void doubtClaims() {
     claimsInDoubt = true;
   }
 
-  /** Whether an object's controller has made others since, and would delete some of them. */
+  /**
+   * Whether an object's controller has since created replacements, and would delete some of them.
+   */
   boolean isReplaced(ApiObject object) {
     return countingOwners(object).anyMatch(replenished::contains);
   }
@@ -83,7 +82,7 @@ final class Relations {
     return !claimsInDoubt && order.selects(KeyText.parse(volume.id().root()));
   }
 
-  /** Whether all that may own an object in its namespace is selected. */
+  /** Whether the undelete selects all possible owners of an object in its namespace. */
   boolean selectsNamespaceOf(ApiObject object) {
     return Stream.of(Workloads.PODS, Workloads.SETS)
         .allMatch(

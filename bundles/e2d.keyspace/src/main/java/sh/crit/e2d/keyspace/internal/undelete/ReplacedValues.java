@@ -13,8 +13,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 
 /**
- * Saves the values that a run overwrites, each to disk before it is replaced. etcd's history is not
- * enough, because it may be compacted a minute later, and a node may have no backups.
+ * Saves the values that an undelete overwrites, each to disk before it is replaced. etcd's history
+ * is not enough, because it may be compacted a minute later, and a node may have no backups.
  *
  * <p>A record has the lengths of key and value, the lease, the key, the value, and a CRC-32C of all
  * these. The file is created with its first record, and e2d never deletes it.

@@ -36,7 +36,7 @@ final class Replacements {
   private static final int MAX_OTHER_SPECS = 50_000;
   private static final int MAX_GENERATIONS = 8;
 
-  /** No controller of Kubernetes acts on the content of these. */
+  /** Resources whose content no Kubernetes controller acts on. */
   private static final Set<String> DATA = Set.of("secrets", "configmaps");
 
   private static final String OTHERWISE = "; omit --overwrite, select other keys, or ";
@@ -142,7 +142,8 @@ final class Replacements {
           "which has since been bound, so Kubernetes may release the volume and erase the data",
           "specify a later state with --at");
     }
-    // The garbage collector may remember such an owner as deleted, even if it is back.
+    // Refuse to bring back a dropped owner reference, because the garbage collector may remember
+    // that owner as deleted even if it was restored.
     if (Storage.isEither(present.id()) && !present.owners().containsAll(previous.owners())) {
       throw refused(
           present,
@@ -202,8 +203,8 @@ final class Replacements {
   }
 
   /**
-   * Whether objects of other namespaces may be affected, or those of an aggregated API server,
-   * which has a root of its own.
+   * Whether objects of other namespaces may be affected, or objects of an aggregated API server,
+   * which has its own key prefix.
    */
   boolean reachesFar(KubernetesRoots roots) {
     return lost.stream()
@@ -212,8 +213,8 @@ final class Replacements {
 
   /**
    * Refuses if the replacements would make Kubernetes delete an existing object. Called after all
-   * replacements were added. It does not help if the object is replaced too, because Kubernetes may
-   * be faster than the undelete.
+   * replacements were added. This applies even if the object is replaced too, because Kubernetes
+   * may be faster than the undelete.
    */
   void requireSurvives(ApiObject object, long modified, boolean replaced) throws E2dException {
     for (ObjectMeta.Owner owner : object.owners()) {

@@ -11,8 +11,8 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * The kinds whose definitions are restored. The garbage collector leaves an object alone while it
- * does not know the kind of its owner, and collects it once it can see that the owner is missing.
+ * The kinds whose CRDs are restored. The garbage collector leaves an object alone while it does not
+ * know the kind of its owner, and collects it once it can see that the owner is missing.
  */
 final class ReturningKinds {
   private final Map<List<String>, Bytes> definitions = new HashMap<>();

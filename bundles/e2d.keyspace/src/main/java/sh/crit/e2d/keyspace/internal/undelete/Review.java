@@ -14,18 +14,18 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Predicts what Kubernetes does when the keys of a survey are written. A review is made for the
- * plan, and again for the confirmation.
+ * Predicts what Kubernetes does when an undelete writes its keys. A review is made for the plan,
+ * and again for the confirmation.
  *
  * <p>If an existing object would be deleted, the undelete is refused. An absent object that
  * Kubernetes would delete again is left out if that could remove anything else. Other harm is
  * reported. The objects stay on disk, so that their number does not matter.
  *
- * <p>A CRD is not restored without those of its objects that own others, because what they own
- * would be collected. An absent object is left out if it has a finalizer and its owner is gone, or
- * if it is a pod that would displace its successor. A volume keeps the policy Retain. If nothing
- * else is left to write, the undelete is refused. The plan also lists workloads whose pods are
- * replaced, and webhooks, network policies, quotas and role bindings that apply again.
+ * <p>A CRD is not restored without those of its objects that own others, because their dependents
+ * would be garbage-collected. An absent object is left out if it has a finalizer and its owner is
+ * gone, or if it is a pod that would displace its successor. A volume keeps the policy Retain. If
+ * nothing else is left to write, the undelete is refused. The plan also lists workloads whose pods
+ * are replaced, and webhooks, network policies, quotas and role bindings that apply again.
  */
 final class Review {
   private final Survey survey;
@@ -98,7 +98,8 @@ final class Review {
     podAdoptions.add(object);
     Optional<KeyState.Key> replacing = written.state().find(key.name());
     if (replacing.isPresent()) {
-      // A file of replaced values does not know when its keys were created.
+      // A file of replaced values does not record when its keys were created, so they never count
+      // as the same key.
       boolean sameKey =
           replacing.get().modified() > 0 && replacing.get().created() == key.created();
       replacements.add(written.read(replacing.get()).orElseThrow(), object, key.created(), sameKey);
@@ -118,7 +119,7 @@ final class Review {
     }
   }
 
-  /** An object that is younger than the state may be one that an earlier run has brought back. */
+  /** Records an object that is newer than the state. An earlier undelete may have restored it. */
   private void gatherLater(ApiObject object) throws E2dException {
     Optional<ApiObject> previous =
         ObjectState.returning(survey.state(), survey.roots()).at(object.key());
@@ -231,7 +232,7 @@ final class Review {
     return guard;
   }
 
-  /** What a confirmation agrees to besides the survey. */
+  /** Returns a hash of the findings that a confirmation agrees to, in addition to the survey. */
   String basis() {
     String agreed = replacements.newUids() + " " + clashes.lines() + " " + leftOut;
     return Sha256.of(agreed.getBytes(StandardCharsets.UTF_8));

@@ -19,9 +19,9 @@ import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
-/** Chooses and reads the state that an operation goes back to. */
+/** Chooses and reads the earlier state that an undelete restores keys from. */
 final class StateChoice {
-  /** How many deletions are passed over because all of their keys had leases. */
+  /** The maximum number of deletions that are skipped because all of their keys had leases. */
   private static final int MAX_EXPIRIES = 3;
 
   private static final int SAMPLE = 64;
@@ -42,7 +42,10 @@ final class StateChoice {
     return read(revision);
   }
 
-  /** The state at a typed time, or before the deletion of its container that was under way then. */
+  /**
+   * The state at a typed time. If the selected namespace or CRD was being deleted then, the state
+   * before that deletion.
+   */
   KeyState at(String typed) throws E2dException {
     return unmarked(read(past.revision(typed)), operation::isItsContainer);
   }
@@ -105,8 +108,8 @@ final class StateChoice {
   }
 
   /**
-   * Returns the state before a gap in the history. The backup before the gap still undoes a
-   * deletion that was compacted before it was stored.
+   * Returns the state before a gap in the history. If a deletion was compacted before it was
+   * stored, the backup before the gap can still undo it.
    */
   private KeyState beforeGap(Optional<Past.Gap> gap) throws E2dException {
     if (gap.isPresent() && gap.get().upTo() > past.oldest()) {

@@ -60,7 +60,9 @@ enum Storage {
     return isVolume(id) || isClaim(id);
   }
 
-  /** Empty for a volume that is free, only reserved or encrypted, and for any other object. */
+  /**
+   * Returns a volume's claim; empty if it is unbound, only reserved or encrypted, or not a volume.
+   */
   static Optional<Binding> binding(ApiObject volume) {
     return ofVolume(volume.id())
         .map(kind -> {

@@ -9,7 +9,7 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
-/** The objects that exist now and that those of an operation may affect, or depend on. */
+/** The existing objects that the objects of an undelete may affect or depend on. */
 final class Surroundings {
   private final KubernetesRoots roots;
   private final Set<String> touchedRoots = new HashSet<>();
@@ -41,7 +41,7 @@ final class Surroundings {
     }
   }
 
-  /** Adds the namespaces with objects that an instance of a restored definition may own. */
+  /** Adds the namespaces that have objects which an instance of a restored CRD may own. */
   private void addDependents(Past.Reading past) throws E2dException {
     past.newestFirst((record, value) -> {
       Optional<String> namespace = roots.object(record.key()).map(KubernetesKey::namespace);

@@ -21,7 +21,7 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
  * in the state.
  */
 final class Survey {
-  /** Without --overwrite, values are only compared to inform the operator. */
+  /** Limits the compared values without --overwrite, where they only inform the operator. */
   private static final int MAX_COMPARISONS = 500;
 
   private static final int MAX_RESOURCES = 1000;
@@ -176,7 +176,7 @@ final class Survey {
     return candidates() - leftOut.cardinality();
   }
 
-  /** The most that the database may grow, given that its pages may stay half empty. */
+  /** An upper bound for the growth of the database, allowing for pages that stay half empty. */
   long growth() {
     return 2 * (bytes + 64L * candidates());
   }
@@ -186,7 +186,7 @@ final class Survey {
     return state.revision() + " " + Sha256.of(replaced.toByteArray());
   }
 
-  /** What is written. */
+  /** Returns the lines of the plan that describe what is written. */
   List<String> effects() throws E2dException {
     KeyTally returning = new KeyTally();
     KeyTally overwritten = new KeyTally();
@@ -227,7 +227,7 @@ final class Survey {
         .filter(any -> !resources.isEmpty());
   }
 
-  /** What is not written. */
+  /** Returns the lines of the plan that describe what is not written. */
   List<String> limits() {
     List<String> lines = new ArrayList<>();
     changed.addLine(

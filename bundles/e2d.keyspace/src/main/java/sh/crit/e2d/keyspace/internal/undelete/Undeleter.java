@@ -28,18 +28,18 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.past.PastFiles;
 
 /**
- * Makes the plans of undeletions, keeps them until they are confirmed, and carries them out.
+ * Makes undelete plans, keeps them until they are confirmed, and carries them out.
  *
  * <p>It understands the owner references and finalizers of Kubernetes operators, but not how they
- * react to a previous spec. An entry of a queue is restored as it was. An operation with
- * --overwrite on a terminating namespace does not stop a pass of the namespace controller that has
- * begun, and controllers may replace some of the objects before a second run.
+ * react to a previous spec. An entry of a queue is restored as it was. An undelete with --overwrite
+ * on a terminating namespace does not stop a pass of the namespace controller that has begun, and
+ * controllers may replace some of the objects before a second run.
  */
 final class Undeleter implements Undeletions, AutoCloseable {
   private static final int MAX_PLANS = 3;
   private static final Duration KEPT = Duration.ofMinutes(30);
 
-  /** etcd writes its file ten times a second. */
+  /** The interval at which etcd commits to its database file. */
   private static final Duration COMMIT = Duration.ofMillis(100);
 
   private static final int MAX_COMMITS = 50;
@@ -107,7 +107,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
         .open(Path.of(typed.file()), progress);
   }
 
-  /** Judges a plan by the cluster as it is now, however old the plan is. */
+  /** Reviews a plan against the current state of the cluster, however old the plan is. */
   private PreparedOperation review(
       KeptPlan plan, LiveKeys live, Target target, Consumer<String> progress) throws E2dException {
     Survey survey = plan.survey();

@@ -16,7 +16,8 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
 /**
- * An operation for one cluster, with the keys that it is about and the roots of Kubernetes there.
+ * An undelete for one cluster, with the selected keys and that cluster's Kubernetes key prefixes
+ * (roots).
  */
 record Undeletion(
     long clusterId, Operation.Undelete typed, KeySelection selection, KubernetesRoots roots) {

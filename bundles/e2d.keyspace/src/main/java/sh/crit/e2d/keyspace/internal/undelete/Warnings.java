@@ -65,7 +65,7 @@ final class Warnings {
     return lines;
   }
 
-  /** The refusal of an operation that has nothing else to write. */
+  /** Returns the error for an undelete in which all objects are left out. */
   Optional<E2dException> refusal() {
     List<String> lines = new ArrayList<>();
     leftOut.forEach((doom, keys) -> tell(lines, "cannot restore ", keys, doom));

@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** What the controllers of Kubernetes delete because of a spec. */
+/** Predicts what Kubernetes controllers delete because of a workload's spec. */
 final class Workloads {
   static final String PODS = "pods";
   static final String SETS = "statefulsets";
@@ -23,7 +23,7 @@ final class Workloads {
   private static final String HISTORY = "spec:2.revisionHistoryLimit:6";
   private static final Pattern ORDINAL = Pattern.compile("(.+)-(\\d{1,9})");
 
-  /** The numbers above which each controller deletes what it owns. */
+  /** For each workload resource, the spec fields that limit how much its controller keeps. */
   private static final Map<String, List<String>> LIMITS =
       Map.of(
           "deployments",
@@ -41,7 +41,10 @@ final class Workloads {
           "cronjobs",
           List.of("spec:2.successfulJobsHistoryLimit:6", "spec:2.failedJobsHistoryLimit:7"));
 
-  /** The selectors by which controllers adopt what has no owner. */
+  /**
+   * For each workload resource, the selector by which its controller adopts objects without an
+   * owner.
+   */
   private static final Map<String, String> SELECTORS =
       Map.of(
           "deployments",
@@ -79,7 +82,7 @@ final class Workloads {
     return Optional.empty();
   }
 
-  /** Empty for a workload that has no fixed number of pods. */
+  /** Returns the number of replicas; empty for a workload that has no fixed number of pods. */
   static OptionalLong replicas(ApiObject workload) {
     return LIMITS.getOrDefault(workload.id().resource(), List.of()).contains(REPLICAS)
         ? workload.fields().number(REPLICAS)
@@ -120,7 +123,9 @@ final class Workloads {
                     && condition.text("status:2").equals("True"));
   }
 
-  /** Which labels a controller adopts; empty for an object that adopts nothing by them alone. */
+  /**
+   * Returns a test for the labels that a controller adopts; empty if labels alone do not decide.
+   */
   static Optional<Predicate<Map<String, String>>> selector(ApiObject controller) {
     String path = SELECTORS.get(controller.id().resource());
     if (path == null || !controller.fields().has(path)) {

@@ -12,8 +12,8 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 
 /**
- * Repeats the decisive checks of a review just before each transaction, because the cluster goes on
- * changing while a run takes its time.
+ * Repeats the decisive checks of a review just before each transaction, because the cluster keeps
+ * changing while an undelete runs.
  */
 final class WriteGuard {
   private final Survey survey;
@@ -48,7 +48,7 @@ final class WriteGuard {
     }
   }
 
-  /** The fate of objects in the cluster, once the entries of a transaction so far are written. */
+  /** Returns a predictor for the cluster as it will be once these pending entries are written. */
   DeletionPredictor fate(LiveKeys live, Map<Bytes, EtcdKeys.Entry> entries) {
     Lookup objects =
         key -> {
@@ -63,7 +63,7 @@ final class WriteGuard {
   boolean allows(Write write, Bytes value, Optional<EtcdKeys.Entry> now, DeletionPredictor fate)
       throws E2dException {
     Optional<ApiObject> object = object(write.key().name(), value).filter(it -> !it.isForeign());
-    // A namespace is always allowed, because its controller keeps writing it until its deletion was
+    // A namespace is always allowed, because its controller keeps changing it until its deletion is
     // cancelled.
     if (object.isEmpty() || object.get().is(KubernetesKey.NAMESPACES)) {
       return true;

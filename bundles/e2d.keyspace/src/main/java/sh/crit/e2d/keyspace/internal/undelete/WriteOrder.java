@@ -11,15 +11,15 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Hands out the keys of a plan in portions that fit the heap, in the order of their creation within
+ * Returns the keys of a plan in portions that fit the heap, in the order of their creation within
  * each namespace. {@link Families} corrects the order within a portion.
  *
- * <p>Definitions come first, and so does a namespace whose deletion must be stopped. An absent
- * namespace comes last: until then Kubernetes admits no new object in it, so no controller can take
- * the name of an object that is about to be restored. A volume never comes before its PVC.
+ * <p>CRDs come first, and so does a namespace whose deletion must be stopped. An absent namespace
+ * comes last: until then Kubernetes admits no new object in it, so no controller can take the name
+ * of an object that is about to be restored. A volume never comes before its PVC.
  */
 final class WriteOrder {
-  /** Holds about 20,000 objects. */
+  /** The size of a portion, which holds about 20,000 objects. */
   static final long PORTION_BYTES = 16 << 20;
 
   /**

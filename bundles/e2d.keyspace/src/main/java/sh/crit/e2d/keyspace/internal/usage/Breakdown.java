@@ -5,15 +5,15 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Sums up the records with one prefix: in all, by part, and by namespace of Kubernetes.
+ * Sums up the records with one prefix: in total, by part, and by Kubernetes namespace.
  *
- * <p>An answer shows the 50 largest parts, and the others as one sum. Names are cut 512 bytes after
- * the prefix. Among more than 10,000 parts, one with less than about 0.02 % of the total may be
- * missing, and its rates may be too low. The same holds for the busiest keys, but not for the
+ * <p>An answer shows the 50 largest parts, and the others as one sum. Names are truncated 512 bytes
+ * after the prefix. Among more than 10,000 parts, one with less than about 0.02 % of the total may
+ * be missing, and its rates may be too low. The same holds for the busiest keys, but not for the
  * totals and the largest keys.
  */
 final class Breakdown {
-  /** This holds about 10,000 groups. */
+  /** The memory limit of a table, which holds about 10,000 groups. */
   static final long TABLE_BYTES = 2 << 20;
 
   final KeyGroup total;

@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
  * may be too low.
  */
 final class GroupTable {
-  /** About what a group takes of the heap, without the characters of its name. */
+  /** The approximate heap size of a group, without the characters of its name. */
   private static final int GROUP_BYTES = 150;
 
   /** This many of the heaviest groups are kept, however old their last record is. */
@@ -25,7 +25,7 @@ final class GroupTable {
   private long used;
   private long forgotten;
 
-  /** Creates a table that takes about so many bytes. With none, it admits no new groups. */
+  /** Creates a table that uses about {@code memory} bytes. With 0, it admits no new groups. */
   GroupTable(long memory, ToLongFunction<KeyGroup> weight) {
     this.memory = memory;
     this.weight = weight;

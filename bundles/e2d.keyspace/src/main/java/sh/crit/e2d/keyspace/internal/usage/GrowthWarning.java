@@ -94,7 +94,7 @@ final class GrowthWarning {
         counts.clear();
       }
     } catch (E2dException e) {
-      // A damaged file must not be scanned again and again.
+      // Remember the failure, so that a damaged file is not scanned again and again.
       failedAt = e.code() == ErrorCode.STORAGE_UNUSABLE ? clock.instant() : failedAt;
       LOG.debug("what fills the database cannot be counted now: {}", e.getMessage());
     }
@@ -122,7 +122,7 @@ final class GrowthWarning {
     if (wordedInUse == 0 && isYoungerThan(PERIOD.multipliedBy(PERIODS))) {
       return;
     }
-    // The flood may have begun within the first period.
+    // Leave out the first period, because the flood may have begun partway through it.
     Optional<WritePace.Period> period =
         pace.last(PERIOD.multipliedBy(PERIODS - 1), records.extent().compacted());
     Optional<Share> most = new RecentWrites(records, "", period).fastestGrowing();
@@ -171,8 +171,8 @@ final class GrowthWarning {
   }
 
   /**
-   * Describes the part that has grown most between two counts. Slow growth shows only there,
-   * because most writes replace existing values.
+   * Describes the part that has grown most between two counts. Slow growth shows only in such a
+   * comparison, because most writes replace existing values.
    */
   private static Optional<String> grown(UsageView first, UsageView last) {
     Map<String, Long> before = new HashMap<>();

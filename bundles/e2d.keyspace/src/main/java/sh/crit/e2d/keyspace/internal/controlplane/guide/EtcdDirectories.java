@@ -4,10 +4,10 @@ import java.util.Optional;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
 /**
- * Where etcd's saved manifest keeps its state on the host.
+ * Where etcd keeps its state on the host, according to its saved manifest.
  *
  * @param wal empty if the log is in the data directory's {@code member/wal}
- * @param known false if a configuration file decides, or a directory is in no hostPath volume
+ * @param known false if etcd uses a configuration file, or a directory is in no hostPath volume
  */
 record EtcdDirectories(String data, Optional<String> wal, boolean known) {
   static final EtcdDirectories USUAL = new EtcdDirectories("/var/lib/etcd", Optional.empty(), true);

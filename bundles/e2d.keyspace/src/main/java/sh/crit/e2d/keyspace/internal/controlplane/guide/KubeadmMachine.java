@@ -75,7 +75,7 @@ final class KubeadmMachine {
     return flag(API_SERVER, "advertise-address");
   }
 
-  /** Returns the addresses of this machine and of the etcd members that it has joined. */
+  /** Returns the addresses of this machine and of the etcd members in its initial cluster. */
   List<String> oldAddresses() {
     Stream<String> members =
         Pattern.compile("://\\[?([\\w.:-]{1,253}?)]?:\\d+(,|$)")
@@ -105,7 +105,10 @@ final class KubeadmMachine {
     return content(certificates() + "ca.key").length == 0;
   }
 
-  /** Returns the files that the steps copy. Leaf certificates and manifests contain the address. */
+  /**
+   * Returns the files that the steps copy. Leaf certificates and manifests contain the old address,
+   * so they are left out for a new address.
+   */
   List<String> copied(boolean oldAddress) {
     List<String> flagFiles = flagFiles("etcd-(cert|key)file").toList();
     return saved()
@@ -121,7 +124,10 @@ final class KubeadmMachine {
     return saved().filter(path -> !isSafeTarget(path) && !KUBECONFIGS.contains(path)).toList();
   }
 
-  /** Returns required files that the steps do not copy. kubeadm would replace a missing CA. */
+  /**
+   * Returns required files that the steps do not copy. They must be in place first, because kubeadm
+   * would replace a missing CA.
+   */
   List<String> prerequisites(boolean oldAddress) {
     Set<String> needed = new TreeSet<>();
     Stream.of("ca.crt", "sa.key", "sa.pub", "front-proxy-ca.crt")

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps for kubeadm and kubespray. Both variants run kubeadm init, because the kubelet's
- * configuration and certificate were lost with the machine.
+ * The restore steps for kubeadm and kubespray. Both variants (A with the old address, B with a new
+ * one) run kubeadm init, because the kubelet's configuration and certificate were lost with the
+ * machine.
  */
 final class KubeadmSteps {
   private static final String OPTIONS = " --config kubeadm.yaml --node-name=\"$NODE\"";
@@ -15,7 +16,10 @@ final class KubeadmSteps {
   private static final String PREFLIGHT =
       "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
 
-  /** Skipping only the addons would upload a configuration in which they are disabled. */
+  /**
+   * The upload of the configuration is skipped too, because it would record the skipped addons as
+   * disabled.
+   */
   private static final String SKIPPED_AT_NEW_ADDRESS = "preflight,upload-config/kubeadm,addon";
 
   private static final String SKIPPED_AT_OLD_ADDRESS =
@@ -68,7 +72,8 @@ final class KubeadmSteps {
     if (!endpoint.isEmpty()) {
       text.comment("Point " + StepsText.inert(endpoint) + " at this machine.");
     }
-    // Without a load balancer, kubespray uses the address of the first machine.
+    // The endpoint may be another machine's address, because without a load balancer kubespray uses
+    // that of the first machine.
     if (endpointHost().matches("[\\d.]+|.*:.*") && !endpointHost().equals(machine.address())) {
       text.comment("If that was another control plane machine, take its address, and use B.");
     }

@@ -154,7 +154,8 @@ final class KubeadmYaml {
         volume.put("hostPath", mount.hostPath());
         volume.put("mountPath", mount.mountPath());
         volume.put("readOnly", mount.readOnly());
-        // With a subPath, the type of a directory may now describe a file in it.
+        // Omit a Directory type, because with a subPath the host path may be a file in that
+        // directory.
         if (!mount.pathType().startsWith("Directory")) {
           volume.put("pathType", mount.pathType());
         }

@@ -31,8 +31,8 @@ final class StepsText {
   }
 
   /**
-   * Replaces all characters of a stored value that a shell or a terminal interprets. Comments need
-   * this too, because an interactive zsh does not recognize them.
+   * Replaces all characters of a stored value that a shell or a terminal interprets. Shell comments
+   * need this too, because an interactive zsh does not treat them as comments.
    */
   static String inert(String stored) {
     String start = stored.substring(0, Math.min(stored.length(), LONGEST_VALUE));

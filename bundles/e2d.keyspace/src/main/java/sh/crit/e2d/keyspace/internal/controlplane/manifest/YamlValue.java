@@ -24,7 +24,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
 public final class YamlValue {
   private static final YamlValue ABSENT = new YamlValue(null);
 
-  /** The tree of a longer document may not fit in the heap. */
+  /** The size limit of a document, because the tree of a longer one may not fit in the heap. */
   private static final int MAX_CHARACTERS = 128 << 10;
 
   private static final int MAX_MERGE_DEPTH = 2;
