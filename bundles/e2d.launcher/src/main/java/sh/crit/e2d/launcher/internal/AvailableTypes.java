@@ -17,7 +17,7 @@ import sh.crit.e2d.launcher.internal.framework.BundleOffers;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
- * The configuration values that the installed bundles provide.
+ * The discovery types and storage schemes that the installed OSGi bundles provide.
  *
  * @param types the entries of the bundle headers, each beginning with a value of {@code
  *     discovery.type}
@@ -54,7 +54,10 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
     return StorageOffers.serve(schemes, scheme);
   }
 
-  /** A loader that also accepts the configured values, because a plugin may be added later. */
+  /**
+   * Returns a loader that also accepts the given discovery type and any storage scheme, because the
+   * plugin for them may be added later.
+   */
   ConfigurationLoader loaderAlsoAccepting(String type, ConfigurationLoader loader) {
     Set<String> all = new TreeSet<>(types);
     if (!names().contains(type)) {
@@ -102,7 +105,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
             + offered);
   }
 
-  /** The entries without their requirements. */
+  /** Returns the names of the discovery types, without the requirements that follow them. */
   private Set<String> names() {
     return types.stream()
         .map(entry -> entry.split(";", 2)[0].strip())

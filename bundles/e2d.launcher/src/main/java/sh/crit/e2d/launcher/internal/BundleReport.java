@@ -3,12 +3,12 @@ package sh.crit.e2d.launcher.internal;
 import java.util.List;
 
 /**
- * The result of {@code restore --bundle}.
+ * The result of {@code restore --bundle}, which sets up a machine from a recovery bundle.
  *
  * @param config the configuration file that was written
  * @param store the {@code snapshot.file} of that configuration
  * @param backup the id of the bundle's backup
- * @param revision the revision that the bundle reaches at least
+ * @param revision the minimum revision that the bundle restores
  * @param time when the bundle was made
  * @param clusterId the cluster whose data the bundle contains
  * @param node the node that made the bundle

@@ -33,16 +33,16 @@ import sh.crit.e2d.launcher.internal.node.ProcessLock;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * {@code restore --bundle}: sets up an empty machine, so that its node restores the cluster when it
- * starts. Nothing is written before the whole bundle is authenticated. The configuration is written
- * last, because a node that has the configuration but not the backup could bootstrap an empty
- * cluster.
+ * {@code restore --bundle}: sets up an empty machine from a recovery bundle, so that its node
+ * restores the cluster when it starts. Nothing is written before the whole bundle is authenticated.
+ * The configuration is written last, because a node that has the configuration but not the backup
+ * could bootstrap an empty cluster.
  */
 final class BundleRestore {
   private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
   private static final Path SYSTEM_KEYS = Path.of("/etc/e2d/pki");
 
-  /** The only line that the installer changes. */
+  /** Matches the only line of the shipped configuration file that the installer changes. */
   private static final Pattern DATA_DIR = Pattern.compile("(?m)^dataDir: /.*$");
 
   private final ProcessEnvironment around;
@@ -70,7 +70,7 @@ final class BundleRestore {
   }
 
   /**
-   * Writes the keys, the backup and the configuration.
+   * Writes the TLS keys, the backup and the configuration.
    *
    * @param config the file to create
    * @throws E2dException with a one-line message; nothing was changed in that case
@@ -265,8 +265,8 @@ final class BundleRestore {
   }
 
   /**
-   * Records that the stores have backups. If a store turns out to be empty, the node then waits
-   * instead of bootstrapping an empty cluster.
+   * Records that the new and the previous backup store have backups. If a store turns out to be
+   * empty, the node then waits instead of bootstrapping an empty cluster.
    */
   private static void rememberBackups(NewFiles files, Plan plan) throws IOException {
     Path seen = new NodeFiles(plan.place().dataDir()).seenBackups();

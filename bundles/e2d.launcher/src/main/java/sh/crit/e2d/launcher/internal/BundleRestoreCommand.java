@@ -37,7 +37,7 @@ record BundleRestoreCommand(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** The flags for a recovery bundle and those for a running node exclude each other. */
+  /** Refuses a call that mixes the flags for a recovery bundle with those for a running node. */
   private void requireOneKind(Call call) throws E2dException {
     List<String> own =
         context.catalog().ofProgram(call.name()).orElseThrow().flags().stream()

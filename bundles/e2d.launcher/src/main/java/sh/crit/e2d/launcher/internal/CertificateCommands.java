@@ -64,7 +64,10 @@ import sh.crit.e2d.transport.tls.PemFile;
 record CertificateCommands(OfflineContext context) implements OfflineCommand {
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Real chains are never longer, but a file may end with all CAs of a system. */
+  /**
+   * The limit on the certificates sent to the node. Real chains are never longer, but a file may
+   * end with all CAs of a system.
+   */
   private static final int MAX_CHAIN = 6;
 
   @Override
@@ -131,7 +134,10 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** A CA in the directory of the files is used only if no CA is configured. */
+  /**
+   * Chooses the CA and the validity. Without --ca, a CA in the directory of the certificate files
+   * is used only if no CA is configured.
+   */
   private Terms terms(Call call, ConfigurationChoice choice, Path beside) throws E2dException {
     Optional<Duration> life = call.flag("--days").map(Long::valueOf).map(Duration::ofDays);
     boolean adopt = call.has("--adopt");

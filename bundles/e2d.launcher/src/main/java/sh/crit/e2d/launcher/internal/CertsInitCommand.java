@@ -35,7 +35,7 @@ record CertsInitCommand(OfflineContext context) implements OfflineCommand {
 
   private record Made(List<String> written, List<String> kept, List<String> warnings) {}
 
-  /** Creates the missing files. After a failure, no file was written. */
+  /** Creates the missing files. If it fails, no file is written. */
   @Override
   public int run(Call call) throws E2dException {
     Made made;

@@ -24,11 +24,11 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
 /**
- * A request to check whether the next start would accept a configuration. Root sends it as JSON to
- * a process that runs as the service's user.
+ * A request to check whether the next start would accept a configuration. A command that runs as
+ * root sends it as JSON to a process that runs as the service's user.
  *
- * @param edited the content of the file after the change; unused without keys
- * @param keys the names of the changed keys; empty to validate the file as it is
+ * @param edited the content of the file after the change; unused if no keys are given
+ * @param keys the names of the changed configuration keys; empty to validate the file as it is
  */
 record CheckRequest(
     String file, String edited, List<String> keys, Map<String, String> environment) {
@@ -41,7 +41,10 @@ record CheckRequest(
             Keys.all().stream().filter(key -> keys.contains(key.fullName())).toList());
   }
 
-  /** Runs the checks with the rights of the service, or else in this process with a warning. */
+  /**
+   * Runs the checks with the permissions of the service's user. If that is not possible, runs them
+   * in this process and adds a warning.
+   */
   Preflight.Report runAs(SystemService service, InstallLayout layout) throws E2dException {
     for (List<String> wrapper : service.wrappers()) {
       List<String> command = new ArrayList<>(wrapper);

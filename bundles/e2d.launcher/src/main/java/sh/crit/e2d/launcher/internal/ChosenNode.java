@@ -23,8 +23,9 @@ import sh.crit.e2d.launcher.internal.process.SystemService;
 import sh.crit.e2d.spi.command.Command;
 
 /**
- * The node that a command addresses. If that is the package's service, its configuration is read
- * with the service's variables, and root checks it with the service's rights.
+ * The node that a command addresses. If it is the system service that the package installs, its
+ * configuration is read with the service's environment variables, and a command that runs as root
+ * checks it with the service's permissions.
  */
 final class ChosenNode implements StoredSettings.Loader {
   private final InstallLayout layout;
@@ -61,7 +62,7 @@ final class ChosenNode implements StoredSettings.Loader {
     return checker.check(choice);
   }
 
-  /** The commands about settings, for a configuration that no node uses. */
+  /** Returns the implementation of the config commands for a configuration that no node uses. */
   Command settings() {
     return new StoredSettings(
             LibraryChecker.source(choice), this, PluginSettings.in(layout.plugins()), environment)

@@ -28,7 +28,9 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 @CommandSpec(name = "complete", arguments = "LINE...")
 record HelpCommands(OfflineContext context) implements OfflineCommand {
 
-  /** The scripts call e2d at each Tab, so that they also complete the commands of plugins. */
+  /**
+   * Like the other scripts, this one calls e2d on each Tab, so it also completes plugin commands.
+   */
   private static final String BASH =
       """
       # bash completion for e2d
@@ -130,7 +132,8 @@ record HelpCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Returns a line for each completion, with its help after a tab. A slash stands for file names.
+   * Returns a line for each completion, with its help after a tab. A single slash makes the shell
+   * complete file names.
    *
    * @param line the words from the program's name to the word at the cursor
    */

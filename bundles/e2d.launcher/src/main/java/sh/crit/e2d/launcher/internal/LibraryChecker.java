@@ -32,7 +32,7 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataLocation;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** Checks configurations with the library that the configuration bundle also contains. */
+/** Checks configurations with the same library that the OSGi configuration bundle contains. */
 final class LibraryChecker implements ConfigurationChecker {
   private static final String UNKNOWN =
       "so the data directory is unknown, and no running node was started with this"
@@ -76,7 +76,7 @@ final class LibraryChecker implements ConfigurationChecker {
     return DataLocation.of(loaded.configuration(), choice, layout, environment);
   }
 
-  /** A loader that accepts every discovery type, and knows what the node remembers. */
+  /** Returns a loader that accepts every discovery type, and can read the node's NodeMemory. */
   ConfigurationLoader loader(ConfigurationSource source, Predicate<String> moreStorageSchemes) {
     List<Path> memory = DataLocation.memoryDirectories(file(source), layout, environment);
     return new ConfigurationLoader(Set.of(), moreStorageSchemes)
@@ -117,8 +117,9 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /**
-   * The data directory of a running e2d process that was started with this configuration, because
-   * the file may have changed since; otherwise the configured one.
+   * Returns the data directory of a running e2d process that was started with this configuration,
+   * or else the configured directory. The process takes precedence, because the file may have
+   * changed since it started.
    */
   NodeFiles locate(ConfigurationChoice choice) throws E2dException {
     ConfigurationLoader loader = loader(source(choice), scheme -> false);
@@ -201,7 +202,7 @@ final class LibraryChecker implements ConfigurationChecker {
         offered.loaderAcceptingOnlyAvailable(loader).load(source, environment), List.of());
   }
 
-  /** Problems of discovery must not prevent a node with data from serving. */
+  /** Whether the node has etcd data. Discovery problems must not keep such a node from serving. */
   private static boolean hasData(Path dataDir) {
     String[] data = new NodeFiles(dataDir).member().toFile().list();
     return data != null && data.length > 0;

@@ -86,7 +86,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     if (!background || waited) {
       requireStartable(node);
     } else {
-      // The process that started this one has just checked the rest.
+      // The parent process has just run the other preflight checks.
       StartChecks.require(node.files());
     }
     List<String> unremembered =
@@ -98,7 +98,10 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     return run.run(node, choice) ? DETACHED : OfflineContext.SUCCESS;
   }
 
-  /** A container runtime mounts the volumes itself. A systemd service has no such guarantee. */
+  /**
+   * Whether e2d runs in a container, whose runtime mounts the volumes before the start. A systemd
+   * service has no such guarantee.
+   */
   private boolean isContainer() {
     Map<String, String> environment = context.process().environment();
     return !environment.containsKey("INVOCATION_ID")
@@ -107,7 +110,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
             || Files.exists(Path.of("/run/.containerenv")));
   }
 
-  /** The wait also ends if the configuration gets another data directory. */
+  /** Waits until the node's data is available, or until another data directory is configured. */
   private boolean awaitData(NodeFiles files, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     return new StartWait(files)
@@ -133,7 +136,10 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     return first;
   }
 
-  /** The configuration is read again at each check, so that correcting it also ends the wait. */
+  /**
+   * Waits until the node's own host name resolves. The configuration is read again at each check,
+   * so that correcting it also ends the wait.
+   */
   private boolean awaitOwnName(NodeFiles files, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     return new StartWait(files)
@@ -163,8 +169,9 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Refuses a start if only the service's variables set the data directory. Without them, the
-   * service's configuration file would start an empty cluster in the default directory.
+   * Refuses a start if only the service's environment sets the data directory. Without that
+   * environment, the service's configuration file would start an empty cluster in the default
+   * directory.
    */
   private void requireSameDataDir(Checked node, ConfigurationChoice choice) throws E2dException {
     Optional<Path> ofService = context.node(choice).dataDirOfService();
@@ -202,7 +209,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
         StopReport.ofDetached(ended, files) + "\n");
   }
 
-  /** Records which classes a start needs, when e2d is installed. */
+  /** Runs during installation, and records which classes e2d loads when it starts. */
   private int train() throws E2dException, InterruptedException {
     LaunchLogging.e2d(context.process().layout(), null);
     new ArchiveTraining(context.process().layout(), Versions.own()).run(context.checker());

@@ -34,7 +34,9 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.TextLayout;
 
-/** {@code e2d doctor}: asks the running node, or else checks this machine by its configuration. */
+/**
+ * {@code e2d doctor}: asks the running node, or else checks this machine against its configuration.
+ */
 @CommandSpec(
     name = "doctor",
     flags = {
@@ -109,7 +111,10 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
             new DiskCheck(checked.files().home(), checked.configuration().timers()).run(node));
   }
 
-  /** A failure is only a warning, because the service may have other credentials. */
+  /**
+   * Checks the backup store. A failure is only a warning, because the service may have other
+   * credentials than this command.
+   */
   private List<Finding> ofStore(String node, ConfigurationChoice choice) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     try {
@@ -134,8 +139,8 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Refuses a companion: the checks listen on etcd's ports, which the externally managed etcd needs
-   * for its next start.
+   * Refuses a companion, which runs alongside an externally managed etcd. The checks listen on
+   * etcd's ports, which that etcd needs for its next start.
    */
   private static Configuration ofOwnCluster(ConfigurationChecker.Checked checked)
       throws E2dException {
@@ -171,7 +176,7 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
         .toList();
   }
 
-  /** The remedy of a problem follows its first semicolon. */
+  /** Converts a problem to a finding. The text after its first semicolon is the remedy. */
   private static Finding ofConfiguration(String node, Result result, ConfigurationProblem problem) {
     String[] parts = problem.toString().split("; ", 2);
     return new Finding(

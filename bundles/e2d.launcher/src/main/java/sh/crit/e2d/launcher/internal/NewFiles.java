@@ -20,8 +20,8 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Creates files and directories for the service's user, and deletes them on close unless they are
- * kept. Follows no link that this user could have created. Not thread-safe.
+ * Creates files and directories for the service's user, and deletes them on close unless keep() was
+ * called. Follows no symbolic link that this user could have created. Not thread-safe.
  */
 final class NewFiles implements AutoCloseable {
   private static final String ROOT = "root";
@@ -34,8 +34,8 @@ final class NewFiles implements AutoCloseable {
   /**
    * Creates nothing yet.
    *
-   * @param ofService the directories of the service; root gives new files to the owner of the first
-   *     one that exists
+   * @param ofService the directories of the service; when running as root, new files get the owner
+   *     of the first of these that exists
    */
   NewFiles(List<Path> ofService) throws IOException {
     this.ofService = ofService.stream().map(path -> path.toAbsolutePath().normalize()).toList();
@@ -113,7 +113,7 @@ final class NewFiles implements AutoCloseable {
     rename(part, file, replace);
   }
 
-  /** Creates a file that root relies on, also atomically. The service's user can only read it. */
+  /** Atomically creates a file that root relies on, so the service's user can only read it. */
   void readOnlyFile(Path file, byte[] content, boolean replace) throws IOException {
     Path part = part(file, content);
     share(part, "rw-r-----");
@@ -139,9 +139,9 @@ final class NewFiles implements AutoCloseable {
   }
 
   /**
-   * Moves a directory from {@link #staging}, which the caller has filled, to its final name. The
-   * owner of each directory is changed after that of its content, because the new owner could swap
-   * the content.
+   * Moves a directory from {@link #staging}, which the caller has filled, to its final name.
+   * Ownership is changed from the bottom up, because the new owner of a directory could swap its
+   * content.
    */
   void complete(Path part, Path name) throws IOException {
     requireNoLink(part);

@@ -18,7 +18,7 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
-/** Checks, with the rights of this process, whether the next start would accept a configuration. */
+/** Checks, with this process's permissions, whether the next start would accept a configuration. */
 record NextStart(
     InstallLayout layout, Map<String, String> environment, ConfigurationChoice choice) {
   /** Checks the configuration as it is. */
@@ -73,7 +73,8 @@ record NextStart(
   }
 
   /**
-   * A node with data starts without its plugins, but a new value must not depend on a missing one.
+   * Returns the problems of changed keys whose new values need a missing plugin. A node with data
+   * starts without its plugins, but a change must not depend on a missing plugin.
    */
   private List<ConfigurationProblem> unavailable(
       LibraryChecker.Read read, ConfigurationSource content, List<Key<?>> keys)

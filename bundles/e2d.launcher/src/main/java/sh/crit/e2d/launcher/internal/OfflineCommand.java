@@ -13,7 +13,7 @@ interface OfflineCommand {
   /** Returns the exit code. */
   int run(Call call) throws E2dException, InterruptedException;
 
-  /** The words that Tab offers after the arguments that the call has so far. */
+  /** Returns the Tab completions for the word that follows the call's arguments. */
   default List<String> complete(Call call) {
     return List.of();
   }

@@ -82,7 +82,7 @@ final class OfflineContext {
     }
   }
 
-  /** From now on, messages go to the standard error of a node, which never blocks. */
+  /** Sends all further messages to the node's standard error stream, which never blocks. */
   void useNodeStandardError() {
     err = errorsOfNode.get();
   }
@@ -138,7 +138,7 @@ final class OfflineContext {
                 || NodeProcesses.dataDir(SystemService.HOME, Optional.of(file)).isPresent());
   }
 
-  /** Makes a file the default of later commands, or warns that they need -c. */
+  /** Saves a configuration file as the default for later commands, or warns that they need -c. */
   void remember(Path file) {
     Optional<Path> service = serviceFile();
     if (service.isEmpty() && !last().remember(file)) {

@@ -23,15 +23,15 @@ public final class Program {
         LaunchLogging::queueStandardStreams);
   }
 
-  /** The supplier gives the standard error of a node, which never blocks. */
+  /** The supplier provides the non-blocking standard error stream that a running node uses. */
   Program(
       ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
     this.context = new OfflineContext(around, checker, errorsOfNode);
   }
 
   /**
-   * Reports problems that a user can fix with a line on standard error and an exit code, without an
-   * exception.
+   * Runs a command line. A problem that the user can fix is reported on standard error and through
+   * the exit code, and is not thrown.
    */
   public int run(List<String> words) {
     try {
@@ -54,7 +54,7 @@ public final class Program {
     if (call.has("--help")) {
       return context.print(HelpCommands.text(context.catalog(), call.name()));
     } else if (call.name().isEmpty()) {
-      // Nothing was done, so the exit code is that of wrong usage.
+      // No command was given, so the exit code reports wrong usage.
       context.process().err().print(HelpCommands.text(context.catalog(), ""));
       return ErrorCode.BAD_USAGE.exitCode();
     }

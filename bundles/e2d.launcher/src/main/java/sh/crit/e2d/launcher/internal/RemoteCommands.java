@@ -86,8 +86,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Whether only this user can run the node. Links are not followed, because another user may have
-   * created them.
+   * Whether the current user owns the node's files, so that no other user can be running the node.
+   * Links are not followed, because another user may have created them.
    */
   private static boolean isOwn(NodeFiles files) {
     try {
@@ -148,7 +148,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     }
   }
 
-  /** Stops an endless answer when the next program in a pipe, such as head, has exited. */
+  /**
+   * Returns a stream that fails when the next program in the pipe, such as head, has exited. This
+   * stops the endless output of --follow.
+   */
   private static OutputStream untilUnread(PrintStream out) {
     return new FilterOutputStream(out) {
       @Override
@@ -220,8 +223,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
             }
           });
     }
-    // The node repeats the configuration file in the command line that confirms a plan. Without it,
-    // that command could reach another node.
+    // The node includes --config in the command line that it prints for confirming a plan. Without
+    // the flag, that command could reach another node.
     call.flag("--config")
         .filter(file -> takes(command, "--confirm") && !file.equals(OfflineContext.STANDARD_INPUT))
         .ifPresent(file -> flags.addAll(List.of("--config", file)));

@@ -96,8 +96,8 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Empty if a configuration error hides the data directory. The error is reported when the file is
-   * read.
+   * Returns the node's files, or empty if the data directory is unknown because of a configuration
+   * error. That error is reported later, when the file is read.
    */
   private Optional<NodeFiles> files(ConfigurationChoice choice) {
     try {
@@ -108,8 +108,8 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Replaces each value {@code -} by a line of standard input, which keeps a secret out of the list
-   * of processes. The configuration has been chosen already.
+   * Replaces each value {@code -} by a line of standard input, which keeps a secret out of the
+   * process list. Also removes --config, because the configuration has already been chosen.
    */
   private Call withInput(Call call) throws E2dException {
     List<String> arguments = new ArrayList<>(call.arguments());

@@ -23,7 +23,7 @@ import sh.crit.e2d.launcher.internal.node.StandaloneRun;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 
-/** The commands that only read a file or a store, and so need no node. */
+/** The commands that only read a file or a backup store, and so need no running node. */
 @CommandSpec(
     name = "snapshot export",
     flags = {
@@ -91,7 +91,7 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
     };
   }
 
-  /** Runs a command of the bundles in this process. */
+  /** Runs a command that an OSGi bundle implements, in this process instead of the node. */
   int runWithoutNode(Call call, ConfigurationChoice choice, OutputStream out) throws E2dException {
     ProcessEnvironment around = context.process();
     String component = context.catalog().ofNode(call.name()).orElseThrow().className();
@@ -125,8 +125,8 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Passes on the record of the cluster that the configuration belongs to. An empty file means that
-   * the cluster is unknown.
+   * Copies the file that identifies the configured node's cluster into the data directory of the
+   * standalone run. An empty file means that the cluster is unknown.
    */
   private void copyClusterRecord(ConfigurationChoice choice, NodeFiles to) throws E2dException {
     try {

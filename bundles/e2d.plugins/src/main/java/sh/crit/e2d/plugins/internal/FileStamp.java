@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Shows whether a file has changed.
+ * The metadata that shows whether a plugin's file has changed.
  *
  * @param size in bytes
- * @param modified when it was written last
- * @param key identifies the file, with the time of its last change
- * @param problem why it cannot be a plugin; empty if there is no problem
+ * @param modified when the file was last written
+ * @param key the file's identity in the file system, followed by its ctime
+ * @param problem why the file cannot be a plugin; empty if there is no problem
  */
 record FileStamp(long size, Instant modified, String key, String problem) {
   /** Reads the state of a file, and checks who may write to it and to its directory. */

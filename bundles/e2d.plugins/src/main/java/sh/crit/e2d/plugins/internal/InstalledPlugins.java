@@ -41,12 +41,12 @@ final class InstalledPlugins {
     this.deployer = deployer;
   }
 
-  /** The bundle of a file, if there is one. Any thread. */
+  /** The bundle of a file, if there is one. Thread-safe. */
   Optional<Deployment> of(String file) {
     return Optional.ofNullable(byFile.get(file));
   }
 
-  /** All bundles of plugins. Any thread. */
+  /** All bundles of plugins. Thread-safe. */
   Collection<Deployment> all() {
     return byFile.values();
   }
@@ -95,7 +95,10 @@ final class InstalledPlugins {
                 Comparator.reverseOrder()));
   }
 
-  /** Removes bundles that somebody uninstalled, or that the node replaced when it started. */
+  /**
+   * Forgets bundles that were uninstalled manually, or that the launcher replaced with e2d's own
+   * bundle during the start.
+   */
   private void removeModified(Map<String, PluginFile> entries) {
     for (String name : List.copyOf(installed.keySet())) {
       Installed each = installed.get(name);

@@ -27,7 +27,7 @@ final class PluginDirectory {
     return path.resolve(name);
   }
 
-  /** Why the last listing of the directory failed. Any thread. */
+  /** Why the last listing of the directory failed. Thread-safe. */
   Optional<String> problem() {
     return problem;
   }

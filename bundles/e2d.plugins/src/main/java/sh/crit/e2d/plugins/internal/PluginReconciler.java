@@ -56,7 +56,7 @@ final class PluginReconciler {
     this.clock = clock;
   }
 
-  /** The result of the last run. Any thread. */
+  /** The result of the last run. Thread-safe. */
   List<Plugin> plugins() {
     return plugins;
   }
@@ -66,7 +66,7 @@ final class PluginReconciler {
     return files.isEmpty();
   }
 
-  /** Makes the next run check all files again. Any thread. */
+  /** Makes the next run check all files again. Thread-safe. */
   void recheckAll() {
     recheck = true;
   }
@@ -95,8 +95,8 @@ final class PluginReconciler {
   }
 
   /**
-   * Whether the current signers allow a copy. A copy that cannot be read at the moment stays
-   * allowed.
+   * Whether the configured signers still allow the copy of an installed jar. A copy that cannot be
+   * read at the moment stays allowed.
    */
   private boolean isAllowed(Path copy) {
     return !(jarCheck.check(copy, signers.get()) instanceof CheckResult.Refused refused
@@ -128,8 +128,8 @@ final class PluginReconciler {
   }
 
   /**
-   * Removes the files that were missing in two runs. A file that is missing once may just be being
-   * replaced.
+   * Forgets the files that were missing in two consecutive runs. A file that is missing only once
+   * may be in the middle of a replacement.
    */
   private boolean removeMissing(Map<String, FileStamp> found) {
     List<String> gone =

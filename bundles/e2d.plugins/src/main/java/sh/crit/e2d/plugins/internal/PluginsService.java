@@ -125,19 +125,19 @@ public final class PluginsService implements AutoCloseable {
     }
   }
 
-  /** The plugins and e2d's own bundles. Any thread. */
+  /** The plugins and e2d's own bundles. Thread-safe. */
   public List<PluginView> plugins() {
     return report.views(reconciler.plugins());
   }
 
-  /** Problems that an operator should solve. Any thread. */
+  /** Problems that an operator should solve. Thread-safe. */
   public List<String> warnings() {
     List<String> all = new ArrayList<>(PluginReport.warnings(reconciler.plugins()));
     directory.problem().ifPresent(all::add);
     return all;
   }
 
-  /** Stops the runs; active plugins stay. */
+  /** Stops polling the directory. Active plugins keep running. */
   @Override
   public void close() {
     loop.close();

@@ -7,7 +7,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Checks who may write to a place whose code runs with the permissions of the node. */
+/** Checks who may write to a file or directory whose code runs with the node's permissions. */
 final class WritePermissions {
   private static final Integer ROOT = 0;
   private static final Path SELF = Path.of("/proc/self");
@@ -15,8 +15,8 @@ final class WritePermissions {
   private WritePermissions() {}
 
   /**
-   * Describes which users could add code there although they cannot change the node itself, and how
-   * to prevent it; "" if there are none.
+   * Describes which users could add code to the path although they cannot modify e2d itself, and
+   * how to prevent that. Returns "" if there are none.
    *
    * @param home e2d's directory, whose owner may change everything anyway
    * @throws IOException if the permissions cannot be read
@@ -51,7 +51,7 @@ final class WritePermissions {
           + ", who could add any code there; chown root:root "
           + place;
     }
-    // A group with the name of a user has only that user as a member.
+    // A group that is named after a user is assumed to contain only that user.
     String group = of.group().getName();
     boolean several =
         of.permissions().contains(PosixFilePermission.GROUP_WRITE)

@@ -33,7 +33,7 @@ final class BundleFile implements BundleTarget {
     this.file = file;
   }
 
-  /** Refuses up front a path that would make the write fail at the end. */
+  /** Checks the path up front, so that the write does not fail at the very end. */
   static BundleFile at(Path file) throws E2dException {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw exists(file);

@@ -25,8 +25,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * The bundles of one cluster at {@code bundle.url}. Bundles of other clusters are never counted or
- * deleted, because after a loss they are all that is left of the previous cluster.
+ * The recovery bundles of one cluster at {@code bundle.url}. Bundles of other clusters are never
+ * counted or deleted, because after a disaster they are all that is left of the previous cluster.
  */
 final class BundleFolder implements BundleTarget, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFolder.class);
@@ -147,7 +147,10 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
     }
   }
 
-  /** A store that forbids deletion is a good place for bundles, so a failure is only logged. */
+  /**
+   * Deletes old bundles. A failure is only logged, because a store that forbids deletion is a good
+   * place for bundles.
+   */
   private void prune(String made) {
     try {
       for (String old :

@@ -24,10 +24,10 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * Makes bundles, one at a time, from a copy of the backup below the data directory.
+ * Makes recovery bundles, one at a time, from a temporary copy of the backup in the data directory.
  *
- * <p>If the store lacks writes that were acknowledged before the command, a backup is made first,
- * and if that fails, no bundle is made.
+ * <p>If the backup store lacks writes that were acknowledged before the command, a backup is made
+ * first. If that backup fails, no bundle is made.
  */
 final class BundleMaker implements RecoveryBundles {
   private static final Logger LOG = LoggerFactory.getLogger(BundleMaker.class);
@@ -157,7 +157,8 @@ final class BundleMaker implements RecoveryBundles {
     } catch (IOException e) {
       throw BundleErrors.unwritable(work, e);
     }
-    // A store holds its newest backup twice, and changes may reach half its size.
+    // The copy holds the backup twice (it is also published under a fixed name), and the
+    // incremental backups may reach half its size.
     long storedSize = newest.base().storedSize();
     long changes = newest.revision() > newest.base().revision() ? storedSize / 2 : 0;
     try {

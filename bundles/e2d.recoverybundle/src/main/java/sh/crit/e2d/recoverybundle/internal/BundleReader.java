@@ -24,13 +24,13 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.files.RecoveryFiles;
 
-/** Reads bundles as a stream, so that their size does not matter. */
+/** Reads recovery bundles as streams, so that their size does not matter. */
 public final class BundleReader implements RecoveryFiles {
   private static final int LARGEST_SMALL = 2 << 20;
   private static final int MAX_SMALL = 12;
   private static final int BUFFER = 1 << 16;
 
-  /** A valid path segment: it neither hides a file nor leaves the directory. */
+  /** A valid path segment. It cannot start with a dot, so it is neither a hidden file nor "..". */
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]*");
 
   @Override
@@ -58,7 +58,7 @@ public final class BundleReader implements RecoveryFiles {
     }
   }
 
-  /** Reads a bundle back. */
+  /** Reads a recovery bundle that was just written, to verify it. */
   static Contents verify(InputStream in, String source, String passphrase)
       throws IOException, E2dException {
     return PgpEnvelope.open(in, source, passphrase, tar -> entries(tar, source, Optional.empty()));

@@ -15,8 +15,9 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Makes a bundle on the leader's node when the newest bundle in the store is one interval old, no
- * matter which node made it. One thread calls {@link #tick}; any thread may read the warnings.
+ * Makes a recovery bundle on the leader's node when the newest bundle in the store is one interval
+ * old, no matter which node made it. One thread calls {@link #tick}; any thread may read the
+ * warnings.
  *
  * <p>A fenced cluster makes no bundle.
  */
@@ -44,7 +45,7 @@ final class BundleSchedule implements WarningSource {
     this.clock = clock;
   }
 
-  /** Never fails. */
+  /** Makes a recovery bundle if one is due. Never throws. */
   void tick() {
     Instant now = clock.instant();
     try {

@@ -8,14 +8,17 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.storage.Store;
 
-/** The sources of a bundle's content. Thread-safe. The underlying services may come and go. */
+/**
+ * The sources of a recovery bundle's content. Thread-safe. The underlying OSGi services may come
+ * and go.
+ */
 interface BundleSources {
   /**
-   * The node that makes a bundle.
+   * The node that makes a recovery bundle.
    *
-   * @param clusterId empty while it has no cluster
-   * @param due whether it leads its cluster, and knows of a backup
-   * @param versions of e2d, etcd and Java
+   * @param clusterId empty while the node has no cluster
+   * @param due whether the node is the leader and knows of a backup
+   * @param versions the versions of e2d, etcd and Java
    * @param plugins the versions of the files in {@code plugins/}
    */
   record Maker(
@@ -32,7 +35,7 @@ interface BundleSources {
   /** Ensures that the backup store has all acknowledged writes, and returns its newest state. */
   Snapshots.Target newest(Consumer<String> progress) throws E2dException;
 
-  /** Copies the newest backup and its changes. */
+  /** Copies the newest backup and its incremental backups to the given URL. */
   BackupView copy(String url, Consumer<String> progress) throws E2dException;
 
   Store open(String url) throws E2dException;

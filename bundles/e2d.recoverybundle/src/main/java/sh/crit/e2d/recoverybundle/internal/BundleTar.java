@@ -14,13 +14,16 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarUtils;
 import sh.crit.e2d.api.error.E2dException;
 
-/** The tar archive in a bundle. It contains only regular files, accessible only to their owner. */
+/**
+ * The tar archive in a recovery bundle. It contains only regular files, accessible only to their
+ * owner.
+ */
 final class BundleTar {
   private static final int OWNER_ONLY = 0600;
 
   private BundleTar() {}
 
-  /** Opens an archive for entries by {@link #file}. */
+  /** Opens an archive for writing. Its entries are created with {@link #file}. */
   static TarArchiveOutputStream writer(OutputStream out) {
     TarArchiveOutputStream tar = new TarArchiveOutputStream(out, US_ASCII.name());
     tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);

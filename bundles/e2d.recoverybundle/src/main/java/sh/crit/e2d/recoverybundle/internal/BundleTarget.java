@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
-/** Where a bundle goes. */
+/** The destination of a recovery bundle. */
 interface BundleTarget {
   /**
-   * A bundle that was read back.
+   * A recovery bundle that was written and read back.
    *
    * @param size in bytes
    */
@@ -19,7 +19,10 @@ interface BundleTarget {
   Written put(BundleWriter bundle, String passphrase, Consumer<String> progress)
       throws E2dException;
 
-  /** Reads a bundle back. The envelope proves that it is complete and unchanged. */
+  /**
+   * Reads a recovery bundle back. The OpenPGP integrity check proves that it is complete and
+   * unchanged.
+   */
   static void verify(InputStream in, String source, BundleWriter written, String passphrase)
       throws IOException, E2dException {
     if (!BundleReader.verify(in, source, passphrase).description().equals(written.description())) {

@@ -22,13 +22,13 @@ import sh.crit.e2d.internal.files.RecoveryFiles.Description;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /**
- * The content of a bundle that is to be written.
+ * The content of a recovery bundle that is to be written.
  *
- * <p>A bundle of backups that are not encrypted reveals their compressed size, because it is not
- * padded. Its keys and configuration are never compressed.
+ * <p>The bundle is not padded, so it reveals the compressed size of backups that are not encrypted
+ * themselves. Its keys and configuration are never compressed.
  *
- * @param small all entries but the description and the backup, by name
- * @param store a directory with the backup and its changes
+ * @param small all entries except the description and the backup, by name
+ * @param store a directory with the backup and its incremental backups
  */
 record BundleWriter(Description description, Map<String, byte[]> small, Path store) {
   static final int FORMAT = 1;
@@ -123,8 +123,8 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   }
 
   /**
-   * Wraps the stream of a file in this directory so that it leaves free space for etcd. The copy of
-   * the store is on etcd's disk.
+   * Wraps the stream of a file in the given directory so that it leaves free space for etcd. The
+   * temporary copy of the backup store is on etcd's disk, and so identifies that disk.
    */
   OutputStream withDiskReserve(Path directory, OutputStream file) {
     DiskReserve reserve = DiskReserve.of(directory, description().databaseSize());

@@ -35,8 +35,8 @@ final class Passphrases {
   }
 
   /**
-   * Reads the passphrase for a new bundle. Pipes and terminals are refused, because they would be
-   * the node's and not the operator's.
+   * Reads the passphrase for a new recovery bundle. Pipes and terminals are refused, because the
+   * node reads the file, and would get its own input instead of the operator's.
    */
   static String readStrong(Path file) throws E2dException {
     if (Files.exists(file)

@@ -67,7 +67,7 @@ final class PgpEnvelope {
     } catch (PGPException e) {
       throw new IOException("cannot encrypt: " + e.getMessage(), e);
     }
-    // Close only after success, because a failed bundle must not get a valid end.
+    // Close only after success, so that an incomplete recovery bundle does not get a valid trailer.
     literal.close();
     cipher.close();
     buffered.flush();
@@ -174,8 +174,8 @@ final class PgpEnvelope {
   }
 
   /**
-   * Records I/O failures, to distinguish a disk or network failure from damage. Only a buffered
-   * stream reads from it.
+   * Records I/O failures, to distinguish a disk or network failure from damaged data. It is read
+   * only through a buffered stream.
    */
   private static final class Watched extends FilterInputStream {
     private IOException failure;

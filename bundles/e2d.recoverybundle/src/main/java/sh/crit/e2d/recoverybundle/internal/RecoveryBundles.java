@@ -7,8 +7,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * Makes recovery bundles: the newest backup with its changes, the configuration and its keys in one
- * encrypted file. An OSGi service, registered while {@code snapshot.file} is configured.
+ * Makes recovery bundles: the newest backup with its incremental backups, the configuration and its
+ * TLS keys in one encrypted file. An OSGi service, registered while {@code snapshot.file} is
+ * configured.
  *
  * <p>Threading and errors: as {@link Snapshots}.
  */
@@ -21,7 +22,8 @@ public interface RecoveryBundles {
    * @param time when the bundle was made, ISO-8601 in UTC
    * @param backup the id of the backup in it
    * @param backupTime when that backup was made, ISO-8601 in UTC
-   * @param revision the revision that the bundle reaches at least, with the changes; 0 if unknown
+   * @param revision the minimum revision that the bundle restores, including its incremental
+   *     backups; 0 if unknown
    * @param passphraseFile the file whose passphrase opens the bundle
    */
   record Made(

@@ -35,7 +35,10 @@ final class EtcdLogFilter {
           "response type", Pattern.compile("\"/etcdserverpb\\.\\w+/\\w+\""),
           "steps", Pattern.compile("\\[(?:" + STEP + ",?){0,50}\\]"));
 
-  /** The arguments of a call are left out, because they are the content of memory. */
+  /**
+   * Matches the lines of a Go stack dump. Call arguments are not captured, because they are memory
+   * contents.
+   */
   private static final Pattern STACK =
       Pattern.compile(
           "(\t[\\w./@+!-]+\\.(?:go|s):\\d+)(?: .*)?"
@@ -59,7 +62,7 @@ final class EtcdLogFilter {
   }
 
   private static String entry(JsonObject entry, Redactor redactor) {
-    // A panic may print a value that is JSON.
+    // JSON without these fields is not a log entry, and may be a value that a panic has printed.
     if (!entry.keySet().containsAll(Set.of("level", "ts", "caller", "msg"))) {
       return HIDDEN;
     }

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * The end of a file of lines, which is read piece by piece.
+ * The tail of a text file, which is read piece by piece.
  *
- * @param length how many bytes of it are wanted
+ * @param length the number of bytes to read from the end of the file
  */
 record FileEnd(Path path, int length, LineFilter filter) {
   private static final int WINDOW = 256 << 10;

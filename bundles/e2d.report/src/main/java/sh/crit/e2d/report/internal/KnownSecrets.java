@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
- * Finds the values of environment variables, and the withheld values of the configuration, in any
- * text.
+ * Hides known secrets in any text: the values of environment variables, and the values that the
+ * configuration does not disclose.
  */
 final class KnownSecrets {
   private static final Pattern OPEN_VARIABLE =
@@ -38,7 +38,7 @@ final class KnownSecrets {
 
   private static final Pattern ORDINARY_WORD = Pattern.compile("[A-Za-z][a-z]{0,10}");
 
-  /** The longest come first, because they may contain others. */
+  /** Sorted longest first, because a secret may contain a shorter one. */
   private final Set<String> secrets =
       new TreeSet<>(
           Comparator.comparingInt(String::length)

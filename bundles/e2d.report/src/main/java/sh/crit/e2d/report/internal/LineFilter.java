@@ -15,12 +15,16 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 interface LineFilter {
   Stream<String> filter(Stream<String> lines, Redactor redactor);
 
-  /** For the history of the status page, in which a power failure may have torn a line. */
+  /**
+   * Filters the history of the status page. Skips partial lines, which a power failure may leave.
+   */
   static Stream<String> history(Stream<String> lines, Redactor redactor) {
     return lines.flatMap(line -> object(line).stream()).map(each -> redactor.tree(each).toString());
   }
 
-  /** For Prometheus' text format. A label keeps its value only if that is a word or an address. */
+  /**
+   * Filters Prometheus' text format. A label keeps its value only if that is a word or an address.
+   */
   static Stream<String> metrics(Stream<String> lines, Redactor redactor) {
     Pattern label = Pattern.compile("(?<==)\"((?:[^\"\\\\]++|\\\\.)*+)\"");
     Predicate<String> word = Pattern.compile("(https?://)?[\\w.:+\\[\\]-]*").asMatchPredicate();

@@ -32,7 +32,7 @@ final class OwnLogFilter {
           "(\t*(?:Caused by: |Suppressed: )?([a-z]+\\.[\\w.$]+(?:Exception|Error)))(?:: (.*))?");
 
   /**
-   * The exceptions whose messages are kept. Others, such as those of parsers, repeat their input.
+   * The exceptions whose messages are kept. Others, such as those of parsers, quote their input.
    */
   private static final Pattern OPEN_EXCEPTION =
       Pattern.compile(

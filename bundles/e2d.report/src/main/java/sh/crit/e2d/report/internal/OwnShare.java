@@ -45,7 +45,7 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
  * the newest stack dump.
  */
 final class OwnShare implements AutoCloseable {
-  /** The name under which a node lists its files, so that later versions can add some. */
+  /** The file name that requests a node's list of files. The list lets later versions add files. */
   static final String INDEX = "";
 
   private static final int MIB = 1 << 20;

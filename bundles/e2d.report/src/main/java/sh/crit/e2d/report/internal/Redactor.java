@@ -17,20 +17,21 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
- * Removes from a message of e2d or etcd all text that is not the message's own wording. Most rules
+ * Redacts a message of e2d or etcd, so that only the message's own wording remains. Most rules
  * match by pattern, because a message may come from another node, an earlier version or a previous
  * configuration, whose secrets this node does not know.
  */
 final class Redactor {
   private static final int MAX = 4000;
 
-  /** The beginnings of panics that hold no data. */
+  /** The prefixes of Go panic messages that contain no user data. */
   private static final String KNOWN_PANIC =
       "runtime error: [a-z ]+|assertion failed|invalid page type|page \\d+ already freed"
           + "|freepages: failed to get all reachable pages|tocommit\\(\\d+\\) is out of range";
 
   /**
-   * The rest of the message is hidden, because nothing marks where text from another program ends.
+   * These rules hide the rest of a message from the point where quoted or external text begins,
+   * because nothing marks where that text ends.
    */
   private static final List<Rule> FOREIGN_WORDS =
       List.of(
@@ -41,7 +42,7 @@ final class Redactor {
           Rule.of("((?:[a-z]Key|\\bkey|\\bvalue)[:=]).+", "$1" + HIDDEN),
           // Hides the output of the alert command.
           Rule.of("(ended with \\d+: ).*", "$1" + HIDDEN),
-          // An error about a line of a file repeats the content of that line.
+          // An error about a line of a file quotes the content of that line.
           Rule.of("((?<![\\w:/.-])(?:[/«]\\S+|standard input):\\d+: ).*", "$1" + HIDDEN));
 
   private static final Pattern REJECTED =
@@ -54,16 +55,18 @@ final class Redactor {
           Rule.of("://\\S*@\\S*", "://" + HIDDEN),
           Rule.of("(://[\\w.:\\[\\]-]*+)[/?#]\\S+?(?=[:;,\"]?(?:\\s|$))", "$1/" + HIDDEN));
 
-  /** No word, number or ID of e2d and etcd mixes so many letters and digits. */
+  /**
+   * Matches likely tokens. No word, number or ID of e2d or etcd mixes this many letters and digits.
+   */
   private static final Pattern TOKEN =
       Pattern.compile(
           "(?<!\\p{Alnum})(?=\\p{Alpha}*+\\d)(?=\\d*+\\p{Alpha})(?!\\d{8}T)\\p{Alnum}{20,}");
 
-  /** The name of a bootstrap begins with the token that the cluster had at that time. */
+  /** Matches the cluster token at the beginning of the name that identifies a bootstrap. */
   private static final Pattern BOOTSTRAP =
       Pattern.compile("(?<![^\\s\"])[^\\s\"]+(?=-\\p{XDigit}{8}-[\\p{XDigit}-]{27}-\\d)");
 
-  /** What looks like a path may be a key, or a part of a store's URL. */
+  /** Text that looks like a path may be an etcd key, or a part of a backup store's URL. */
   private static final Pattern PATH =
       Pattern.compile("(?<![\\w/»\\]])/(?!/)\\S+?(?=(?::\\d+)?[:;,\")]*+(?:\\s|$))");
 
@@ -101,7 +104,7 @@ final class Redactor {
     return PATH.matcher(rest).replaceAll(path -> isOpen(path.group()) ? "$0" : HIDDEN);
   }
 
-  /** A copy with each string treated as a sentence. */
+  /** Returns a copy of the JSON value with each string redacted. */
   JsonElement tree(JsonElement value) {
     if (value instanceof JsonObject object) {
       JsonObject copy = new JsonObject();

@@ -30,8 +30,8 @@ final class ReportArchive {
   private static final Duration TIME_OF_NODE = Duration.ofMinutes(2);
 
   /**
-   * How much all nodes together may send. The data stays in memory, compressed, until it is
-   * written.
+   * The limit on the bytes from all nodes together. The data stays in memory, compressed, until it
+   * is written.
    */
   private static final int SPACE = 10 << 20;
 

@@ -33,7 +33,7 @@ public final class ReportComponent implements Reports {
   private final Map<Questions, Gossip.Subscription> answering = new ConcurrentHashMap<>();
   private OwnShare own;
 
-  /** Loads nothing before the first report. */
+  /** Only stores the context. Nothing is loaded before the first report. */
   @Activate
   public ReportComponent(BundleContext context) {
     this.context = context;

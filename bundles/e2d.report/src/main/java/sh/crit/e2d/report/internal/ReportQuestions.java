@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.gossip.Questions;
 
-/** Asks other nodes for the pieces of their files, and answers the same questions. */
+/** Requests pieces of report files from other nodes, and answers their requests. */
 final class ReportQuestions {
   static final String TOPIC = "report-file";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

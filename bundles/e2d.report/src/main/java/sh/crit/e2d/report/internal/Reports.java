@@ -23,8 +23,9 @@ public interface Reports {
   }
 
   /**
-   * Asks all nodes, and writes a zip archive without secrets, keys and values. Needs no quorum.
-   * Blocks until the nodes have answered or timed out, or until its thread is interrupted.
+   * Asks all nodes, and writes a zip archive that contains no secrets and no etcd keys or values.
+   * Needs no quorum. Blocks until the nodes have answered or timed out, or until the calling thread
+   * is interrupted.
    *
    * @param archive is closed at the end
    * @return this node first, then the others by name

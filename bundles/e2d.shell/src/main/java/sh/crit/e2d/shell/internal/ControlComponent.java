@@ -62,7 +62,7 @@ public final class ControlComponent {
     }
   }
 
-  /** Closes the socket and ends all conversations. */
+  /** Closes the socket and disconnects all clients. */
   @Deactivate
   void close() {
     server.close();

@@ -12,9 +12,9 @@ import sh.crit.e2d.shell.internal.terminal.LineConversation;
 import sh.crit.e2d.shell.internal.terminal.ShellConversation;
 
 /**
- * Selects the conversation for a request. The classes of the Gogo modes are used only in their own
- * branches, because the terminal library behind them takes memory that a daemon without a shell
- * does not need.
+ * Selects the handler for a request. The classes for the Gogo shell are referenced only in their
+ * own branches, because they load a terminal library whose memory a daemon without a shell does not
+ * need.
  */
 record RequestHandlers(NodeFiles files, CommandSource commands, Gogo gogo)
     implements Conversation.Opener {

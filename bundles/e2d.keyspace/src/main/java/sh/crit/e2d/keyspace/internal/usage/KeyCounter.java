@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
-/** Counts the keys with one prefix, once. */
+/** Counts the keys that have a given prefix. An instance is used for one count only. */
 final class KeyCounter {
   private static final int KEPT = 200;
 
@@ -64,8 +64,8 @@ final class KeyCounter {
   }
 
   /**
-   * Whether a reported size may be more than 1 % too low. A single key that is unchanged since its
-   * creation is always counted in full.
+   * Whether a reported size may be more than 1 % too low, because a table discarded sums. A single
+   * key that is unchanged since its creation is always counted in full.
    */
   private boolean isInDoubt() {
     Stream<KeyGroup> parts =
@@ -75,7 +75,7 @@ final class KeyCounter {
         .anyMatch(group -> group.forgotten > group.bytes / 100);
   }
 
-  /** Returns the counts of the parts that consist of further groups, and not of single keys. */
+  /** Returns a count for each part that holds only further prefixes, and no keys directly. */
   private Map<String, KeyCount> below(List<KeyGroup> keys) {
     List<KeyGroup> all = subparts.heaviestFirst().toList();
     Map<String, KeyCount> below = new HashMap<>();

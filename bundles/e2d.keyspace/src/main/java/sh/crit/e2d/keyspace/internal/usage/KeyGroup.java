@@ -20,7 +20,7 @@ final class KeyGroup {
     this.name = name;
   }
 
-  /** Counts a record, which is live if it is the present state of its key. */
+  /** Counts a record. A record is live if it is the current state of its key. */
   void add(KeyRecord record, boolean live) {
     records++;
     bytes += record.size();

@@ -44,7 +44,7 @@ public final class LiveScan {
   private long used;
   private long work;
 
-  /** Takes each record with the prefix once. */
+  /** Receives each record whose key has the prefix, exactly once. */
   interface Sink {
     void take(String key, KeyRecord record, boolean live);
   }

@@ -10,7 +10,7 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
  * is cheap to cut and to compare.
  */
 final class Prefixes {
-  /** Longer names are cut, because a key may have a megabyte. */
+  /** Longer names are truncated, because a key may be a megabyte long. */
   private static final int MAX_PART = 512;
 
   private Prefixes() {}

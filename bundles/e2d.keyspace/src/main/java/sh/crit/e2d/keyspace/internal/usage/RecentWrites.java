@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.keyspace.UsageView.Share;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * The recent writes to one prefix, which add write rates to a count.
+ * The recent writes to one prefix, from which the write rates of a usage report are computed.
  *
  * <p>Rates are up to 5 seconds old, and reach back no further than the start of e2d and the last
  * compaction. A member that is catching up shows the rate at which it catches up.
@@ -21,9 +21,7 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 final class RecentWrites {
   private static final int SHOWN = 10;
 
-  /**
-   * The weight of each write in bytes, so that parts with many small writes also stay in the table.
-   */
+  /** The extra weight of a write, in bytes. It keeps parts with many small writes in the table. */
   private static final int WRITE_WEIGHT = 1024;
 
   private final Breakdown sums;

@@ -38,7 +38,10 @@ public final class UsageComponent implements KeyUsage, RecordListener, WarningSo
   private final GrowthWarning warning;
   private final Thread thread;
 
-  /** The warning has a thread of its own, so that a count does not hold up the follower. */
+  /**
+   * The warning is updated in its own thread, so that a count does not delay the thread that reads
+   * new records from the database.
+   */
   @Activate
   public UsageComponent(@Reference DatabaseRecords records) {
     usage = new UsageService(records, pace, System::nanoTime, InstantSource.system());

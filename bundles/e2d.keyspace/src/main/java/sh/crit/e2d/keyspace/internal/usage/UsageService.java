@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.keyspace.UsageView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 
 /**
- * Answers usage queries, one scan at a time. Operators get a new count. All other callers may get a
- * cached count, and their scans together take at most a twentieth of the time.
+ * Answers usage queries, one scan at a time. Operators always get a fresh count. Other callers may
+ * get a cached count, and their scans together run for at most 5 % of the time.
  */
 final class UsageService implements KeyUsage {
   private static final int KEPT_ANSWERS = 12;
@@ -41,7 +41,7 @@ final class UsageService implements KeyUsage {
   /** A result is reused for at least this multiple of the time it took to compute. */
   private static final int REUSE = 50;
 
-  /** A count is outdated once the writes since then reach its total divided by this number. */
+  /** A count is outdated once later writes amount to its total divided by this number. */
   private static final int NOTICEABLE = 50;
 
   private final DatabaseRecords records;
@@ -50,14 +50,14 @@ final class UsageService implements KeyUsage {
   private final InstantSource clock;
   private final ReentrantLock reading = new ReentrantLock(true);
 
-  /** The least recently used comes first. */
+  /** The cached answers by prefix, least recently used first. */
   private final Map<String, Answer> answers =
       Collections.synchronizedMap(new LinkedHashMap<>(KEPT_ANSWERS, 1, true));
 
-  /** The time at which the rate limit will have made up for all scans so far. */
+  /** The time at which the rate limit's budget will have recovered from all scans so far. */
   private long paidNanos;
 
-  /** The circumstances of a count. */
+  /** When a count was made, how long it took, and the state of the database at that time. */
   private record Scan(
       Extent extent,
       Instant time,
@@ -167,7 +167,7 @@ final class UsageService implements KeyUsage {
     synchronized (answers) {
       answers.put(prefix, new Answer(counted, view, nanos.getAsLong() + lasts));
       if (answers.size() > KEPT_ANSWERS) {
-        // The count of all keys stays, because every page and the warning ask for it.
+        // The count of all keys is never evicted, because every page and the warning need it.
         answers.keySet().stream()
             .filter(name -> !name.isEmpty())
             .findFirst()

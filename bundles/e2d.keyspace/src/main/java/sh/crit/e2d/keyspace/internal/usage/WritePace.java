@@ -22,7 +22,7 @@ final class WritePace implements RecordListener {
   private volatile List<Sample> marks = List.of();
   private long begunNanos;
 
-  /** One poll of the database file, with the sums of all records that were followed until then. */
+  /** One poll of the database file, with the totals of all records read up to that poll. */
   record Sample(long nanos, long revision, long records, long bytes, long newKeys) {}
 
   /** The time between two polls. */
@@ -35,7 +35,7 @@ final class WritePace implements RecordListener {
       return (to.bytes - from.bytes) / seconds();
     }
 
-    /** Returns the share of the records that have raised the number of keys. */
+    /** Returns the net number of keys added per record written. */
     double lasting() {
       return (double) (to.newKeys - from.newKeys) / Math.max(1, to.records - from.records);
     }
@@ -97,9 +97,7 @@ final class WritePace implements RecordListener {
     return periods;
   }
 
-  /**
-   * Returns no marks if the follower is stalled, because its marks say nothing about the present.
-   */
+  /** Returns the samples, or none if polling has stalled and they are therefore outdated. */
   private List<Sample> current() {
     List<Sample> all = marks;
     boolean stale =

@@ -23,7 +23,7 @@ final class CborItem implements NamedItem {
   private final int type;
   private final long argument;
 
-  /** The bytes of a string, or the number of items that follow the head. */
+  /** The number of bytes in a string, or else the number of items that follow the head. */
   private final int length;
 
   private final ByteBuffer content;
@@ -99,7 +99,7 @@ final class CborItem implements NamedItem {
     return type == BYTES || type == TEXT;
   }
 
-  /** Returns an item and moves past all that it holds, however deeply that is nested. */
+  /** Returns the next item, and advances the buffer past it and all items nested in it. */
   private static CborItem next(ByteBuffer in) {
     int start = in.position();
     for (long open = 1; open > 0; open--) {

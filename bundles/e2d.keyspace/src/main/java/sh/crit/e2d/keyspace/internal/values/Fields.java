@@ -34,7 +34,7 @@ public final class Fields {
     this.item = item;
   }
 
-  /** The fields of a value; none if it is encrypted, or is no object. */
+  /** Returns the fields of a value, or none if it is encrypted or is not an object. */
   public static Fields of(Bytes value) {
     return envelope(value.toArray()).first(":2");
   }

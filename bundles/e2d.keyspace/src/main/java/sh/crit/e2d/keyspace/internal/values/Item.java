@@ -10,10 +10,10 @@ import java.util.Map;
  */
 interface Item {
   /**
-   * The values of a field: none for null, and all elements of a list.
+   * Returns the values of a field: none if it is null, and all elements if it is a list.
    *
-   * @param name its name in JSON and CBOR; empty for a message that only protobuf has
-   * @param number its number in protobuf
+   * @param name the field's name in JSON and CBOR; empty for a message that only protobuf has
+   * @param number the field's number in protobuf
    */
   List<Item> get(String name, int number);
 

@@ -15,7 +15,8 @@ import sh.crit.e2d.internal.files.RecoveryFiles;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
- * Loads the bundles for certificates and recovery bundles as plain libraries, without a framework.
+ * Loads the OSGi bundles that handle certificates and recovery bundles as plain libraries, without
+ * an OSGi framework.
  */
 public final class CryptoLibrary implements AutoCloseable {
   private static final String OPERATION = "launcher.crypto";

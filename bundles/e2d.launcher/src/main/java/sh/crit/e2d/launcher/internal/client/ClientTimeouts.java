@@ -3,8 +3,8 @@ package sh.crit.e2d.launcher.internal.client;
 import java.time.Duration;
 
 /**
- * The timeouts of a client. A running e2d process accepts a request at once, whatever its etcd
- * does; the answer may depend on the cluster.
+ * The timeouts of a client. A running e2d process accepts a request immediately, regardless of the
+ * state of etcd, but the answer may depend on the cluster.
  *
  * @param taken the time for e2d to accept the request
  * @param answered the time for each further part of the answer, such as a progress line; zero for
@@ -14,14 +14,14 @@ public record ClientTimeouts(Duration taken, Duration answered) {
   public static final ClientTimeouts USUAL =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
-  /** For an operation, which may take e2d up to two minutes, or for a slow store. */
+  /** For a cluster operation, which may take e2d up to two minutes, or a slow backup store. */
   public static final ClientTimeouts OPERATION =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofMinutes(3));
 
-  /** For work with much data, which reports its progress. */
+  /** For commands that process a lot of data and report their progress. */
   public static final ClientTimeouts WORK = USUAL.untilAnswered();
 
-  /** For work that takes long and must not be interrupted. */
+  /** Removes the limit for the answer, for long-running work that must not be interrupted. */
   ClientTimeouts untilAnswered() {
     return new ClientTimeouts(taken, Duration.ZERO);
   }

@@ -64,10 +64,10 @@ public final class ControlClient {
   /**
    * Runs a command and copies its output.
    *
-   * @param words its name and its arguments
+   * @param words the command's name and arguments
    * @return the command's exit code
-   * @throws E2dException NOT_RUNNING without an e2d process, UNREACHABLE if the connection breaks
-   *     before the command has ended; it may have had its effect nevertheless
+   * @throws E2dException NOT_RUNNING if there is no e2d process, or UNREACHABLE if the connection
+   *     breaks before the command has finished; the command may still have taken effect
    */
   public int call(List<String> words, boolean json, OutputStream out, OutputStream err)
       throws E2dException {
@@ -98,7 +98,7 @@ public final class ControlClient {
   }
 
   /**
-   * Makes e2d stop etcd, without a time limit, and then itself.
+   * Makes e2d stop etcd and then exit. There is no time limit for stopping etcd.
    *
    * @throws E2dException as {@link #call}
    */

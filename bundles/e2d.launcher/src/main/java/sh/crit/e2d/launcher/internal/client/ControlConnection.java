@@ -68,7 +68,8 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * Connects. e2d then has until {@link #restartTimeout} to accept the request.
+   * Connects and starts the timeout for e2d to accept the request, which runs until {@link
+   * #restartTimeout} is called.
    *
    * @throws E2dException NOT_RUNNING if there is no e2d process, UNREACHABLE if there is one that
    *     does not listen (yet)
@@ -127,7 +128,7 @@ final class ControlConnection implements AutoCloseable {
     }
   }
 
-  /** Converts a failure of this connection. */
+  /** Converts an I/O failure of this connection to an error for the user. */
   E2dException failed(IOException e) throws E2dException {
     if (watch.expired()) {
       return SocketDiagnosis.unresponsive(files, accepted, e);

@@ -85,7 +85,10 @@ public final class ShellClient {
     }
   }
 
-  /** Even in raw mode, Ctrl-C would stop this process instead of the running command. */
+  /**
+   * Forwards Ctrl-C to the node. Otherwise it would stop this process instead of the running
+   * command, even in raw mode.
+   */
   private static void passOnControlC(Terminal terminal) {
     Attributes attributes = terminal.getAttributes();
     attributes.setControlChar(Attributes.ControlChar.VINTR, 0);
@@ -140,8 +143,8 @@ public final class ShellClient {
   }
 
   /**
-   * The message mentions an etcd that is still running, because only a graceful stop of e2d also
-   * stops etcd.
+   * Returns the error for an e2d that has exited. The message mentions etcd if it is still running,
+   * because only a graceful stop of e2d also stops etcd.
    */
   private E2dException gone(EOFException e) {
     String etcd =

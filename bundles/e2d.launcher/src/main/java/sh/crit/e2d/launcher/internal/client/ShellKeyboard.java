@@ -8,10 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Watches the keys on their way to the node's shell, and lets this process ask the user a question.
+ * Observes the keystrokes sent to the node's shell, and lets this process ask the user a question.
  */
 public final class ShellKeyboard {
-  /** Shorter than the time for which the node waits for an edit. */
+  /**
+   * The time to answer a question. It is shorter than the node's timeout for a configuration edit.
+   */
   private static final long ANSWER_SECONDS = 25;
 
   private static final int CTRL_C = 3;
@@ -22,8 +24,8 @@ public final class ShellKeyboard {
   private volatile CompletableFuture<Byte> answer = CompletableFuture.completedFuture((byte) 0);
 
   /**
-   * @param lines receives each line that was typed or pasted without editing keys; only the node
-   *     knows the effect of those keys
+   * @param lines receives each line that was typed or pasted without editing keys such as
+   *     Backspace; only the node knows the effect of those keys
    */
   public ShellKeyboard(Consumer<String> lines, PrintStream screen) {
     this.lines = lines;
@@ -37,7 +39,7 @@ public final class ShellKeyboard {
     }
     for (byte key : keys) {
       if (key == '\r' || key == '\n') {
-        // Terminals put these marks around pasted text.
+        // Removes the escape sequences that terminals put around pasted text.
         String text = line.toString(StandardCharsets.UTF_8).replaceAll("\\e\\[20[01]~", "");
         if (text.chars().noneMatch(Character::isISOControl)) {
           lines.accept(text);
@@ -52,7 +54,7 @@ public final class ShellKeyboard {
     return keys;
   }
 
-  /** Asks a question, which the next key answers. */
+  /** Asks a yes-or-no question, and takes the next keystroke as the answer. */
   public boolean confirm(String question) {
     answer =
         new CompletableFuture<Byte>()

@@ -23,10 +23,10 @@ final class SocketDiagnosis {
   private SocketDiagnosis() {}
 
   /**
-   * NOT_RUNNING if there is no e2d process, UNREACHABLE if there is one that does not listen (yet),
-   * or whose files were deleted.
+   * Returns NOT_RUNNING if there is no e2d process, or UNREACHABLE if the process does not listen
+   * (yet) or its files were deleted.
    *
-   * @throws E2dException if that cannot be determined
+   * @throws E2dException if it cannot be determined whether a process exists
    */
   static E2dException of(NodeFiles files, IOException cause) throws E2dException {
     Optional<ProcessHandle> recorded = recorded(files);

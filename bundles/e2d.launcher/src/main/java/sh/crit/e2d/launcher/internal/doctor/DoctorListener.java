@@ -21,7 +21,8 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.ValueTypes;
 
 /**
- * Listens on the ports of a node that does not run, and answers other runs of {@code e2d doctor}.
+ * Listens on the ports of a node that is not running, and answers {@code e2d doctor} on other
+ * machines. Each of them sends a verdict, which is the result of its checks of this machine.
  */
 final class DoctorListener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DoctorListener.class);

@@ -29,7 +29,10 @@ final class PeerCheck {
   private final Timers timers;
   private final Map<Port, HostPort> presumed;
 
-  /** Whether another program has answered, such as a running node. No doctor will listen there. */
+  /**
+   * Whether another program, such as a running node, has answered on a port. If so, e2d doctor will
+   * not listen there.
+   */
   private boolean occupied;
 
   /** The findings, and the greeting of the other run if there was one. */

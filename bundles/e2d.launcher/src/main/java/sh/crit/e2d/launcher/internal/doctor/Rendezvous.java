@@ -22,13 +22,14 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
 /**
  * Checks the network together with the runs of {@code e2d doctor} on the other machines.
  *
- * <p>A machine on which the doctor is not running is probed at this node's port numbers, if its
- * gossip port is the same. A refused connection then counts as unchecked, and a timeout as failed.
- * This also covers the path from a new machine to a running cluster.
+ * <p>If a machine does not run the doctor but has the same gossip port as this node, it is probed
+ * at this node's other port numbers too. A refused connection then counts as unchecked, and a
+ * timeout as failed. This also covers the path from a new machine to a running cluster.
  */
 public final class Rendezvous {
   /**
-   * Extra time for a run that was reached at the last moment, and whose probes have to time out.
+   * Extra time for another machine's doctor that was reached just before the deadline, and whose
+   * probes still have to time out.
    */
   private static final Duration GRACE = Duration.ofSeconds(15);
 
@@ -101,7 +102,7 @@ public final class Rendezvous {
     } catch (ExecutionException e) {
       throw new IllegalStateException("another machine cannot be checked", e.getCause());
     }
-    // A visit without findings has reached this same run under another address.
+    // A report without findings means that the address led back to this process.
     return reports.stream().filter(report -> !report.findings().isEmpty()).toList();
   }
 

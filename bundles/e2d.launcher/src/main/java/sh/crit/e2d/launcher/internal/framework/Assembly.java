@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that the features list.
+ * The OSGi bundles and default configurations that the features list.
  *
  * @param bundles in their start order
  * @param configurations default configurations by PID, or by factory~name for factories

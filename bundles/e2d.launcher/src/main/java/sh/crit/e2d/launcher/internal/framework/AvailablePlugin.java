@@ -24,10 +24,10 @@ public record AvailablePlugin(Path jar, String sha256, List<String> types, List<
   }
 
   /**
-   * Reads the index: a line for each plugin, with tabs between the components.
+   * Reads the index, which has one line of tab-separated fields for each plugin.
    *
-   * @return none if there is no index
-   * @throws IOException if it cannot be read
+   * @return an empty list if there is no index
+   * @throws IOException if the index cannot be read
    */
   public static List<AvailablePlugin> of(InstallLayout layout) throws IOException {
     Path index = layout.availablePlugins();
@@ -43,7 +43,7 @@ public record AvailablePlugin(Path jar, String sha256, List<String> types, List<
     return all;
   }
 
-  /** The entries of a header, which may be null. */
+  /** Splits a comma-separated manifest header into its entries. The header may be null. */
   static List<String> entries(String header) {
     List<String> entries = new ArrayList<>();
     for (String entry : (header == null ? "" : header).split(",", -1)) {
@@ -54,7 +54,7 @@ public record AvailablePlugin(Path jar, String sha256, List<String> types, List<
     return entries;
   }
 
-  /** The entries of one of its headers. */
+  /** Returns the plugin's discovery types or storage schemes. */
   List<String> offers(BundleOffers kind) {
     return kind == BundleOffers.DISCOVERY_TYPES ? types : schemes;
   }

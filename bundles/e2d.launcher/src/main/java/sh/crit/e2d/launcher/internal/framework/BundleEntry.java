@@ -8,11 +8,11 @@ import java.util.List;
  *
  * @param name the artifact's name, for messages
  * @param jar its file
- * @param startOrder lower ones start earlier and stop later; at least 1
+ * @param startOrder bundles with lower values start earlier and stop later; at least 1
  * @param optional whether e2d continues without it if it does not start
  * @param library whether it only provides classes and is never started
- * @param later whether it starts only after the node's etcd had time to start
- * @param onDemand the needs for which it is started; empty if it always starts
+ * @param later whether it starts only after the node's etcd has had time to start
+ * @param onDemand the needs that cause it to be started; empty if it always starts
  */
 public record BundleEntry(
     String name,
@@ -22,7 +22,7 @@ public record BundleEntry(
     boolean library,
     boolean later,
     List<String> onDemand) {
-  /** The start order if a feature has none. */
+  /** The start order of a bundle whose feature specifies none. */
   public static final int DEFAULT_ORDER = 50;
 
   public BundleEntry {

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.commands.Declaration;
 
 /**
- * The configuration values that the bundles of an e2d process provide. They are read from the
- * bundles' manifests before the framework runs, so that a misspelt name is reported as a mistake
- * instead of being waited for.
+ * The discovery types and storage schemes that the OSGi bundles of e2d provide. They are read from
+ * the bundles' manifests before the framework runs, so that e2d reports a misspelt name as an error
+ * instead of waiting for a bundle that provides it.
  */
 public enum BundleOffers {
   /** The values of {@code discovery.type}. */
@@ -26,7 +26,7 @@ public enum BundleOffers {
   /** The schemes of {@code snapshot.file}. */
   STORAGE_SCHEMES("E2D-Storage-Schemes");
 
-  /** Larger than any manifest of a bundle. */
+  /** The size limit for a manifest. No real bundle has a larger one. */
   private static final long MANIFEST_BYTES = 1L << 20;
 
   private final String header;
@@ -43,8 +43,8 @@ public enum BundleOffers {
   }
 
   /**
-   * Collects the values from bundles, plugins and available plugins. An unreadable plugin, or an
-   * unreadable directory of plugins, provides nothing: that must not prevent a start, and is
+   * Collects the values from e2d's bundles, from the plugins, and from plugins/available. An
+   * unreadable plugin or plugins directory provides no values. It must not prevent a start, and is
    * reported while the node runs.
    *
    * @throws IOException if the bundles cannot be read
@@ -56,8 +56,8 @@ public enum BundleOffers {
     }
     Set<String> own = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
     for (Path plugin : pluginJars(layout)) {
-      // A plugin must not change the requirements of e2d's own types before it is
-      // accepted.
+      // A plugin has not been accepted yet at this point, so it must not change the requirements of
+      // e2d's own types.
       namesOf(plugin).stream().filter(name -> !own.contains(offered(name))).forEach(names::add);
     }
     Set<String> taken = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
@@ -98,7 +98,7 @@ public enum BundleOffers {
     return layout.plugins() + " holds " + (all.isEmpty() ? "none" : String.join(", ", all));
   }
 
-  /** Why a plugin provides nothing; empty if it can be read. */
+  /** Returns a remark on why a plugin cannot be read; empty if it can be read. */
   private static String unreadable(Path plugin) {
     try {
       DISCOVERY_TYPES.namesIn(plugin);
@@ -134,7 +134,10 @@ public enum BundleOffers {
     }
   }
 
-  /** Not a field, because every command reads the plugins, and most never set up the log. */
+  /**
+   * The logger is not a field, because every command reads the plugins, and most commands never set
+   * up logging.
+   */
   private static Logger log() {
     return LoggerFactory.getLogger(BundleOffers.class);
   }

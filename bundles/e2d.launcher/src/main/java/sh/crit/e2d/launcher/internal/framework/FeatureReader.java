@@ -19,14 +19,17 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Reads the OSGi feature files of an e2d process. It uses five keys of a bundle's metadata: {@code
- * start-order} (a number), {@code optional} (true: the node serves without it), {@code library}
- * (true: it is never started) and {@code later} (true: it starts after etcd; {@code
- * without-ca-key}: only if the configuration has no {@code caKey}, so that nothing before etcd
- * needs protection; {@code without-plugins}: only if there is no plugin; {@code
- * unless-backups-needed}: unless etcd may have to wait for the store; {@code
- * unless-discovery-NAME}: unless {@code discovery.type} is that name, or begins with it and a
- * slash). The fifth is {@code on-demand}, which {@link PluginLoader} describes.
+ * Reads the OSGi feature files of e2d. It uses five keys of a bundle's metadata: {@code
+ * start-order} (a number), {@code optional} (if true, the node serves without the bundle), {@code
+ * library} (if true, the bundle is never started), {@code on-demand} (see {@link PluginLoader}) and
+ * {@code later}.
+ *
+ * <p>{@code later} makes the bundle start after etcd. With {@code true}, it always does. With
+ * {@code without-ca-key}, it does only if the configuration has no {@code caKey}, in which case
+ * nothing before etcd needs protection. With {@code without-plugins}, it does only if there is no
+ * plugin. With {@code unless-backups-needed}, it does unless etcd may have to wait for the backup
+ * store. With {@code unless-discovery-NAME}, it does unless {@code discovery.type} is NAME or
+ * begins with NAME and a slash.
  */
 public final class FeatureReader {
   private static final String START_ORDER = "start-order";
@@ -75,8 +78,8 @@ public final class FeatureReader {
   }
 
   /**
-   * Also true if the directory cannot be listed. That must not prevent the start, and the plugins
-   * bundle warns about it.
+   * Whether there are plugins. Also true if their directory cannot be listed, which must not
+   * prevent the start; the plugins bundle warns about it.
    */
   public static boolean mayHavePlugins(InstallLayout layout) {
     try {

@@ -26,10 +26,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * One OSGi framework in this process. Installs an assembly and starts it in order.
+ * One OSGi framework in this process. Installs the bundles of an assembly and starts them in order.
  *
  * <p>Threading: {@link #start} is called once, by one thread; {@link #stop} and {@link #awaitStop}
- * by any.
+ * may be called by any thread.
  */
 public final class FrameworkHost {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkHost.class);
@@ -64,9 +64,9 @@ public final class FrameworkHost {
   }
 
   /**
-   * Starts the framework and every bundle of the assembly that does not start later.
+   * Starts the framework and all bundles of the assembly except those marked to start later.
    *
-   * @throws E2dException naming a required bundle that failed
+   * @throws E2dException if a required bundle fails; the message includes its name
    */
   public void start(Assembly assembly) throws E2dException {
     try {
@@ -95,7 +95,7 @@ public final class FrameworkHost {
   /**
    * Starts the bundles that {@link #start} has left for later.
    *
-   * @throws E2dException naming a required bundle that failed
+   * @throws E2dException if a required bundle fails; the message includes its name
    */
   public void startLater(Assembly assembly) throws E2dException {
     // A bundle that is already installed is not installed twice: the framework finds it by its

@@ -97,7 +97,7 @@ public record InstallLayout(Path home, Path plugins) {
     return home.resolve("bin").resolve("e2d");
   }
 
-  /** The directory for the installation's state between calls; may not be writable. */
+  /** The directory where the installation keeps state between commands. It may be read-only. */
   public Path run() {
     return home.resolve("run");
   }

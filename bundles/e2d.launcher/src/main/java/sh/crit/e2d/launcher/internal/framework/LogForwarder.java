@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Forwards the messages of the framework and its services from the OSGi log to the normal log. The
- * caller cannot handle failures of a listener, so it must not throw.
+ * Forwards the messages of the framework and its services from the OSGi log to the normal log. This
+ * listener must not throw, because the OSGi log cannot handle a failing listener.
  */
 final class LogForwarder implements LogListener {
   /** Bundle, service and framework events are numerous, and only useful for debugging. */

@@ -6,6 +6,6 @@ public enum Mode {
   NODE,
   /** Runs alongside an externally managed etcd. */
   COMPANION,
-  /** Runs one command that reads a file or a store. */
+  /** Runs one command that reads a file or a backup store, without a node. */
   STANDALONE
 }

@@ -30,7 +30,7 @@ final class OnDemandBundle {
     this.start = start;
   }
 
-  /** Returns the bundle's needs that begin with this prefix, with the prefix removed. */
+  /** Returns the bundle's on-demand triggers (needs) that have this prefix, without the prefix. */
   List<String> needs(String kind) {
     return needs.stream()
         .filter(need -> need.startsWith(kind))

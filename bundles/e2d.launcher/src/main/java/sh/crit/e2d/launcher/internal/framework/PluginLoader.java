@@ -38,15 +38,15 @@ import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Starts an {@link AvailablePlugin} when it is needed: when the configuration specifies one of its
- * discovery types, or when a store is opened with one of its URLs. To notice the latter, this class
- * acts as a proxy for the plugins' storage providers. A plugin is never loaded for something that
- * an installed bundle provides.
+ * discovery types, or when a backup store is opened with one of its URLs. To notice the latter,
+ * this class acts as a proxy for the plugins' storage providers. A plugin is never loaded for
+ * something that an installed bundle provides.
  *
  * <p>Starts an {@link OnDemandBundle} in the same way. The key {@code on-demand} of its feature
- * lists its needs, separated by commas: {@code discovery:NAME} (the type is that name, or begins
- * with it and a slash), {@code storage:SCHEME} (as in {@link StorageOffers}), {@code pid:PID}
- * (Config Admin has this configuration) and {@code service:INTERFACE} (this service of api or spi
- * is called).
+ * lists the triggers (needs) that start it, separated by commas: {@code discovery:NAME} (the
+ * discovery type is NAME, or begins with NAME and a slash), {@code storage:SCHEME} (as in {@link
+ * StorageOffers}), {@code pid:PID} (Config Admin has this configuration) and {@code
+ * service:INTERFACE} (this service of api or spi is called).
  *
  * <p>Thread-safe.
  */
@@ -70,7 +70,10 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     this.firstType = discoveryType;
   }
 
-  /** The framework properties against which a configuration change is checked. */
+  /**
+   * Returns framework properties that list the available discovery types and storage schemes.
+   * Configuration changes are checked against them.
+   */
   public Map<String, String> properties() {
     return Map.of(
         "e2d.available.discovery", String.join(",", offers(BundleOffers.DISCOVERY_TYPES)),
@@ -85,7 +88,10 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     return all;
   }
 
-  /** Loads the configured discovery and registers the services, unless that has been done. */
+  /**
+   * Registers this loader's services and loads the configured discovery plugin, on the first call
+   * only.
+   */
   void attach(BundleContext framework) {
     if (context != null) {
       return;
@@ -152,7 +158,10 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
         || bundle.needs("pid:").stream().anyMatch(pid -> configuration(pid).isPresent());
   }
 
-  /** Prefers the published type, because the file may have changed since the launcher read it. */
+  /**
+   * Prefers the type in Config Admin, because the configuration file may have changed since the
+   * launcher read it.
+   */
   private String discoveryType() {
     return configuration(CORE)
         .map(now -> now.get("discoveryType"))

@@ -17,10 +17,10 @@ import org.osgi.framework.Constants;
  */
 public final class SystemPackages {
   /**
-   * The shared libraries: logging, because the launcher configures it; JLine, because it does not
-   * find the terminal as a bundle; and interfaces and libraries that several bundles use, because a
-   * bundle for each would cost start time and would have to be restarted together with its users
-   * anyway.
+   * The shared libraries. Logging is shared because the launcher configures it, and JLine because
+   * it does not find the terminal when it runs as a bundle. The others are used by several bundles:
+   * a separate bundle for each would slow the start, and would have to be restarted together with
+   * its users anyway.
    */
   private static final Set<String> SHARED =
       Set.of(

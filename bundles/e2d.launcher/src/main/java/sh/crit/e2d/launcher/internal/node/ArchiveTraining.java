@@ -40,7 +40,7 @@ import sh.crit.e2d.spi.storage.ObjectLink;
 public final class ArchiveTraining {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveTraining.class);
 
-  /** Only a broken start takes this long: without class archives, a busy machine needs a minute. */
+  /** Only a broken start takes this long. Without class archives, a busy machine needs a minute. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration FOR_ETCD = Duration.ofSeconds(10);
@@ -79,8 +79,8 @@ public final class ArchiveTraining {
       trainer.start();
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
       InstallLayout withoutPlugins = new InstallLayout(layout.home(), plugins);
-      // The node's memory is kept in the temporary directory, so that it is deleted with that
-      // directory.
+      // What the node remembers between starts is stored in the temporary directory, so that it is
+      // deleted with that directory.
       new NodeRun(withoutPlugins, version, List.of(directory.resolve("memory")), List.of())
           .run(node, choice);
       trainer.join();
@@ -127,8 +127,8 @@ public final class ArchiveTraining {
   }
 
   /**
-   * Writes a bookmark that points to another file in place of the owner's record, which the node
-   * would write only much later.
+   * Writes a stand-in for the node's bookmark of the owner's record in the backup store. It points
+   * to another file, because the node would write the real one only much later.
    */
   private static void bookmark(NodeFiles files, RestartRecord record) throws IOException {
     Path unchanged = files.etcdRestart();

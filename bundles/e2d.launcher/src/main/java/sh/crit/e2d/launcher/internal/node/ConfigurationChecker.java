@@ -17,7 +17,7 @@ public interface ConfigurationChecker {
   Checked check(ConfigurationChoice choice) throws E2dException;
 
   /**
-   * The data directory of a configuration. Other mistakes in it do not matter.
+   * Returns the data directory of a configuration, even if the configuration has other errors.
    *
    * @throws E2dException BAD_CONFIGURATION if the directory cannot be determined
    */
@@ -28,7 +28,7 @@ public interface ConfigurationChecker {
     /** The data directory. */
     NodeFiles files();
 
-    /** Where the data was, and whether it is there now. */
+    /** Where the node's data was at the last start, and whether it is in place for this start. */
     DataLocation location();
 
     /** All values, with their types. */
@@ -37,10 +37,13 @@ public interface ConfigurationChecker {
     /** The client address of etcd; empty if it uses TLS, or serves only gRPC. */
     Optional<InetSocketAddress> plainClient();
 
-    /** Whether etcd may have to wait for the store: for a backup, or to learn of a failover. */
+    /**
+     * Whether etcd may have to wait for the backup store, to get a backup or to learn of a
+     * failover.
+     */
     boolean needsBackups();
 
-    /** One of the node's own names that does not resolve now, if there is one. */
+    /** One of the node's own host names that currently does not resolve, if there is one. */
     Optional<String> unresolvedName();
 
     /**

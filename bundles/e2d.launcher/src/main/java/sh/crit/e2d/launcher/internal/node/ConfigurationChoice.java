@@ -19,7 +19,7 @@ public record ConfigurationChoice(Optional<Path> file, Optional<String> text) {
     return new ConfigurationChoice(Optional.empty(), Optional.of(text));
   }
 
-  /** The name in messages. */
+  /** The name of this configuration in messages. */
   public String label() {
     return file.map(Path::toString)
         .orElse(text.isPresent() ? "standard input" : "the built-in configuration");

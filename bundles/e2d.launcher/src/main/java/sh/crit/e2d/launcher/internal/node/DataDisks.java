@@ -21,7 +21,7 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
  * the node's state is on these disks. The node therefore starts nothing and writes nothing there
  * until they are mounted.
  *
- * <p>A disk is expected at the data directory, at its parts and at the directories above them, if
+ * <p>A disk is expected at the data directory, at its subdirectories and at its ancestors, if
  * {@code /etc/fstab} lists one there (even with {@code noauto} or {@code nofail}), if systemd has a
  * mount unit for it, or if one was mounted there at the last start.
  */
@@ -58,8 +58,9 @@ final class DataDisks {
   }
 
   /**
-   * Whether the database was left in the mount point before the disks were recorded. Data that has
-   * been moved off its disk since then has a later ctime, which no copy preserves.
+   * Whether the database is an old copy that was left in the mount point before the disks were
+   * recorded. Data that was moved off its disk afterwards has a later ctime, because copying never
+   * preserves the ctime.
    */
   private boolean isOldCopy(Path note) {
     try {
@@ -70,7 +71,7 @@ final class DataDisks {
     }
   }
 
-  /** The write-ahead log may have a disk of its own. */
+  /** Whether the WAL is missing, which can happen because it may be on a separate disk. */
   private boolean lacksLog() {
     String[] segments = files.member().resolve("wal").toFile().list();
     return segments == null || segments.length == 0;
@@ -87,8 +88,8 @@ final class DataDisks {
   }
 
   /**
-   * Records the disks that the data is on now. Returns a warning if the next start would not notice
-   * that one is missing.
+   * Records the disks that currently hold the data. Returns a warning if the next start would not
+   * notice a missing disk.
    */
   Optional<String> remember() {
     List<Path> disks =

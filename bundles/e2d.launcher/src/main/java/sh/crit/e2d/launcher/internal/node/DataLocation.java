@@ -49,8 +49,9 @@ public final class DataLocation {
   }
 
   /**
-   * Identifies the node by its configuration source. A file configures one node. With variables or
-   * standard input, several nodes can share a source, and are distinguished by their peer address.
+   * Identifies the node by its configuration source. A file configures one node. With environment
+   * variables or standard input, several nodes can share a source, and are distinguished by their
+   * peer address.
    */
   public static DataLocation of(
       Configuration configuration,
@@ -86,7 +87,7 @@ public final class DataLocation {
     return all;
   }
 
-  /** The memory of the node. */
+  /** The facts that the node remembers between starts. */
   public NodeMemory memory() {
     return memory;
   }
@@ -122,8 +123,8 @@ public final class DataLocation {
   }
 
   /**
-   * Whether data is left in the previous directory. The data may also be on a disk that is not
-   * mounted.
+   * Whether the previous directory still has data that was not copied, or may have data on a disk
+   * that is not mounted.
    */
   private boolean hasDataLeft(NodeFiles previous) {
     if (Files.exists(previous.database())) {

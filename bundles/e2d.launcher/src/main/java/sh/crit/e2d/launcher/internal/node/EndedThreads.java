@@ -6,8 +6,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Reports threads that die from an uncaught exception. e2d's own loops never do, but those of
- * libraries and plugins may, especially when the heap is full. Thread-safe.
+ * Reports threads that die from an uncaught exception. e2d's own loops never die this way, but the
+ * threads of libraries and plugins may, especially when the heap is full. Thread-safe.
  */
 final class EndedThreads implements Thread.UncaughtExceptionHandler, WarningSource {
   private static final long REPORTED_NANOS = Duration.ofHours(1).toNanos();

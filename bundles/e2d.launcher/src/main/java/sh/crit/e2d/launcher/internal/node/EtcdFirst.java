@@ -41,12 +41,12 @@ import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Starts etcd before the rest of e2d, which then finds it running. After a power failure, clients
- * thus wait only for their database, and not for the framework.
+ * thus wait only for their database, and not for the OSGi framework.
  *
  * <p>This needs a {@link RestartRecord} from the last run, which shows that etcd was a healthy
  * member and that nothing else had been requested. {@link EarlyStart} then decides based on the
- * other members, the store and discovery. In all other cases, e2d starts etcd after it has queried
- * discovery and heard from the other nodes.
+ * other members, the backup store and discovery. In all other cases, e2d starts etcd after it has
+ * queried discovery and reached the other nodes.
  *
  * <p>Every class that is loaded on this path delays clients, so nothing here logs before etcd
  * serves.
@@ -119,7 +119,7 @@ public final class EtcdFirst {
         result = "etcd is not started first: the last run has left no record for that";
       }
     } catch (IOException | E2dException | RuntimeException e) {
-      // The normal start reports the problem if it is affected too.
+      // If the problem also affects the normal start, it is reported there.
       String why = e instanceof IOException file ? FileErrors.fileAndReason(file) : e.getMessage();
       result = "etcd could not be started first: " + why;
     }
@@ -251,8 +251,9 @@ public final class EtcdFirst {
   }
 
   /**
-   * A record that was written while a change was pending matches the new configuration file, but
-   * has the old addresses.
+   * Whether the recorded listen addresses differ from the configured ones. A record that was
+   * written while a change was pending matches the new configuration file, but has the old
+   * addresses.
    */
   private boolean hasOtherAddresses(RestartRecord record) {
     return differs(record, "--listen-client-urls=", network.client())
@@ -316,8 +317,8 @@ public final class EtcdFirst {
   }
 
   /**
-   * Handles a stop until e2d can shut down gracefully. Stops etcd too, because whoever stops e2d
-   * does not want etcd to keep running.
+   * Handles a stop request that arrives before e2d can shut down gracefully. Stops etcd too,
+   * because a user who stops e2d does not want etcd to keep running.
    */
   private static void stopBoth(NodeFiles files) {
     try {

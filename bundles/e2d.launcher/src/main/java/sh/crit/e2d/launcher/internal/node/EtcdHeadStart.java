@@ -72,8 +72,8 @@ final class EtcdHeadStart {
   }
 
   /**
-   * An unreadable process record counts as not running here. The code that needs the record reports
-   * it.
+   * Whether etcd runs. An unreadable process record counts as not running here, and is reported by
+   * the code that needs the record.
    */
   private boolean etcdRuns() {
     try {
@@ -84,7 +84,8 @@ final class EtcdHeadStart {
   }
 
   /**
-   * Whether etcd serves clients through a quorum. It listens long before that, so it must be asked.
+   * Whether etcd serves clients with a quorum. Its port is open long before that, so this queries
+   * /health.
    */
   private boolean answers() {
     InetSocketAddress address = client.get();

@@ -16,11 +16,11 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Predicts whether an empty node will join a running cluster. Such a node needs the etcd client
- * first, and the backup bundles only when it is a member. The forecast only changes the order in
- * which code is loaded, so a wrong one costs a few seconds at most.
+ * first, and the OSGi bundles for backups only once it is a member. The forecast only changes the
+ * order in which code is loaded, so a wrong one costs a few seconds at most.
  *
- * <p>Only a static list of peers is used. Loading another discovery provider twice would slow down
- * a bootstrap and a restore.
+ * <p>Only a static list of peers is used. Any other discovery provider would have to be loaded
+ * twice, which would slow down a bootstrap and a restore.
  */
 final class JoinForecast {
   private JoinForecast() {}

@@ -34,7 +34,7 @@ public final class LastConfiguration {
     this.places = directories(layout, environment).stream().map(d -> d.resolve(NAME)).toList();
   }
 
-  /** Where an installation remembers things between its starts, the preferred place first. */
+  /** The directories where an installation keeps state between starts, in order of preference. */
   static List<Path> directories(InstallLayout layout, Map<String, String> environment) {
     String home = environment.getOrDefault("HOME", "/");
     String state = environment.getOrDefault("XDG_STATE_HOME", "");
@@ -55,7 +55,10 @@ public final class LastConfiguration {
         .flatMap(LastConfiguration::content);
   }
 
-  /** An old entry in a place that is no longer writable must not override a newer one elsewhere. */
+  /**
+   * Returns when an entry was written. The newest entry wins, so that an old one in a read-only
+   * directory does not override a newer one elsewhere.
+   */
   private static FileTime writtenAt(Path place) {
     try {
       return Files.getLastModifiedTime(place);

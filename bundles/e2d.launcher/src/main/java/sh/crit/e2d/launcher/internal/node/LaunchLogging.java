@@ -108,7 +108,7 @@ public final class LaunchLogging {
   }
 
   private static void provider(String type) {
-    // Otherwise SLF4J prints on standard error that it uses the next property.
+    // Otherwise SLF4J reports on standard error that it uses the slf4j.provider property.
     System.setProperty("slf4j.internal.verbosity", "WARN");
     System.setProperty("slf4j.provider", type);
   }
@@ -134,12 +134,14 @@ public final class LaunchLogging {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     Thread.setDefaultUncaughtExceptionHandler(NodeLogState.THREADS);
-    // Whoever has started the process looks for the cause of a failed start on standard error.
+    // The main thread prints its failure to standard error, where the caller of the process looks
+    // for the cause of a failed start.
     Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> e.printStackTrace());
   }
 
   /**
-   * A user's configuration replaces the default one. It can refer to the directory by a property.
+   * Applies a user's logback configuration instead of the default one. It can refer to the log
+   * directory as e2d.log.dir.
    */
   private static void ownSetup(LoggerContext context, Path setup, Path directory)
       throws E2dException {

@@ -52,7 +52,7 @@ final class LogMemory implements RecentLog {
     }
   }
 
-  /** An appender that leaves out etcd's lines, which are in its own file. */
+  /** Returns an appender that omits etcd's lines, because etcd has its own log file. */
   Appender<ILoggingEvent> appender(Function<ILoggingEvent, String> layout) {
     return new UnsynchronizedAppenderBase<>() {
       @Override
@@ -72,7 +72,7 @@ final class LogMemory implements RecentLog {
     notifyAll();
   }
 
-  /** The entries after a number, the oldest first. */
+  /** Returns the entries after the given sequence number, oldest first. */
   List<LogLine> after(long number) {
     List<LogLine> found = new ArrayList<>();
     synchronized (this) {
@@ -83,7 +83,7 @@ final class LogMemory implements RecentLog {
     return found;
   }
 
-  /** Waits until there is an entry after a number. */
+  /** Waits until there is an entry after the given sequence number. */
   synchronized void awaitAfter(long number) throws InterruptedException {
     while (count <= number) {
       wait();

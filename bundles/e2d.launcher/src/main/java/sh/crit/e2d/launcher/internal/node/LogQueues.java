@@ -86,7 +86,9 @@ final class LogQueues implements WarningSource {
     }
   }
 
-  /** etcd's lines are dropped first, because they are also in its own file. */
+  /**
+   * Queues a line. etcd's lines are dropped first, because they are also in etcd's own log file.
+   */
   private static void offer(
       SideChannel channel, ILoggingEvent event, long size, SideChannel.Write write) {
     if (event.getLoggerName().equals("etcd")) {

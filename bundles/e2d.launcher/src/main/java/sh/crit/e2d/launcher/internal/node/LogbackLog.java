@@ -22,7 +22,7 @@ final class LogbackLog implements NodeLog {
     this.memory = memory;
   }
 
-  /** Interned, because each entry in memory has one. */
+  /** Returns a level's name. It is interned, because each log entry in memory refers to one. */
   static String name(Level level) {
     return level.toString().toLowerCase(Locale.ROOT).intern();
   }

@@ -64,7 +64,7 @@ final class LogbackSetup {
     context.addListener(propagator);
   }
 
-  /** Also sends the log to the memory, always in the usual format. */
+  /** Also sends the log to the in-memory buffer, always in the default format. */
   void copyTo(LogMemory memory) {
     context
         .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)

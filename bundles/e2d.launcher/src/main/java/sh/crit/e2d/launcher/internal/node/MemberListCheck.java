@@ -41,7 +41,10 @@ final class MemberListCheck {
    */
   private static final int CONNECT_MILLIS = 250;
 
-  /** etcd listens before it has read its data, but answers only afterwards. */
+  /**
+   * The timeout of one request. etcd listens before it has read its data, but answers only
+   * afterwards.
+   */
   private static final Duration ANSWER = Duration.ofMillis(400);
 
   private static final Duration READING = Duration.ofSeconds(3);
@@ -105,7 +108,8 @@ final class MemberListCheck {
     try (EtcdPage members = new EtcdPage(other.peerUrl() + "/members", ANSWER)) {
       if (other.peerUrl().startsWith("https:")) {
         members.useTls(tls());
-        // The cluster ID in the answer identifies the server.
+        // The host name is not verified, because the cluster ID in the answer identifies the
+        // server.
         members.acceptAnyHostName();
       }
       doubt = "the member at " + other.peerUrl() + " does not list the same members";

@@ -88,7 +88,7 @@ public final class NodeRun {
 
       Duration most = mode == Mode.NODE ? HEAD_START : Duration.ZERO;
       start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), most));
-      // A signal that arrived before the framework existed has stopped nothing.
+      // A signal that arrived before the framework was running could not stop it, so stop it here.
       if (stop.ending()) {
         host.stop();
       }
@@ -136,7 +136,10 @@ public final class NodeRun {
     return new FeatureReader(layout, caKey, node.needsBackups() && !joins, discovery);
   }
 
-  /** A damaged index must not keep a node with data from serving. */
+  /**
+   * Creates the loader for plugins/available. A damaged index is only logged, because it must not
+   * keep a node with data from serving.
+   */
   static PluginLoader available(InstallLayout layout, String discoveryType) {
     try {
       return new PluginLoader(AvailablePlugin.of(layout), discoveryType);
@@ -146,7 +149,10 @@ public final class NodeRun {
     }
   }
 
-  /** etcd still runs after a detach, or when Gogo's {@code stop 0} has stopped the framework. */
+  /**
+   * Returns a remark for the log if etcd still runs. It does after a detach, or when Gogo's {@code
+   * stop 0} has stopped the framework.
+   */
   private static String etcdThatStays(NodeFiles files) throws E2dException {
     return new OrphanedEtcd(files)
         .find()
@@ -158,8 +164,8 @@ public final class NodeRun {
   }
 
   /**
-   * A framework that is stopped while it starts can fail in many ways. Those failures are not
-   * reported.
+   * Starts the bundles. Failures are not reported if a stop was requested, because a framework that
+   * is stopped during its start can fail in many ways.
    */
   private void start(FrameworkHost host, Assembly assembly, OrderlyStop stop, EtcdHeadStart etcd)
       throws E2dException {

@@ -22,7 +22,10 @@ final class OrderlyStop {
   private static final Duration FOR_BUNDLES = Duration.ofSeconds(15);
   private static final Duration FOR_ORPHAN = Duration.ofSeconds(5);
 
-  /** One key press may arrive twice: from the terminal, and from a wrapper that forwards it. */
+  /**
+   * Signals within this time count as one request. A key press may arrive twice: from the terminal,
+   * and from a wrapper that forwards it.
+   */
   private static final Duration SAME_REQUEST = Duration.ofSeconds(1);
 
   private final FrameworkHost host;
@@ -40,8 +43,8 @@ final class OrderlyStop {
   }
 
   /**
-   * Starts to stop and returns at once. A second call ends the process without waiting any longer.
-   * Called by signal handlers.
+   * Begins the shutdown and returns immediately. A second call halts the process without waiting
+   * any longer. Called by signal handlers.
    */
   void request(String why) {
     // Take the time before the lock, so that it is when the signal arrived and not when the first

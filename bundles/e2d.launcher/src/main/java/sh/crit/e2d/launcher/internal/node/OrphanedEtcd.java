@@ -16,7 +16,7 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /** The etcd of a node whose e2d process has exited. etcd keeps running on purpose. */
 public final class OrphanedEtcd {
-  /** After SIGKILL, only the kernel can delay the exit. */
+  /** How long to wait after SIGKILL, when only the kernel can delay the exit. */
   private static final Duration KERNEL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(OrphanedEtcd.class);
@@ -35,10 +35,10 @@ public final class OrphanedEtcd {
   }
 
   /**
-   * Finds the process by its record or, if that was lost, by its arguments. Empty if it does not
-   * run.
+   * Finds etcd by its PID file or, if that was lost, by its arguments. Empty if etcd is not
+   * running.
    *
-   * @throws E2dException if the record cannot be read
+   * @throws E2dException if the PID file cannot be read
    */
   public Optional<ProcessHandle> find() throws E2dException {
     try {

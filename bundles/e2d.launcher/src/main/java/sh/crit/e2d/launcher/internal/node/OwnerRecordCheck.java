@@ -23,8 +23,9 @@ import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Reads the owner's record in the background, and compares it with this node's bookmark. Exception
- * messages are never passed on, because they may contain the secret link.
+ * Reads the owner's record, which identifies the cluster that owns the backup store, in the
+ * background. Compares it with this node's bookmark, which holds a link to the record and its last
+ * known content. Exception messages are never passed on, because they may contain the secret link.
  */
 final class OwnerRecordCheck {
   private static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -76,7 +77,7 @@ final class OwnerRecordCheck {
     }
   }
 
-  /** Why there is no evidence. */
+  /** Why the check could not confirm that the record is unchanged. */
   String doubt() {
     return doubt;
   }

@@ -49,8 +49,8 @@ public final class ProcessLock implements AutoCloseable {
   }
 
   /**
-   * Looks for an e2d process whose data directory was removed while it ran. Its lock is on a
-   * deleted file.
+   * Fails if an e2d process still runs although its data directory was removed. Such a process
+   * holds its lock on a deleted file.
    */
   private static void requireNoneLeft(NodeFiles files) throws E2dException {
     for (ProcessHandle e2d : NodeProcesses.e2dProcesses(files)) {
@@ -95,7 +95,10 @@ public final class ProcessLock implements AutoCloseable {
     }
   }
 
-  /** Only the owner has access, which etcd requires for its data directory too. */
+  /**
+   * Creates the directories with access for the owner only, as etcd also requires for its data
+   * directory.
+   */
   static void createDirectories(NodeFiles files) throws IOException {
     if (!Files.isDirectory(files.dataDir())) {
       Files.createDirectories(files.dataDir(), Permissions.OWNER_DIRECTORY);

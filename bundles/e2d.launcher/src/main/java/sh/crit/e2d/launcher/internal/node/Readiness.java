@@ -134,8 +134,8 @@ public record Readiness(
   }
 
   /**
-   * Whether a failed step is being retried. The previous status, which shows what the node waited
-   * for, is then more informative.
+   * Whether a failed step is being retried. In that case the previous status is more informative,
+   * because it shows what the node waited for.
    */
   boolean repeats(Readiness before) {
     return state.equals(before.state)
@@ -156,9 +156,9 @@ public record Readiness(
   }
 
   /**
-   * Whether a backup store is being read, which takes longer the more changes there are to check.
-   * When it has taken too long, the node offers the operator a command. Reading has no waiting code
-   * of its own, so it is recognized by text constants of the API.
+   * Whether a backup store is being read, which takes longer the more incremental backups there are
+   * to check. False once it has taken so long that the node suggests a command to the operator.
+   * Reading has no waiting code of its own, so it is recognized by text constants of the API.
    */
   boolean readsBackups() {
     return !awaits(WaitingState.OVERDUE)
@@ -170,8 +170,8 @@ public record Readiness(
   }
 
   /**
-   * Whether the node is becoming part of a cluster. It then waits only for short steps of nodes
-   * that are present.
+   * Whether the node is becoming part of a cluster. During this time it waits only for short steps
+   * by reachable nodes.
    */
   boolean progresses() {
     return List.of("restoring", "founding", "joining").contains(state.toLowerCase(Locale.ROOT))
@@ -186,7 +186,7 @@ public record Readiness(
         && codes().equals(List.of(WaitingState.MOMENT.code()));
   }
 
-  /** Whether its etcd runs and may be loading its data, or receiving that of the cluster. */
+  /** Whether etcd runs and may be loading its own data, or receiving the cluster's data. */
   boolean mayLoad() {
     boolean spare = awaits(WaitingState.SPARE);
     boolean contested = awaits(WaitingState.CONTRADICTION) || awaits(WaitingState.SPLIT_BRAIN);
@@ -203,12 +203,15 @@ public record Readiness(
     return state.equalsIgnoreCase("degraded");
   }
 
-  /** Whether etcd runs and the node has no answer from it, which says nothing about the quorum. */
+  /** Whether etcd runs but has not answered e2d. This says nothing about the quorum. */
   boolean unanswered() {
     return awaits(WaitingState.UNANSWERED);
   }
 
-  /** Whether only other members have answered. On a busy machine the local one may just be late. */
+  /**
+   * Whether other members have answered but the local etcd has not. On a busy machine it may just
+   * be slow.
+   */
   boolean lagsBehindQuorum() {
     return degraded() && awaits(WaitingState.SICKNESS) && !view().members().isEmpty();
   }

@@ -19,9 +19,9 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.framework.Mode;
 
 /**
- * Runs the bundles that read files and stores for one command, in the command's own process. The
- * bundles get a temporary data directory, and the command talks to them as to a node. The command
- * therefore needs no running node, and storage plugins work here too.
+ * Runs a single command in the CLI process, by starting the OSGi bundles that read files and backup
+ * stores. The bundles get a temporary data directory, and the command talks to them as it would to
+ * a node. The command therefore needs no running node, and storage plugins work here too.
  */
 public final class StandaloneRun implements AutoCloseable {
 

@@ -15,11 +15,11 @@ public final class StartChecks {
   private StartChecks() {}
 
   /**
-   * Changes nothing.
+   * Runs the checks without changing anything.
    *
-   * @throws E2dException if an e2d process already runs there; STORAGE_UNUSABLE if another file is
-   *     in the place of the control socket; BAD_CONFIGURATION if this is root and the directory
-   *     belongs to another user
+   * @throws E2dException if an e2d process already runs on the directory; STORAGE_UNUSABLE if
+   *     another file is in the place of the control socket; BAD_CONFIGURATION if this process runs
+   *     as root and the directory belongs to another user
    */
   public static void require(NodeFiles files) throws E2dException {
     // This check comes first: an e2d process that already runs explains the other problems.

@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Watches a start: reports what it waits for, and decides when waiting longer is useless. For one
- * start and one thread. Times are from a monotonic clock, in nanoseconds.
+ * Monitors the start of a node: reports what the node waits for, and decides when waiting longer is
+ * useless. Use an instance for one start, from one thread. Times are from a monotonic clock, in
+ * nanoseconds.
  */
 final class StartMonitor {
   /**
@@ -31,10 +32,15 @@ final class StartMonitor {
   /** An etcd that has just been started needs a moment to find its quorum. */
   private static final Duration DEGRADED = Duration.ofSeconds(15);
 
-  /** On an overloaded machine, requests time out although etcd serves its clients. */
+  /**
+   * The timeout while etcd does not answer e2d. On an overloaded machine, e2d's requests time out
+   * although etcd serves its clients.
+   */
   private static final Duration UNANSWERED = Duration.ofMinutes(5);
 
-  /** A node without etcd whose status has not changed for this time needs help. */
+  /**
+   * If etcd is not running and the status is unchanged for this long, the node needs an operator.
+   */
   private static final Duration STUCK = Duration.ofSeconds(10);
 
   /**
@@ -43,10 +49,7 @@ final class StartMonitor {
    */
   private static final Duration PROGRESS = Duration.ofSeconds(60);
 
-  /**
-   * An etcd that has run for this time did not fail at its start, and may need long for its next
-   * work.
-   */
+  /** An etcd that has run this long counts as having started, even if its next steps are slow. */
   private static final Duration ALIVE = Duration.ofSeconds(5);
 
   /** If no etcd has stayed alive within this time, etcd is in a crash loop. */
@@ -55,7 +58,10 @@ final class StartMonitor {
   /** No message is printed for this time, within which a normal start finishes. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
-  /** On a busy machine, the framework needs this long even for a normal start. */
+  /**
+   * Only after this time is a missing answer reported. On a busy machine, the OSGi framework needs
+   * this long even for a normal start.
+   */
   private static final Duration SLOW = Duration.ofSeconds(15);
 
   private final Consumer<String> say;
@@ -95,7 +101,10 @@ final class StartMonitor {
     return Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()));
   }
 
-  /** Called when e2d does not answer. */
+  /**
+   * Called when e2d does not answer. Reports a slow start, and returns whether the timeout has
+   * expired.
+   */
   boolean isUnresponsiveTooLong(String what, long now) {
     if (longer(SLOW, begin, now)) {
       reportProgress(what, now);
@@ -152,7 +161,7 @@ final class StartMonitor {
   private void note(Readiness status, long now) {
     answeredAt = now;
     if (state.isEmpty()) {
-      // On a busy machine e2d may need long for its first answer.
+      // The timeouts begin with the first answer, which may take long on a busy machine.
       livedAt = now;
       timedSince = now;
     }

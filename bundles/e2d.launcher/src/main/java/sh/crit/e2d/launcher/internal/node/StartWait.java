@@ -22,8 +22,9 @@ import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * Makes a node wait for its data, or for its own name to resolve, before anything else runs. The
- * node has no control socket yet, so commands detect the wait by the name of a thread.
+ * Makes a node wait for its data, or for its own host name to resolve, before anything else runs.
+ * The node has no control socket yet, so CLI commands detect the wait by the name of a thread in
+ * its process.
  */
 public final class StartWait {
   private static final Logger LOG = LoggerFactory.getLogger(StartWait.class);
@@ -94,9 +95,9 @@ public final class StartWait {
   }
 
   /**
-   * Returns the wait of a member while one of its own names does not resolve. The member has run
-   * with these names before, so DNS is at fault. For a node without data, such a name is a
-   * configuration error.
+   * Returns the condition to wait for if the node has data and one of its own host names does not
+   * resolve. Such a node has run with these names before, so DNS is at fault. For a node without
+   * data, an unresolved name is a configuration error.
    */
   public static Optional<Awaited> ownName(ConfigurationChecker.Checked node) {
     return Files.exists(node.files().database())
@@ -105,9 +106,9 @@ public final class StartWait {
   }
 
   /**
-   * The status of an e2d process that waits.
+   * Returns the status of an e2d process that is waiting to start; empty if there is none.
    *
-   * @param data what the node's data location waits for
+   * @param data supplies the disk or data that the node waits for, if any
    */
   public Optional<Readiness> status(Supplier<Optional<Awaited>> data) {
     if (NodeProcesses.waiting(files).isEmpty()) {

@@ -6,11 +6,11 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.process.ProcessWork;
 
 /**
- * Finds out whether a start is slow because there is much data: e2d reads the data directory, or
- * etcd loads or receives it. For one start and one thread.
+ * Detects whether a start is slow because there is a lot of data: e2d is reading the data
+ * directory, or etcd is loading or receiving data. Use an instance for one start, from one thread.
  */
 final class StartWork {
-  /** An etcd that exits repeatedly while it loads makes no progress. */
+  /** The limit on etcd starts. An etcd that exits repeatedly while loading makes no progress. */
   private static final int MAX_ETCDS = 3;
 
   private static final long WINDOW = Duration.ofSeconds(2).toNanos();
@@ -18,7 +18,7 @@ final class StartWork {
   /** An idle etcd also reads and writes, but fewer bytes than this per window. */
   private static final long MIN_BYTES = 256 * 1024;
 
-  /** An idle etcd also uses less than a tenth of a CPU. */
+  /** Using one CPU divided by this number counts as work. An idle etcd uses less than that. */
   private static final long MIN_SHARE = 10;
 
   private final ProcessHandle e2d;

@@ -86,10 +86,7 @@ public final class Starter {
     throw ended(process.exitValue());
   }
 
-  /**
-   * The file with the output of the process before it had a log, including why it exited if it did
-   * not start.
-   */
+  /** The file with the process's output before logging is set up, including why a start failed. */
   private Path boot() {
     return files.logs().resolve("boot.log");
   }
@@ -124,8 +121,9 @@ public final class Starter {
   }
 
   /**
-   * setsid does not fork, because this process is not a group leader, so the process ID stays that
-   * of e2d. Without setsid the node runs as well, but Ctrl-C in the terminal reaches it.
+   * Finds setsid on the PATH. setsid does not fork here, because its process is not a group leader,
+   * so e2d keeps the process ID. The node also runs without setsid, but Ctrl-C in the terminal then
+   * reaches it.
    */
   private static Optional<Path> sessionLeader(Map<String, String> environment) {
     for (String directory : environment.getOrDefault("PATH", "/usr/bin:/bin").split(":", -1)) {

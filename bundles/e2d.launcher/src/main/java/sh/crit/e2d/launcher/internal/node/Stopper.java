@@ -48,7 +48,7 @@ public final class Stopper {
       requireEnd(e2d, "stop", E2D_TIMEOUT);
     }
     new OrphanedEtcd(files).stop(FOR_ETCD);
-    // Also finds an e2d process whose record was lost, by its lock.
+    // Checking the lock also detects an e2d process whose PID file was lost.
     ProcessLock.requireFree(files);
     if (etcd.isEmpty()) {
       requireNoneOfOthers();
@@ -139,9 +139,8 @@ public final class Stopper {
   }
 
   /**
-   * First uses the control socket, which answers when etcd has stopped; then a signal, for an e2d
-   * process that did not answer or refused. An e2d process that is already stopping ignores the
-   * signal.
+   * Asks through the control socket, which answers when etcd has stopped. Then sends SIGTERM, in
+   * case e2d did not answer or refused. An e2d process that is already stopping ignores the signal.
    */
   private void askToStop(ProcessHandle e2d) throws E2dException {
     try {

@@ -44,7 +44,8 @@ record NodeCommandLine(List<String> words) {
     if (words.isEmpty() || TOOLS.contains(program())) {
       return false;
     }
-    // The flag also identifies a binary with another name, and a wrapper that waits for it.
+    // The listen flag also identifies an etcd binary with another name, and a wrapper that waits
+    // for etcd.
     boolean server = program().equals("etcd") || option(LISTENS, 0).isPresent();
     return server && option(DATA_DIR, 0).filter(dataDir.toString()::equals).isPresent();
   }

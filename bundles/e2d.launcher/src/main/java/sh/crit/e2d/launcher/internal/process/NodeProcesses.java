@@ -56,8 +56,9 @@ public final class NodeProcesses {
   }
 
   /**
-   * Root trusts a record only if each user who could have written it could also signal the process.
-   * This includes the owners of its directories, because they can replace the record with a link.
+   * When running as root, trusts a process record only if each user who could have written it could
+   * also signal the process. This includes the owners of its directories, because they can replace
+   * the record with a link.
    */
   private static boolean isOfAuthor(ProcessHandle process, Path record) {
     if (!SystemService.isRoot()) {
@@ -88,14 +89,16 @@ public final class NodeProcesses {
   }
 
   /**
-   * The thread name by which an e2d process shows that it waits for the disk of a data directory,
-   * where it cannot write a file. The kernel keeps only 15 characters.
+   * The name of the thread by which an e2d process shows that it waits for the disk of a data
+   * directory. It cannot write a file there yet. The kernel keeps only 15 characters of the name.
    */
   public static String waitingThread(NodeFiles files) {
     return "disk-" + Integer.toHexString(files.dataDir().toString().hashCode());
   }
 
-  /** The e2d processes that wait for the disk of a data directory, also those of other users. */
+  /**
+   * The e2d processes that wait for the disk of a data directory, including those of other users.
+   */
   public static List<ProcessHandle> waiting(NodeFiles files) {
     return ProcessHandle.allProcesses()
         .filter(handle -> command(ProcessInfo.of(handle)).isE2d())

@@ -28,7 +28,7 @@ public final class SystemService {
   /** The default configuration file. */
   public static final Path DEFAULT_FILE = Path.of("/etc/e2d.yaml");
 
-  /** The properties that decide which files and ports the service can use. */
+  /** The systemd properties that determine which files and ports the service can use. */
   private static final List<String> SANDBOX =
       List.of(
           "User",
@@ -155,7 +155,8 @@ public final class SystemService {
   }
 
   /**
-   * The variables of the service. Under systemd, the service does not see the caller's settings.
+   * Returns the service's environment. Under systemd, the service does not inherit the caller's
+   * variables.
    */
   public Map<String, String> environment(Map<String, String> ofCaller) {
     Map<String, String> all = new HashMap<>(ofCaller);
@@ -167,8 +168,8 @@ public final class SystemService {
   }
 
   /**
-   * The command prefixes with which root can run a command with the service's permissions, the
-   * closest match first.
+   * Returns the command prefixes with which root can run a command with the service's permissions.
+   * The one that reproduces them most closely comes first.
    */
   public List<List<String>> wrappers() {
     List<String> sandbox =

@@ -25,14 +25,14 @@ final class ApiReferences {
   private static final Pattern API_TYPE =
       Pattern.compile("sh/crit/e2d/(?:api|spi)/\\w+/[A-Z][\\w$]*");
 
-  /** The class path, which has both e2d.api and e2d.spi. */
+  /** The class loader of the class path, which has both e2d.api and e2d.spi. */
   private static final ClassLoader API = ErrorCode.class.getClassLoader();
 
   private final SortedSet<String> missing = new TreeSet<>();
 
   /** Checks the references of one class. */
   void add(byte[] classFile) {
-    // Most classes of a plugin belong to its libraries.
+    // Skip classes that do not mention e2d. Most classes in a plugin belong to its libraries.
     if (!new String(classFile, StandardCharsets.ISO_8859_1).contains("sh/crit/e2d/")) {
       return;
     }

@@ -85,7 +85,7 @@ public record BundleIdentity(
         : clauses.get(0).paths().get(0);
   }
 
-  /** Why these are not the headers of a plugin. */
+  /** Returns why these headers are not valid for a plugin; empty if they are valid. */
   static Optional<String> problem(UnaryOperator<String> headers) {
     if (name(headers).isEmpty()) {
       return Optional.of(

@@ -22,7 +22,7 @@ import sh.crit.e2d.plugins.internal.check.CheckResult.Refused;
  * changes of the file have no effect.
  */
 public final class JarCheck {
-  /** Copies are on etcd's disk, which a large file must not fill. */
+  /** The size limit for a jar. Copies are stored on etcd's disk, which they must not fill. */
   private static final long MAX_BYTES = 256L << 20;
 
   /**

@@ -31,7 +31,9 @@ final class JarReader {
   private static final byte[] BEGINNING = {'P', 'K', 3, 4};
   private static final int CLASS_HEADER = 8;
 
-  /** The references of a larger class are not checked, because it has to fit into the heap. */
+  /**
+   * The references of larger classes are not checked, because a class must be read into the heap.
+   */
   private static final int MAX_CLASS_BYTES = 1 << 20;
 
   private static final long MAX_MANIFEST_BYTES = 1L << 20;
@@ -132,7 +134,7 @@ final class JarReader {
     }
   }
 
-  /** The JDK reads all of the index into memory when it opens a jar. */
+  /** Limits the size of the zip index, which the JDK reads into memory when it opens a jar. */
   private void requireShortIndex() throws IOException, Broken {
     long bytes = indexBytes();
     if (bytes > MAX_INDEX_BYTES) {

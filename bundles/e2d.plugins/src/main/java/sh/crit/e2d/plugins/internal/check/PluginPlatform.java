@@ -29,7 +29,7 @@ public record PluginPlatform(
       List.of("sh.crit.e2d.api.", "sh.crit.e2d.spi.", "sh.crit.e2d.internal.");
   private static final String ENVIRONMENT = "osgi.ee";
 
-  /** The difference between the version of a class file and that of Java. */
+  /** The difference between a class file's major version and the Java version. */
   private static final int CLASS_OFFSET = 44;
 
   private static final String UPDATE = "; an update of the plugin or of e2d is needed";

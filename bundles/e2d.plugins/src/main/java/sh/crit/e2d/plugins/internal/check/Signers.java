@@ -59,7 +59,7 @@ public final class Signers {
     }
   }
 
-  /** Why the signatures of a jar are not sufficient. */
+  /** Returns why the signatures of a jar are not sufficient; empty if they are. */
   Optional<String> objection(JarContent jar) {
     if (!problem.isEmpty()) {
       return Optional.of("is not accepted, " + problem);

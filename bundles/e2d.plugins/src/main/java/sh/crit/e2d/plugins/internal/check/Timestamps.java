@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads when a jar was signed. Anybody with the key of an expired certificate could create a
- * timestamp, so a timestamp is accepted only if its own signer is trusted by the JDK or as a signer
- * of plugins.
+ * timestamp, so a timestamp is accepted only if its own signer is trusted, either by the JDK or as
+ * a plugin signer.
  */
 final class Timestamps {
   private static final Logger LOG = LoggerFactory.getLogger(Timestamps.class);

@@ -1,6 +1,6 @@
 package sh.crit.e2d.plugins.internal.deploy;
 
-/** The result of a change. */
+/** The result of installing, starting or replacing a bundle. */
 public sealed interface ChangeResult {
   /** The change was made. */
   record Done() implements ChangeResult {}

@@ -18,7 +18,7 @@ import sh.crit.e2d.plugins.internal.check.BundleIdentity;
  * restored. Used by one thread at a time.
  */
 public final class Deployer {
-  /** The prefix of the location of a plugin's bundle. The symbolic name follows it. */
+  /** The prefix of a plugin's OSGi bundle location. The symbolic name follows it. */
   public static final String LOCATION = "plugin:";
 
   private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
@@ -178,7 +178,10 @@ public final class Deployer {
         : new ChangeResult.Failed(((ChangeResult.Failed) outcome).reason() + rest);
   }
 
-  /** Why a plugin conflicts with a bundle of the e2d process that has another name. */
+  /**
+   * Describes a conflict if one of e2d's own bundles, with another name than the plugin, provides
+   * the same discovery type or storage scheme.
+   */
   public Optional<String> conflict(BundleIdentity plugin) {
     return shipped.all().stream()
         .filter(bundle -> !plugin.symbolicName().equals(bundle.getSymbolicName()))
@@ -195,7 +198,7 @@ public final class Deployer {
         .findFirst();
   }
 
-  /** Removes a plugin's bundle, or restores e2d's own one. */
+  /** Uninstalls a plugin's bundle, or restores e2d's own bundle if the plugin replaced it. */
   public void remove(Deployment deployment) {
     if (deployment.shipped().isEmpty()) {
       uninstall(deployment.bundle());

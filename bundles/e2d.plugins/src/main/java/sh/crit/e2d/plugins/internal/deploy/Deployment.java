@@ -29,8 +29,8 @@ public record Deployment(
   }
 
   /**
-   * Whether a requirement of the bundle is missing. Bundles of e2d do not count: they may not have
-   * been started yet.
+   * Whether a requirement of the bundle is missing. False for a replacement of one of e2d's own
+   * bundles, which may simply not have been started yet.
    */
   public boolean isUnresolved() {
     return shipped.isEmpty() && bundle.getState() == Bundle.INSTALLED;

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in a file which plugin has terminated the process with {@code System.exit}, so that it
- * does not terminate the next process too. The call may come long after the plugin's start. The
- * calling thread waits for the shutdown hooks, so a hook can find the plugin in that thread's
+ * Records in a file which plugin has terminated the process with {@code System.exit}, so that the
+ * plugin does not terminate the next process too. The call may come long after the plugin's start.
+ * The calling thread waits for the shutdown hooks, so a hook can find the plugin in that thread's
  * stack.
  */
 public final class ExitRecord {
@@ -69,7 +69,7 @@ public final class ExitRecord {
     }
   }
 
-  /** The class that has called {@code System.exit}, if the stack is that of such a thread. */
+  /** Returns the class that called {@code System.exit}, if the stack contains such a call. */
   static Optional<String> caller(StackTraceElement[] stack) {
     List<String> types = Arrays.stream(stack).map(StackTraceElement::getClassName).toList();
     int exit = types.lastIndexOf(RUNTIME);

@@ -36,7 +36,10 @@ final class MissingRequirements {
         .map(text -> text + ", which no bundle here provides");
   }
 
-  /** Optional requirements, and those that only matter at use, do not prevent a start. */
+  /**
+   * Whether a requirement can prevent a start. It cannot if it is optional, or not effective at
+   * resolve time.
+   */
   private static boolean isMandatory(BundleRequirement need) {
     String resolution = need.getDirectives().get(Constants.RESOLUTION_DIRECTIVE);
     String effective = need.getDirectives().get(Constants.EFFECTIVE_DIRECTIVE);
@@ -54,7 +57,7 @@ final class MissingRequirements {
     };
   }
 
-  /** The name, followed by the rest of the filter, which usually is a version. */
+  /** Returns the required name, followed by the rest of the filter, which is usually a version. */
   private static String what(BundleRequirement need) {
     String filter = need.getDirectives().getOrDefault(Constants.FILTER_DIRECTIVE, "");
     Matcher name =

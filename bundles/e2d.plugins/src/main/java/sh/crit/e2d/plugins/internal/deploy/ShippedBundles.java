@@ -19,8 +19,8 @@ public final class ShippedBundles {
   private static final String BY_REFERENCE = "reference:";
 
   /**
-   * The bundles that cannot be replaced: those on the class path of e2d, and the bundle that does
-   * the replacing.
+   * The bundles that cannot be replaced: those on e2d's class path, and this bundle, which performs
+   * the replacements.
    */
   private static final Set<String> FIXED =
       Set.of("e2d.api", "e2d.spi", "e2d.internal", "e2d.launcher", "e2d.plugins");
@@ -55,7 +55,7 @@ public final class ShippedBundles {
         && List.of(names.split(",", -1)).contains(bundle.getSymbolicName());
   }
 
-  /** Why plugins may not have this name. */
+  /** Returns why a plugin must not have this symbolic name; empty if it may. */
   public Optional<String> objection(String symbolicName) {
     if (FIXED.contains(symbolicName)) {
       return Optional.of("is " + symbolicName + ", which all other bundles need;" + REMEDY);

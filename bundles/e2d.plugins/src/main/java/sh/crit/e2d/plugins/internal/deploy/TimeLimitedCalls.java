@@ -27,7 +27,7 @@ final class TimeLimitedCalls {
     this.timeout = timeout;
   }
 
-  /** A start, a stop, or a change that bundles are notified of. */
+  /** A call that starts or stops a bundle, or makes a change that bundles are notified of. */
   @FunctionalInterface
   interface Call {
     void run() throws BundleException;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.plugins.internal.check.PluginPlatform;
 
-/** Single changes of bundles in the framework. */
+/** Installs, starts, replaces and uninstalls individual bundles in the OSGi framework. */
 final class Wiring {
   private static final Logger LOG = LoggerFactory.getLogger(Wiring.class);
   private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(30);
@@ -69,7 +69,9 @@ final class Wiring {
         : new ChangeResult.Done();
   }
 
-  /** A bundle with a missing requirement waits for a plugin that provides it. */
+  /**
+   * Starts a bundle. If a requirement is missing, the bundle waits for a plugin that provides it.
+   */
   ChangeResult start(Bundle bundle) {
     try {
       calls.run(
@@ -119,7 +121,7 @@ final class Wiring {
     }
   }
 
-  /** A bundle whose stop fails with an exception has stopped nevertheless, unless it hangs. */
+  /** Stops a bundle. An exception is only logged if the bundle has stopped despite it. */
   private void stop(Bundle bundle) throws BundleException {
     checkHanging(bundle);
     try {

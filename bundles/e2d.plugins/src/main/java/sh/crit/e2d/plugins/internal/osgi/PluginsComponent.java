@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.plugins.internal.PluginsService;
 
-/** Keeps the installed plugins in line with the files in {@code plugins/}. */
+/** Keeps the installed plugins in sync with the files in {@code plugins/}. */
 @Component(
     service = {Plugins.class, WarningSource.class},
     immediate = true,

@@ -29,14 +29,15 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
 /**
- * The commands that the installed bundles declare, and their components. The commands of e2d's
- * other bundles are known too, so that the user can be told why they are unavailable.
+ * The commands that the installed OSGi bundles declare, and the components that run them. The
+ * commands of e2d's bundles that are not installed are known too, so that the user can be told why
+ * they are unavailable.
  */
 @Component
 public final class BundleCommands implements CommandSource {
   private static final Logger LOG = LoggerFactory.getLogger(BundleCommands.class);
 
-  /** A changed configuration replaces components, which takes a moment. */
+  /** How long to wait for a component that is being replaced after a configuration change. */
   private static final long REPLACEMENT_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();

@@ -15,8 +15,8 @@ public final class CommandFailure extends Exception {
 
   public CommandFailure(E2dException failure) {
     super(failure.getMessage(), failure);
-    // The configuration of a running e2d process was valid, so a missing bucket is a failure and
-    // not wrong usage, just like an unusable directory at the start.
+    // A running e2d process has a valid configuration, so unusable storage, such as a missing
+    // bucket, gets the exit code of a failure and not that of wrong usage.
     ErrorCode code = failure.code();
     this.exitCode = (code == ErrorCode.STORAGE_UNUSABLE ? ErrorCode.FAILED : code).exitCode();
   }

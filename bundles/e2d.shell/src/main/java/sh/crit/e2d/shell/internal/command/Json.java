@@ -14,7 +14,10 @@ public final class Json {
     return ViewJson.indented(ViewJson.tree(view, Json::fields));
   }
 
-  /** A backup's {@code verified} is a boolean here, and its times have their own fields. */
+  /**
+   * Returns a view's fields. For a backup, {@code verified} becomes a boolean, and the times get
+   * their own fields.
+   */
   private static Map<String, Object> fields(Record view) {
     Map<String, Object> fields = ViewJson.fields(view);
     if (view instanceof BackupView backup) {

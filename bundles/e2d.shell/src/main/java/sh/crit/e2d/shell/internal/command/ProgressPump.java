@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Passes lines of progress to their reader, on its own thread from the first line on. A reader that
- * stops reading (a suspended client, a terminal after Ctrl-S) must not delay a backup and
- * everything that waits for it. If lines are not read in time, the oldest are dropped.
+ * Passes progress lines to their reader, on a separate thread that starts with the first line. A
+ * reader that stops reading (a suspended client, a terminal after Ctrl-S) must not delay a backup
+ * and everything that waits for it. If lines are not read in time, the oldest are dropped.
  */
 final class ProgressPump implements Consumer<String>, AutoCloseable {
   private static final int KEPT = 64;

@@ -17,8 +17,9 @@ import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.SocketStreams;
 
 /**
- * One client. This thread reads from it as long as it is connected, while another one runs the
- * command. Reading all the time detects a client that disconnects while its command runs.
+ * The connection of one client. One thread reads from the client as long as it is connected, while
+ * another thread runs the command. Reading all the time detects a client that disconnects while its
+ * command runs.
  */
 final class Connection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -38,10 +39,10 @@ final class Connection implements AutoCloseable {
   }
 
   /**
-   * Closes the connection unless its request arrives in time.
+   * Serves the client. Closes the connection if the request does not arrive in time.
    *
-   * @param timer runs the check
-   * @param millis the time limit
+   * @param timer runs the timeout
+   * @param millis the time limit for the request
    */
   void serve(ScheduledExecutorService timer, long millis) {
     ScheduledFuture<?> deadline = timer.schedule(this::close, millis, TimeUnit.MILLISECONDS);

@@ -107,8 +107,9 @@ public final class ControlServer implements AutoCloseable {
   }
 
   /**
-   * Sends the reason without using a thread. The socket stays open for a moment: if it were closed
-   * before the client has sent its request, the client would fail instead of reading the reason.
+   * Rejects a client, and sends it the reason without using a thread. The socket stays open for a
+   * moment: if it were closed before the client has sent its request, the client would fail instead
+   * of reading the reason.
    */
   private void refuse(SocketChannel client) throws IOException {
     client.configureBlocking(false);

@@ -40,7 +40,7 @@ public final class FrameWriter {
     send(new Frame(Frame.OUTPUT, new byte[0]));
   }
 
-  /** Lets the client change the configuration file. */
+  /** Returns an editor that asks the client to change the configuration file. */
   public RemoteEditor editor() {
     return editor;
   }
@@ -50,7 +50,7 @@ public final class FrameWriter {
     out.flush();
   }
 
-  /** Ends the conversation. */
+  /** Sends the exit code, which ends the conversation. */
   synchronized void exit(int code) throws IOException {
     if (!ended) {
       ended = true;

@@ -16,7 +16,8 @@ import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Asks the client to change the configuration file, which this process may not write. Any thread.
+ * Asks the client to change the configuration file, because this process may lack permission to
+ * write it. Thread-safe.
  */
 public final class RemoteEditor implements Call.Editor {
   private static final long TIMEOUT_SECONDS = 30;
@@ -24,8 +25,8 @@ public final class RemoteEditor implements Call.Editor {
   private final FrameWriter frames;
 
   /**
-   * The pending requests. The client answers them in order, including those that nobody waits for
-   * any more.
+   * The pending requests. The client answers them in order, including those whose caller has
+   * stopped waiting.
    */
   private final Queue<CompletableFuture<List<String>>> open = new ConcurrentLinkedQueue<>();
 

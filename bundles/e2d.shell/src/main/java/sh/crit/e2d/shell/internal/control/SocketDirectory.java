@@ -16,8 +16,8 @@ final class SocketDirectory {
   private SocketDirectory() {}
 
   /**
-   * Creates a directory within the node's own files and closes it to other users. An existing one
-   * is accepted as it is, because the operator may have moved it with a link.
+   * Creates a directory within the node's own files, and makes it private. An existing directory
+   * may be a link, because the operator may have moved it.
    */
   static void prepareOwn(Path directory) throws E2dException {
     try {

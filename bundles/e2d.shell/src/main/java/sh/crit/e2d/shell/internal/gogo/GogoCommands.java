@@ -38,9 +38,10 @@ import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Provides the commands to Gogo. They are functions and not methods, because Gogo converts the
- * arguments of a method's call ({@code null}, {@code 1e5}), while a name or an ID must stay as
- * typed. They return views, which scripts can process and {@link ViewConverter} formats as text.
+ * Provides the commands to Gogo, the OSGi shell. They are functions and not methods, because Gogo
+ * converts a method's arguments (such as {@code null} or {@code 1e5}), while a name or an ID must
+ * stay as typed. They return view records, which scripts can process and {@link ViewConverter}
+ * formats as text.
  */
 @Component(service = {})
 public final class GogoCommands {
@@ -53,7 +54,7 @@ public final class GogoCommands {
   public static final String ABOUT_FRAMEWORK_LOG =
       "felix:log shows only the messages of the OSGi framework. For e2d's log, use e2d:log.";
 
-  /** The variable of a session with the {@link Call.Editor} of its client. */
+  /** The session variable that holds the {@link Call.Editor} of the session's client. */
   public static final String EDITOR = ".e2d.editor";
 
   /** The variable that only a session with a terminal has. */
@@ -86,9 +87,10 @@ public final class GogoCommands {
   }
 
   /**
-   * The commands by their names.
+   * Returns the commands by name.
    *
-   * @param plain supplies the other commands that the help lists, with their descriptions
+   * @param plain supplies the commands that are registered directly with Gogo, with their
+   *     descriptions for the help
    */
   public static Map<String, Function> functions(
       CommandSource source, Supplier<Map<String, String>> plain) {
@@ -99,7 +101,7 @@ public final class GogoCommands {
     for (String alias : source.catalog().aliases().keySet()) {
       functions.put(alias, alias(source, plain, alias));
     }
-    // Gogo has a history command too, which lists the typed lines and takes no key.
+    // Gogo also has a history command, which lists the typed lines and takes no etcd key.
     functions.computeIfPresent(
         "history",
         (name, ofKeys) ->
@@ -114,8 +116,9 @@ public final class GogoCommands {
   }
 
   /**
-   * Runs a plugin's plain command instead of the alias if both have the same name. Gogo searches
-   * e2d's scope first, so the alias would otherwise hide that command.
+   * Returns the function for an alias. If a plugin has registered a command of the same name
+   * directly with Gogo, that command runs instead. Gogo searches e2d's scope first, so the alias
+   * would otherwise hide it.
    */
   private static Function alias(
       CommandSource source, Supplier<Map<String, String>> plain, String alias) {
@@ -159,7 +162,8 @@ public final class GogoCommands {
   private static Object run(
       CommandSource source, CommandSession session, String name, List<Object> arguments)
       throws CommandFailure {
-    // Gogo names the thread after the typed line, which would bring secrets into the log.
+    // Renames the thread. Gogo names it after the typed line, which would leak secrets into the
+    // log.
     Thread.currentThread().setName("e2d-shell-" + name);
     List<String> words = new ArrayList<>(List.of(name));
     arguments.forEach(word -> words.add(String.valueOf(word)));
@@ -185,15 +189,15 @@ public final class GogoCommands {
     } catch (E2dException e) {
       CommandFailure failure = new CommandFailure(e);
       if (Destination.current() == Destination.PIPE) {
-        // Record the exit code here, because Gogo only prints a failure before the end of a pipe,
-        // and does not throw it.
+        // Record the exit code here, because Gogo prints a failure in the middle of a pipe instead
+        // of throwing it.
         SessionResults.of(session).ended(failure.exitCode());
       }
       throw failure;
     }
   }
 
-  /** Prints the parts until Ctrl-C, or until nobody reads them. */
+  /** Prints a streamed answer until Ctrl-C, or until its reader is gone. */
   private static void follow(EndlessAnswer feed, CommandSession session, boolean json) {
     PrintStream out = Process.Utils.current().out();
     boolean asJson = json || SessionResults.of(session).wantsJson();
@@ -253,7 +257,7 @@ public final class GogoCommands {
   }
 
   private ServiceRegistration<Function> register(String name, Function function) {
-    // An alias also yields to a plain command that a plugin has put into e2d's scope.
+    // An alias is ranked lower, so that a plugin's Gogo command in e2d's scope takes precedence.
     int ranking = source.catalog().aliases().containsKey(name) ? -1 : 0;
     Dictionary<String, Object> properties =
         FrameworkUtil.asDictionary(

@@ -81,7 +81,7 @@ public final class SessionResults {
    * Finds the result for the value that a command has just returned, for one of its records, or for
    * a list that a script has built from such records. Empty for values of other commands.
    */
-  @SuppressWarnings("ReferenceEquality") // The shell passes on the same object.
+  @SuppressWarnings("ReferenceEquality") // The shell passes on the same instance.
   public Optional<CommandResult<?>> find(Object value) {
     Given given = last;
     if (given != null && value != null && given.value() == value) {
@@ -91,7 +91,7 @@ public final class SessionResults {
   }
 
   /** Whether the value is the JSON of the last result, which needs no more formatting. */
-  @SuppressWarnings("ReferenceEquality") // The shell passes on the same object.
+  @SuppressWarnings("ReferenceEquality") // The shell passes on the same instance.
   boolean isJson(Object value) {
     Given given = last;
     return given != null
@@ -109,7 +109,7 @@ public final class SessionResults {
         : Optional.empty();
   }
 
-  @SuppressWarnings("unchecked") // The value has the same type of record, and the same shape.
+  @SuppressWarnings("unchecked") // The record type and the list shape are the same.
   private static <T> Optional<CommandResult<?>> with(CommandResult<T> result, Object value) {
     boolean many = result.value() instanceof List;
     if (!many && value instanceof List) {

@@ -22,7 +22,8 @@ import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * The shell's {@code help}, for declared commands and for plain Gogo commands.
+ * The shell's {@code help}, for commands that bundles declare to e2d and for plain commands, which
+ * are registered directly with Gogo.
  *
  * @param plain supplies the plain commands of e2db and of plugins, with their descriptions
  */

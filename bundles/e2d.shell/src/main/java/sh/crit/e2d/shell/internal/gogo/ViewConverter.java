@@ -39,7 +39,10 @@ public final class ViewConverter implements Converter {
         .orElseGet(() -> part(target, level, session));
   }
 
-  /** Gogo would list the getters of these values, such as the declaring class of a constant. */
+  /**
+   * Formats a part of a view. Gogo itself would list the getters of these values, such as the
+   * declaring class of an enum constant.
+   */
   private static CharSequence part(Object value, int level, CommandSession session) {
     return switch (value) {
       case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT);
@@ -51,7 +54,9 @@ public final class ViewConverter implements Converter {
     };
   }
 
-  /** A line for each field, or one line for all where the record is part of something else. */
+  /**
+   * Formats a record with one line per field, or on a single line if it is nested in another value.
+   */
   private static String fields(Record view, int level, CommandSession session) {
     Map<String, Object> fields = ViewJson.fields(view);
     int width = fields.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;

@@ -102,7 +102,10 @@ public final class LogLevelCommand implements Command {
         .toList();
   }
 
-  /** The log abbreviates the names, so the last part may be all that the user knows. */
+  /**
+   * Refuses an unknown logger. The hint matches on the last part of the name, because the log
+   * abbreviates names and that part may be all that the user knows.
+   */
   private void requireKnown(String logger) throws E2dException {
     List<String> names = names();
     if (!names.contains(logger)) {
@@ -117,7 +120,10 @@ public final class LogLevelCommand implements Command {
     }
   }
 
-  /** A logger that has not been used yet has the level of the nearest one above it. */
+  /**
+   * Returns a logger's level. A logger that has not been used yet inherits from its nearest
+   * ancestor.
+   */
   private LoggerLevel level(String logger) {
     LoggerLevel nearest = null;
     for (LoggerLevel each : log.levels()) {

@@ -10,8 +10,8 @@ import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.service.command.CommandProcessor;
 
 /**
- * Gogo's own commands by the object that runs them. Leaves out those that make no sense for a
- * daemon: editors, terminal multiplexers, and everything that would end the process.
+ * Gogo's own commands, grouped by the object that runs them. Leaves out those that make no sense
+ * for a daemon: editors, terminal multiplexers, and everything that would exit the process.
  */
 final class BuiltinCommands {
   private static final List<String> BUILTIN =

@@ -10,10 +10,10 @@ import org.osgi.framework.wiring.FrameworkWiring;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Felix's command {@code update}, made safe for the bundles that the shell itself needs. Their
- * update interrupts all sessions, and Felix leaves a bundle stopped after an interrupt, so the
- * update has a thread of its own. It also refreshes the dependent bundles, because the shell cannot
- * start again with the old classes, and nobody could type {@code refresh} then.
+ * Felix's command {@code update}, made safe for the bundles that the shell itself needs. Updating
+ * such a bundle interrupts all sessions, and Felix leaves a bundle stopped after an interrupt, so
+ * the update runs in its own thread. It also refreshes the dependent bundles, because the shell
+ * cannot restart with the old classes, and without a shell nobody could type {@code refresh}.
  */
 record BundleUpdate(Function update) implements Function {
   @Override

@@ -9,7 +9,8 @@ import org.apache.felix.service.threadio.ThreadIO;
 import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
 /**
- * Gogo, which installs its own commands when the first session needs them.
+ * Creates sessions of the Gogo shell, and installs Gogo's own commands when the first session needs
+ * them.
  *
  * @param processor runs the sessions; Gogo's implementation class, because only its sessions can be
  *     extended

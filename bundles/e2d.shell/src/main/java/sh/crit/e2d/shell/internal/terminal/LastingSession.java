@@ -21,15 +21,16 @@ import org.apache.felix.gogo.runtime.CommandSessionImpl;
 import org.apache.felix.service.command.Function;
 
 /**
- * A Gogo session that survives Ctrl-C. Gogo wraps the streams of a session in channels of the
- * platform, which close themselves and their stream when a thread is interrupted while it uses
- * them. After one Ctrl-C during a command's output, the shell would never print anything again. The
- * channels here ignore interrupts, and closing them does nothing.
+ * A Gogo session that survives Ctrl-C. Gogo wraps the streams of a session in the JDK's channels,
+ * which close themselves and their stream when a thread is interrupted while it uses them. After
+ * one Ctrl-C during a command's output, the shell would never print anything again. The channels
+ * here ignore interrupts, and closing them does nothing.
  */
 final class LastingSession extends CommandSessionImpl {
   LastingSession(CommandProcessorImpl processor, InputStream in, PrintStream out, PrintStream err) {
     super(processor, in, out, err);
-    // Gogo prints the errors within a pipe and those of its own commands, instead of throwing them.
+    // Standard error is reworded, because Gogo prints the errors within a pipe and those of its own
+    // commands instead of throwing them.
     channels =
         new Channel[] {
           new Input(in),
@@ -59,7 +60,10 @@ final class LastingSession extends CommandSessionImpl {
     return Redirections.ofMethod(this, () -> super.invoke(callable(target), name, arguments));
   }
 
-  /** Java does not let Gogo call the methods of its immutable collections, so it gets a copy. */
+  /**
+   * Copies the JDK's immutable collections, because Java does not let Gogo call their methods by
+   * reflection.
+   */
   private static Object callable(Object target) {
     if (!target
         .getClass()

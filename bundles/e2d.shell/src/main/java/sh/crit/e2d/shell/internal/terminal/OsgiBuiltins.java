@@ -13,8 +13,8 @@ import org.osgi.framework.ServiceRegistration;
 
 /**
  * Registers the commands of Gogo's JLine bundle as that bundle would do if it were started. The
- * bundle stays unstarted, because it takes over the daemon's terminal, ignores interrupts from its
- * keyboard, and loads the terminal library even if no user ever opens a shell.
+ * bundle is not started, because it would take over the daemon's terminal, ignore interrupts from
+ * its keyboard, and load the terminal library even if no user ever opens a shell.
  */
 public final class OsgiBuiltins implements AutoCloseable {
   private static final String SCOPE = "gogo";

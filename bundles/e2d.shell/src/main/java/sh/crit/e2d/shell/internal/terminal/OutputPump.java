@@ -49,7 +49,7 @@ final class OutputPump extends OutputStream {
     }
   }
 
-  /** Sends what was written. Waits while the client is slower. */
+  /** Sends what was written. Blocks if the client reads too slowly. */
   @Override
   public synchronized void flush() throws IOException {
     if (failure != null) {
@@ -80,7 +80,10 @@ final class OutputPump extends OutputStream {
     thread.join();
   }
 
-  /** An interrupted thread may still add its last few lines as long as there is space. */
+  /**
+   * Queues a chunk. Tries offer first, so that an interrupted thread can still add its last lines
+   * while there is space.
+   */
   private void put(byte[] bytes) throws IOException {
     if (queue.offer(bytes)) {
       return;
@@ -97,7 +100,7 @@ final class OutputPump extends OutputStream {
    * Keeps emptying the queue after a failure, so that no command waits for a client that has
    * disconnected.
    */
-  @SuppressWarnings("ReferenceEquality") // END is a marker.
+  @SuppressWarnings("ReferenceEquality") // END is a marker that is compared by identity.
   private void pump() {
     try {
       for (byte[] bytes = queue.take(); bytes != END; bytes = queue.take()) {

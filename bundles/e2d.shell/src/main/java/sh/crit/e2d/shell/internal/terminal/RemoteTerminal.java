@@ -32,8 +32,8 @@ final class RemoteTerminal extends LineDisciplineTerminal {
   }
 
   /**
-   * The type may become an argument of a process that looks it up, so only plain names are
-   * accepted.
+   * Accepts only plain terminal types, because the type may be passed to a process that looks it
+   * up.
    */
   private static String type(String given) {
     return given.matches("[A-Za-z0-9][A-Za-z0-9.+-]{0,31}") ? given : "dumb";

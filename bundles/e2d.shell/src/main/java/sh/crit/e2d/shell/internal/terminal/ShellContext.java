@@ -11,8 +11,8 @@ import org.apache.felix.gogo.jline.Shell;
  */
 record ShellContext(UnaryOperator<String> properties) implements Shell.Context {
   /**
-   * Returns a context whose only property is the directory of start-up scripts, which is not the
-   * daemon's working directory.
+   * Returns a context whose only property sets the directory of start-up scripts, so that they are
+   * not read from the daemon's working directory.
    */
   static ShellContext scriptsIn(String directory) {
     return new ShellContext(Map.of("gosh.home", directory)::get);

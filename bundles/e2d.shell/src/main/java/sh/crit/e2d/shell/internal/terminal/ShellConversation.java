@@ -51,9 +51,9 @@ public final class ShellConversation implements Conversation {
   private volatile CommandSession session;
 
   /**
-   * Sets up the terminal, which then accepts keys.
+   * Sets up the terminal, which then accepts keystrokes.
    *
-   * @param files contain the shell's history
+   * @param files the node's files, which include the shell's history
    */
   public ShellConversation(
       Gogo gogo, NodeFiles files, CommandSource commands, TerminalInfo info, FrameWriter frames)
@@ -110,8 +110,8 @@ public final class ShellConversation implements Conversation {
         "#" + Shell.VAR_PROMPT,
         (Function)
             (s, arguments) -> {
-              // Gogo creates the reader itself, so the history is set here: Gogo asks for the
-              // prompt before it reads a line.
+              // The history is set here because Gogo creates the line reader itself, and asks for
+              // the prompt before it reads a line.
               ((LineReaderImpl) s.get(Shell.VAR_READER)).setHistory(history);
               return prompt.next();
             });

@@ -65,8 +65,8 @@ final class ShellErrors {
   }
 
   /**
-   * An exception from a declared command is a defect and not a typo, and a bug report needs its
-   * class.
+   * Whether the exception comes from one of the declared commands. That is a bug and not a typo,
+   * and a bug report needs the exception's class.
    */
   private static boolean isDefect(Exception thrown) {
     return !(thrown instanceof IllegalArgumentException)

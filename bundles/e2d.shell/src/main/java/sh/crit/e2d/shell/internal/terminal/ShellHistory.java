@@ -33,8 +33,8 @@ final class ShellHistory extends DefaultHistory {
   private static final Pattern SYNTAX = Pattern.compile("[;|&(){}\\[\\]$<>#\\\\\\n]");
 
   /**
-   * The entries of {@code etcd.flags} and {@code discovery.matches} are not declared keys, so any
-   * line with one of these words counts as secret.
+   * Any line with one of these words counts as secret, because the entries of {@code etcd.flags}
+   * and {@code discovery.matches} are not declared configuration keys.
    */
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
 
@@ -76,8 +76,8 @@ final class ShellHistory extends DefaultHistory {
   }
 
   /**
-   * Whether a key is not secret. Asks the configuration bundle, which alone knows the keys and
-   * refuses unknown ones.
+   * Whether a configuration key is not secret. Asks the configuration bundle, because only that
+   * bundle knows the keys. It refuses unknown ones.
    */
   private boolean isNotSecret(String key) throws E2dException {
     Call get = new Call("config get", List.of(key), Map.of());

@@ -77,7 +77,10 @@ public final class BackupNode implements CodedWarnings {
         new HistoryReader(known, store.chunks, store.chains, replication, store.pruner.inUse());
   }
 
-  /** From now on, compares the members before a backup counts as verified. */
+  /**
+   * Enables the comparison of the members' data, which must then happen before a backup counts as
+   * verified.
+   */
   public void bind(DataComparison present) {
     writing.comparison.set(present);
     present.addListener(writing.repair);
@@ -156,7 +159,10 @@ public final class BackupNode implements CodedWarnings {
         .start(this::schedule);
   }
 
-  /** Starts to watch a directory store, whose disk may go away. Its requests are not counted. */
+  /**
+   * Starts monitoring a backup store that is a directory, because its disk may be unmounted or
+   * lost. These requests do not count as store traffic.
+   */
   public void watchFolder() {
     if (store.settings.isFolder()) {
       FolderCheck check =
@@ -172,9 +178,9 @@ public final class BackupNode implements CodedWarnings {
   }
 
   /**
-   * Lets a node that is already the leader make its first backup at once. Its store may have just
-   * been changed, and until that backup a total loss would find no backup there, or only an old
-   * one.
+   * Makes the first backup immediately if this node is already the leader. The backup store may
+   * have just been changed, and until that backup a restore after a total loss would find no backup
+   * there, or only an old one.
    */
   public void catchUp() {
     store.timing.once(

@@ -15,7 +15,10 @@ import sh.crit.e2d.snapshot.internal.recording.RecorderElection;
 import sh.crit.e2d.snapshot.internal.service.SurvivorRounds;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 
-/** The parts in which a companion differs from a node that runs its own etcd. */
+/**
+ * The behaviour that differs between a node that runs its own etcd and a companion, which runs
+ * alongside an externally managed etcd.
+ */
 enum BackupRole {
   NODE {
     @Override

@@ -39,7 +39,10 @@ import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 
-/** The member, the store and the parts that read them, on which all other parts are built. */
+/**
+ * The local etcd member, the backup store and the objects that read from them. All other backup
+ * components are built on these.
+ */
 final class StoreParts {
   final BackupSettings settings;
   final NodeParts parts;
@@ -90,8 +93,8 @@ final class StoreParts {
   }
 
   /**
-   * Whether this is a running node with its own etcd. Its core then reads the owner's record
-   * regularly, and reports on which machines the cluster runs.
+   * Whether this is a running node with its own etcd. Its core bundle then regularly reads the
+   * record of which cluster owns the store, and reports on which machines the cluster runs.
    */
   boolean hasCore() {
     return role == BackupRole.NODE && parts.takesTurns();
@@ -102,8 +105,8 @@ final class StoreParts {
   }
 
   /**
-   * Opens the store for marking backups. This requires the cluster's history to be known, because
-   * the members of a clone have the same IDs as those of the original.
+   * Opens the store in order to mark backups that may have wrong data. The cluster's history must
+   * be known, because the members of a cloned cluster have the same IDs as those of the original.
    */
   Catalog openIdentified() throws E2dException {
     history.requireKnown(known.url());

@@ -42,8 +42,8 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * The parts that write backups, changes, leases and the owner's record. Each part depends only on
- * those created before it.
+ * The components that write full backups, incremental backups (changes), leases and the record of
+ * the store's owner. Each depends only on those created before it.
  */
 final class WritingParts {
   final AtomicReference<DataComparison> comparison = new AtomicReference<>();
@@ -103,7 +103,8 @@ final class WritingParts {
   }
 
   private UsersCheck users() {
-    // Only the elected companion checks, because the query adds an entry to etcd's log.
+    // Of the companions, only the elected one checks, because the query adds an entry to etcd's
+    // log.
     BooleanSupplier isOnDuty = () -> store.role == BackupRole.NODE || duty.leads();
     return new UsersCheck(
         settings, known::open, member, store.parts.restore(), duty, isOnDuty, queue, timing);
@@ -155,8 +156,8 @@ final class WritingParts {
   }
 
   /**
-   * The store has one lease record per cluster ID, and that record belongs to the history that
-   * restores use.
+   * Only a cluster whose history restores would use records its leases, because the store has just
+   * one lease record per cluster ID.
    */
   private LeaseRounds leases() {
     LeaseStore records = new LeaseStore(store.chunks);
@@ -192,7 +193,9 @@ final class WritingParts {
     return new BackupRunner(known, maker, remains, store.pruner, disk, survey, timing);
   }
 
-  /** The changes before a backup are stored first, so that a standby finds none missing. */
+  /**
+   * Called when a backup begins. Stores the earlier changes first, so that a standby finds no gap.
+   */
   private void begins(long revision) {
     recorder.ifPresent(present -> present.flush(revision));
     leases.noteBackup();

@@ -13,10 +13,11 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The names of a catalog's objects. All begin with the name of the newest object, so that several
- * clusters can share a folder.
+ * The names of the objects in a backup store. The newest backup is also copied to a fixed name, the
+ * published name. All other names begin with that name, so that several clusters can share a
+ * folder.
  *
- * @param newest the name of the newest object in the store
+ * @param newest the published name
  */
 public record BackupObjectNames(String newest) {
   /** The user-facing id of another program's object at the published name. */
@@ -38,7 +39,7 @@ public record BackupObjectNames(String newest) {
   private static final Pattern MERGED =
       Pattern.compile("([^/]+)/(\\d{8})-([0-8]\\d{18})-(\\d{8})\\.merged");
 
-  /** A unique id; sorted as text, ids are in order of time. */
+  /** Returns a unique backup id. Sorting ids as text orders them by time. */
   public static String id(Instant time, long revision, int chance) {
     return TIME.format(time) + "-" + revision + "-" + String.format("%08x", chance);
   }
@@ -101,12 +102,15 @@ public record BackupObjectNames(String newest) {
         .toList();
   }
 
-  /** Where a published object that cannot be read is kept. It is never deleted. */
+  /** The name under which an unreadable published object is preserved. It is never deleted. */
   public String unread(StoredObject object) {
     return folder() + foreignEntryId(object) + UNREAD;
   }
 
-  /** The id in the history for another program's object, the same at each attempt. */
+  /**
+   * The id under which another program's object is added to the history. It is the same at each
+   * attempt.
+   */
   public static String foreignEntryId(StoredObject object) {
     return id(object.modified(), 0, object.version().hashCode());
   }
@@ -127,8 +131,8 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The object that marks a store as an incomplete rescue. Its suffix keeps the store from counting
-   * as empty.
+   * The object that marks a store as the destination of an unfinished rescue, which copies another
+   * store. Its suffix keeps the store from counting as empty.
    */
   public String rescueMarker() {
     return folder() + "incomplete-rescue" + UNREAD;
@@ -144,27 +148,28 @@ public record BackupObjectNames(String newest) {
     return folder() + "newest.json";
   }
 
-  /** The object with the times of the last restore test. */
+  /** The object with the durations of the last restore test. */
   public String pace() {
     return folder() + "pace.json";
   }
 
-  /** The id of the backup whose sidecar this is. */
+  /** Returns the backup's id if the name is that of a sidecar, the JSON that describes a backup. */
   public Optional<String> idOfSidecar(String name) {
     return match(folder(), SIDECAR, name).map(m -> m.group(1));
   }
 
-  /** The id of the backup whose object this is. */
+  /** Returns the backup's id if the name is that of a backup's data object. */
   public Optional<String> idOfObject(String name) {
     return match(folder(), OBJECT, name).map(m -> m.group(1));
   }
 
   /**
-   * The place of a chunk of changes in the chain of a backup. Its name is derived from the previous
-   * end of the chain, so only one of two writers can continue it.
+   * The position of a chunk in the chain of incremental backups (changes) after a full backup. A
+   * chunk's name is derived from the previous end of the chain, so only one of two concurrent
+   * writers can extend the chain.
    *
-   * @param last the number of the last original in a merged chunk; otherwise the same as {@code
-   *     number}
+   * @param last the number of the last original chunk in a merged chunk; otherwise the same as
+   *     {@code number}
    */
   public record Place(String base, long number, long from, long last) {
 
@@ -181,8 +186,8 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The folder of all changes, ending in a slash. It is outside of the history, because it can
-   * contain thousands of chunks, which every listing would return.
+   * The folder of all incremental backups, ending in a slash. It is outside the history folder,
+   * because it can contain thousands of chunks, which every listing would return.
    */
   public String changes() {
     return newest + ".deltas/";

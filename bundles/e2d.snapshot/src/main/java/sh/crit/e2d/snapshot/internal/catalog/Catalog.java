@@ -21,11 +21,12 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The backups of one store: a folder with all that are kept, each described by a sidecar, and a
- * copy of the newest at the published name. A sidecar is written after its backup was read back and
- * deleted before it, so a backup with a sidecar is complete.
+ * The backups of one store. A history folder holds all retained backups, each described by a
+ * sidecar object, and a copy of the newest is stored at a fixed name, the published name. A sidecar
+ * is written after its backup was read back, and is deleted before its backup, so a backup with a
+ * sidecar is complete.
  *
- * <p>Safe for several threads while the store is open.
+ * <p>Thread-safe while the store is open.
  */
 public final class Catalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
@@ -39,7 +40,7 @@ public final class Catalog implements AutoCloseable {
   private final Sidecar sidecar;
   private volatile CheckListener checks = (base, chunks) -> chunk -> {};
 
-  /** Is notified when changes are checked through this catalog. */
+  /** Is notified when incremental backups (changes) are checked through this catalog. */
   public interface CheckListener {
     /**
      * Receives the chunks that will be checked, and returns a callback for each chunk that is done.
@@ -105,7 +106,8 @@ public final class Catalog implements AutoCloseable {
    * @throws E2dException when the store cannot be reached
    */
   public Listing listing() throws E2dException {
-    // Reads the published object first, so that the sidecar of its original already exists.
+    // Reads the published object first, so that the listing includes the sidecar of the backup that
+    // it is a copy of.
     Optional<StoredObject> there = store.find(names.newest());
     return listing(there, new HistoryFolder(store, names).listed());
   }
@@ -175,7 +177,10 @@ public final class Catalog implements AutoCloseable {
     return read(object, id).entry();
   }
 
-  /** The published backup only matters if no sidecar specifies a timeline. */
+  /**
+   * Returns the published backup, which is needed for numbering timelines only if no sidecar
+   * specifies a timeline.
+   */
   private Optional<Entry> head(Optional<StoredObject> there, List<Entry> entries)
       throws E2dException {
     boolean counts = entries.stream().noneMatch(e -> e.origin().timeline().isWritten());
@@ -255,7 +260,7 @@ public final class Catalog implements AutoCloseable {
         && published.entry(listing.published().get(), List.of(entry)).isPresent();
   }
 
-  /** Whether a node has ever published a backup here. */
+  /** Whether an e2d node has ever published a backup in this store. */
   public boolean isOurPlace() throws E2dException {
     return published.isOurPlace();
   }
@@ -340,7 +345,7 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /** Runs a check of a backup. If that finds damage, the backup no longer counts as verified. */
+  /** Runs a check of a backup. If the check finds damage, the backup is marked as damaged. */
   public <T> T recordingDamage(Entry entry, Failures.Attempt<T> check) throws E2dException {
     try {
       return check.run();
@@ -410,7 +415,8 @@ public final class Catalog implements AutoCloseable {
       }
       String base = place.get().base();
       if (!gone.containsKey(base)) {
-        // A sidecar that cannot be read now may still exist.
+        // Checks for the sidecar too, because the listing may omit a backup whose sidecar is
+        // temporarily unreadable.
         gone.put(base, listing.entry(base).isEmpty() && store.find(names.sidecar(base)).isEmpty());
       }
       if (gone.get(base)) {

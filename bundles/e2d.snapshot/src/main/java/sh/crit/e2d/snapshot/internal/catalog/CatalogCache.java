@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Caches what was read from one store, by name and version of the object, so that it cannot become
- * outdated. Safe for several threads.
+ * Caches what was read from one backup store. Entries are keyed by object name and version, so they
+ * cannot become outdated. Thread-safe.
  */
 public final class CatalogCache {
   /** The content of a sidecar, or the reason why it cannot be read. */

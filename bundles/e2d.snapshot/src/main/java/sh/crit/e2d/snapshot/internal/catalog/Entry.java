@@ -15,9 +15,10 @@ import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A backup of the catalog, or another program's object at the published name.
+ * A backup in the catalog, or another program's object at the published name, where the store keeps
+ * a copy of its newest backup.
  *
- * @param id its permanent name
+ * @param id the backup's permanent name
  * @param object the name of its object in the store
  * @param time when it was completed
  * @param report the stored content, as far as known
@@ -25,7 +26,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * @param verified when it was last read back and found intact
  * @param problem why it was found damaged when it was last read, one line; or empty
  * @param testRestored the last restore test
- * @param damagedAfter where the changes after it end, if a command has found them damaged
+ * @param damagedAfter where the intact incremental backups (changes) after it end, if a command has
+ *     found damage in them
  */
 public record Entry(
     String id,
@@ -143,7 +145,7 @@ public record Entry(
     return of(id, object.name(), object.modified(), Origin.UNKNOWN, unread);
   }
 
-  /** Whether another program made it, so that it is not in the catalog. */
+  /** Whether another program made this backup, in which case it is not in the catalog. */
   public boolean isForeign() {
     return BackupObjectNames.isForeign(id);
   }
@@ -251,8 +253,8 @@ public record Entry(
   }
 
   /**
-   * Whether the backup may hold data that the majority contradicts. Reading the backup cannot
-   * disprove that.
+   * Whether the backup was taken from a member whose data differed from the majority's. Reading the
+   * backup cannot prove that its data is correct.
    */
   public boolean isContradicted() {
     return problem.startsWith(BackupProblems.WRONG_DATA);
@@ -283,7 +285,7 @@ public record Entry(
     return isContradicted() ? this : withChecks(Optional.of(when), "", testRestored);
   }
 
-  /** Marks it as damaged, and no longer as verified. */
+  /** Marks the backup as damaged, and clears its verification time. */
   public Entry failed(String why) {
     return isContradicted() ? this : withChecks(Optional.empty(), why, testRestored);
   }
@@ -325,8 +327,8 @@ public record Entry(
   }
 
   /**
-   * Whether one of the two backups continues the other. The revision jump of a recovery ends a
-   * timeline, even if a build before 1.0.0 kept the timeline's number.
+   * Whether one of the two backups continues the history of the other. A recovery that bumps the
+   * revision ends a timeline, even if a build before 1.0.0 kept the timeline's number.
    */
   public boolean sameTimeline(Entry other) {
     return sameTimelineNumber(other)

@@ -9,7 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Finds the objects in the folder of the backups, by name. */
+/** Finds the objects in the store's backup folder, and returns them by name. */
 record HistoryFolder(Store store, BackupObjectNames names) {
 
   /** Returns the objects that the store lists. */
@@ -20,8 +20,8 @@ record HistoryFolder(Store store, BackupObjectNames names) {
   }
 
   /**
-   * Returns the listed objects, and looks up those that a lagging listing may lack: the other half
-   * of a backup of which only the object or the sidecar is listed, and the backup that was
+   * Returns the listed objects, plus those that an eventually consistent listing may lack: the
+   * sidecar or data object of a backup of which only one is listed, and the backup that was
    * published last.
    */
   Map<String, StoredObject> confirmed(Published published) throws E2dException {

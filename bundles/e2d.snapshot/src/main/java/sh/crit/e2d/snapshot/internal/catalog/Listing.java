@@ -16,8 +16,9 @@ import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The content of a store at the time it was read. The history is authoritative; the object at the
- * published name is a copy of its newest backup, or another program's backup.
+ * The content of a backup store at the time it was read. The history folder is authoritative. The
+ * object at the store's fixed published name is a copy of the newest backup, or another program's
+ * backup.
  *
  * @param entries all backups of the history, latest first
  * @param broken problems with other backups, one line each
@@ -39,8 +40,8 @@ public record Listing(
           .thenComparing(e -> e.problem().isEmpty())
           .thenComparingLong(e -> e.origin().timeline().number())
           .thenComparingLong(e -> e.origin().revision())
-          // The raft index comes before the time: a change of users has no revision, and the clocks
-          // of the nodes may differ.
+          // The raft index takes precedence over the time, because a change of users does not raise
+          // the revision, and the clocks of the nodes may differ.
           .thenComparingLong(e -> e.origin().index())
           .thenComparing(Entry::time);
 
@@ -99,12 +100,15 @@ public record Listing(
     return new Listing(published, others, broken, orphans, viewpoint);
   }
 
-  /** Returns the number of the head's timeline; 0 without a head. */
+  /** Returns the timeline number of the backup that head() returns; 0 if there is none. */
   public long timeline() {
     return head().map(e -> e.origin().timeline().number()).orElse(0L);
   }
 
-  /** Returns the best backup of the highest timeline, unless another program has made it. */
+  /**
+   * Returns the best backup of the highest timeline that has not diverged, unless another program
+   * made it.
+   */
   public Optional<Entry> head() {
     return entries.stream()
         .filter(e -> !e.origin().timeline().diverged())
@@ -132,8 +136,8 @@ public record Listing(
   }
 
   /**
-   * Returns the last diverged backup that has the head's cluster ID and that the reading cluster
-   * may have made.
+   * Returns the last diverged backup that has the same cluster ID as head(), and that the cluster
+   * reading the store may have made.
    */
   public Optional<Entry> divergedHead() {
     return head().flatMap(head -> divergedHeadOf(head.origin().clusterId()));
@@ -190,8 +194,8 @@ public record Listing(
   }
 
   /**
-   * Explains why two clusters must not share the store; follows the URL in messages. Empty if the
-   * other one has made no backup for a day.
+   * Returns a warning, to follow the store's URL in a message, if several clusters share the store.
+   * Empty if no other cluster has made a backup within a day.
    */
   public Optional<String> shared(Instant now) {
     Optional<Entry> current = best();
@@ -235,10 +239,7 @@ public record Listing(
     return all.stream().limit(later + 1).filter(Entry::isDescribed).toList();
   }
 
-  /**
-   * Sorts by raft term and index, because the clocks of the nodes may differ, but their log does
-   * not.
-   */
+  /** Sorts by raft term and index, because the nodes share one log but their clocks may differ. */
   private List<Entry> latestFirst(long clusterId) {
     return of(clusterId)
         .sorted(

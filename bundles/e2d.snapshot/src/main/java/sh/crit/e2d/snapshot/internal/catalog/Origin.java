@@ -37,7 +37,7 @@ public record Origin(
 
   /**
    * Whether users or roles may have changed since the backup. If the backup has no auth version,
-   * any existing users or roles may have changed.
+   * this is true whenever users or roles exist.
    */
   public boolean lacksAuth(long current) {
     return current != 0 && current != Math.max(1, authVersion);

@@ -19,18 +19,19 @@ import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 
 /**
- * The members whose backups still have to be marked as contradicted. They are kept in a file,
- * because the store may be down until the member is gone or this node has crashed. Thread-safe.
+ * The members whose data differed from the majority's, and whose backups still have to be marked as
+ * contradicted. The list is kept in a file, because the backup store may be down until the member
+ * is gone or this node has crashed. Thread-safe.
  *
- * <p>When a member's data turns out to differ, the backups taken from it since the last one at
- * which it agreed are marked. So are the backups of a version of the data without a majority, when
- * its last member leaves. A marked backup does not count as verified, not even for retention, and
- * neither verifying nor testing it removes the mark. The newest good backup is published again, and
- * the next leader's node makes a backup at once, or the other nodes do after 30 seconds. A known
- * difference does not start a new timeline.
+ * <p>When a member's data turns out to differ, all backups taken from it since it last agreed with
+ * the majority are marked. If a version of the data has no majority, its backups are marked when
+ * the last member with that version leaves. A marked backup does not count as verified, not even
+ * for retention, and neither a verification nor a restore test removes the mark. The newest good
+ * backup is published again. The next leader's node makes a backup at once, or else the other nodes
+ * do after 30 seconds. A known difference does not start a new timeline.
  *
  * <p>Until that backup, a total loss would lose the writes that only the marked backups and their
- * changes hold. With auto, those can be the writes of a day.
+ * incremental backups hold. With auto, those can be a day's writes.
  */
 public final class PendingMarks {
   private static final Logger LOG = LoggerFactory.getLogger(PendingMarks.class);
@@ -120,8 +121,9 @@ public final class PendingMarks {
   }
 
   /**
-   * Marks the changes that the member may have recorded. A chunk does not identify its recorder,
-   * but only the leader's node records.
+   * Marks the incremental backups that the member may have recorded. A chunk does not identify its
+   * recorder, but only the leader's node records, so this checks whether the member may have been
+   * the leader.
    */
   private void markChanges(Catalog catalog, Contradiction member) throws E2dException {
     Listing listing = catalog.listing();

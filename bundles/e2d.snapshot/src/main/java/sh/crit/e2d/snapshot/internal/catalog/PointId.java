@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The ID of a state that can be restored: a backup, or a revision that the changes after it lead
- * to.
+ * The ID of a state that can be restored: a backup, or a revision that is reached by applying its
+ * incremental backups.
  *
  * @param revision empty for the backup itself
  */

@@ -20,8 +20,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Finds the backup of which the object at the published name is a copy. A pointer object in the
- * history folder is used if it matches the object's version; otherwise the content is compared.
+ * A store keeps a copy of its newest backup at a fixed name, the published name. This class finds
+ * out which backup that object is a copy of. It uses a pointer object in the history folder if the
+ * pointer matches the object's version, and otherwise compares the content.
  */
 record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   private static final Logger LOG = LoggerFactory.getLogger(Published.class);
@@ -60,8 +61,8 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   }
 
   /**
-   * Returns the ID of the backup that was published last. A pointer that stays unreadable, like an
-   * archived one, must not prevent a restore.
+   * Returns the ID of the backup that was published last. Returns empty if the pointer stays
+   * unreadable, for example because it was archived, so that it does not prevent a restore.
    */
   Optional<String> id() throws E2dException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -7,14 +7,16 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The object by which a companion announces to the other companions of its cluster that it is the
- * recorder. The companion rewrites the object repeatedly, each time with different content.
+ * The object in the backup store by which a companion announces to the other companions of its
+ * cluster that it is the one that records backups. The companion rewrites the object repeatedly,
+ * each time with different content.
  */
 public record RecorderClaim(Catalog catalog, long clusterId) {
 
   /** Returns the name of the object. */
   public String name() {
-    // A cluster that has diverged from the history of its ID needs its own recorder.
+    // A cluster that has diverged from the stored history with the same cluster ID needs its own
+    // recorder.
     String suffix = catalog.viewpoint().diverged() ? "-apart" : "";
     return catalog.names().folder() + "recorder-" + HexId.format(clusterId) + suffix + ".txt";
   }
@@ -30,9 +32,9 @@ public record RecorderClaim(Catalog catalog, long clusterId) {
   }
 
   /**
-   * Writes the object, provided that it is still as it was last seen.
+   * Writes the object, provided that it has not changed since it was last read.
    *
-   * @throws E2dException PRECONDITION_FAILED if another node was faster
+   * @throws E2dException PRECONDITION_FAILED if another node wrote it first
    */
   public StoredObject write(String node, long chance, Optional<StoredObject> seen)
       throws E2dException {

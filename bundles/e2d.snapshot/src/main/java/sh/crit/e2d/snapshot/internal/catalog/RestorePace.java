@@ -15,13 +15,13 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The durations of the last restore test, without its pauses. They are a separate object in the
- * store, because retention may delete the tested backup within an hour. The components are the
- * fields of its JSON.
+ * The durations of the last restore test, without its pauses. They are stored as a separate object,
+ * because retention may delete the tested backup within an hour. The record's components are the
+ * JSON fields.
  *
- * <p>This is the pace of one node. A restore takes longer if the nodes share a disk or a link to
- * the store, or get the database from each other. A test with few changes says little about a
- * restore with many.
+ * <p>This is the speed of a single node. A restore takes longer if the nodes share a disk or a
+ * network link to the store, or get the database from each other. A test with few incremental
+ * backups (changes) says little about a restore with many.
  *
  * @param time when the test ended, ISO-8601 in UTC
  * @param changesMillis the time for reading and applying the changes
@@ -108,8 +108,8 @@ public record RestorePace(
   }
 
   /**
-   * Work beyond the size of the test is scaled by the measured ratio, which gets more weight the
-   * longer the test was.
+   * Returns the slowdown relative to an ordinary machine. Work beyond the size of the test is
+   * scaled by a ratio that is closer to the measured one the longer the test ran.
    */
   private static double ratio(long measured, long usualThen, long usualNow) {
     if (usualNow <= usualThen) {

@@ -10,7 +10,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * have to be right in relation to each other, because a {@link RestorePace} scales them.
  *
  * @param databaseBytes the size of the backup's database
- * @param chunks the number of objects with changes
+ * @param chunks the number of objects with incremental backups (changes)
  * @param changeBytes the stored size of those objects
  */
 public record RestoreSize(long databaseBytes, long chunks, long changeBytes, long revisions) {

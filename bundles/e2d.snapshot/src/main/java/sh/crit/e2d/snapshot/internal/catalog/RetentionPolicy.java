@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which backups are kept. Each period ends now. The last backup of an hour or a day is the
- * one that is kept.
+ * Decides which backups are kept. Each period is measured back from the current time. Of each hour
+ * or day, the last backup is kept.
  *
- * <p>keep.changes keeps the last good backup before its period, and each later backup that is
- * followed by changes. Backups dated in the future are kept as recent ones, and do not count among
- * the latest verified ones.
+ * <p>The setting keep.changes keeps the last good backup before its period, and each later backup
+ * that is followed by incremental backups. Backups dated in the future are kept as recent ones, and
+ * do not count among the latest verified ones.
  *
  * @param all how long every backup is kept
  * @param hourly how long one backup per hour is kept
@@ -52,8 +52,8 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
     }
     Set<String> kept = new HashSet<>();
     kept.add(newest.get().id());
-    // Keep the newest backup that a majority agreed with. All later ones may yet turn out to come
-    // from a member whose data differs.
+    // Keep the newest backup whose data a majority of the members agreed with. All later ones may
+    // yet turn out to come from a member whose data differs.
     listing.bestFirst().stream()
         .filter(e -> e.sameTimeline(newest.get()) && !e.agreement().agreed().isEmpty())
         .findFirst()
@@ -80,7 +80,10 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
 
   private record Span(boolean verified, Instant begin) {}
 
-  /** Each timeline is thinned separately, so that a new one does not displace the old. */
+  /**
+   * Keeps the last backup of each hour or day. Each timeline is handled separately, so that a new
+   * timeline's backups do not displace the old one's.
+   */
   private static void keepLastOfEach(
       Listing listing, Duration age, ChronoUnit unit, Instant now, Set<String> kept) {
     Map<Span, List<Entry>> lasts = new HashMap<>();
@@ -99,7 +102,7 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
     return !entry.time().isBefore(now.minus(age));
   }
 
-  /** Whether an incomplete object is so old that nobody writes it any more. */
+  /** Whether an incomplete object is so old that its writer must have given up. */
   public static boolean abandoned(Instant modified, Instant now) {
     return modified.isBefore(now.minus(ORPHAN_AGE));
   }

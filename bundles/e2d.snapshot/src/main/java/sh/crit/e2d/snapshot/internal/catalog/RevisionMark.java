@@ -10,8 +10,9 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * Stores the highest revision that a restore has started with or has replaced. This is needed
- * because a restored cluster can be lost before its first backup, and backups can be deleted.
+ * Keeps an object in the backup store with the highest revision that a restored cluster has started
+ * with, or that a restore has replaced. This is needed because a restored cluster can be lost
+ * before its first backup, and backups can be deleted.
  */
 public final class RevisionMark {
   private static final Pattern CONTENT = Pattern.compile("\\{\"revision\":(\\d{1,17})}\\s*");
@@ -60,7 +61,7 @@ public final class RevisionMark {
     }
   }
 
-  /** Stores a revision, unless a higher one is there. */
+  /** Stores a revision, unless a higher one is already stored. */
   public static void raise(Catalog catalog, long revision) throws E2dException {
     if (read(catalog) < revision) {
       SmallObjects.write(

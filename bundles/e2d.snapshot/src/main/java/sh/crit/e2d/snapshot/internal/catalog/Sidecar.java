@@ -83,7 +83,10 @@ record Sidecar(Store store, BackupObjectNames names) {
   /** The version of the schema, which is read first. */
   private record Version(int schema) {}
 
-  /** Writes a sidecar and reads it back, since a backup is not found without it. */
+  /**
+   * Writes a sidecar and verifies it by reading it back, because a backup cannot be found without
+   * its sidecar.
+   */
   void write(Entry entry, Condition condition) throws E2dException {
     String name = names.sidecar(entry.id());
     String text = checked(document(entry));
@@ -115,7 +118,7 @@ record Sidecar(Store store, BackupObjectNames names) {
     return proven + ",\n  \"check\": \"" + sha256(proven) + "\"\n}";
   }
 
-  /** Whether the text has the right SHA-256. */
+  /** Whether the JSON matches the SHA-256 in its last field. */
   static boolean isWhole(String json) {
     Matcher found = CHECKED.matcher(json);
     return found.matches() && sha256(found.group(1)).equals(found.group(2));

@@ -5,17 +5,18 @@ import java.util.Optional;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /**
- * Warns about changes that a member may have recorded while its data differed. The operator may
- * still choose to restore them, because most of them are right, and they may be the only copy of
- * those writes.
+ * Warns about incremental backups (changes) that a member may have recorded while its data differed
+ * from the majority's. The operator may still choose to restore them, because most of them are
+ * correct, and they may be the only copy of those writes.
  *
- * <p>A plain put takes its value from the request, so it is right even on a damaged leader. A
+ * <p>A plain put takes its value from the request, so it is correct even on a damaged leader. A
  * change can be wrong or missing where etcd consults its own data: in a transaction that compares a
- * damaged key, in a put with ignore_value or ignore_lease, in a delete or the end of a lease when
- * the member lacks a key or has one too many, and when the recording catches up from the damaged
- * file. Such changes cannot be distinguished from the others, so all changes from the last backup
- * at which the member agreed to the next good backup are marked. The changes after a backup are not
- * marked if another member has been the leader since that backup, without an election.
+ * damaged key, in a put with ignore_value or ignore_lease, in a delete or a lease's expiry or
+ * revocation when the member lacks a key or has an extra one, and when the recording catches up
+ * from the damaged file. Such changes cannot be distinguished from the others, so all changes are
+ * marked from the last backup at which the member agreed with the majority to the next good backup.
+ * The changes after a backup are not marked if another member has been the leader since that
+ * backup, without an election.
  */
 public final class SuspectChanges {
   private SuspectChanges() {}
@@ -36,7 +37,9 @@ public final class SuspectChanges {
     return Optional.of(warning(base, end));
   }
 
-  /** Returns the first backup whose suspect changes a restore up to that revision would use. */
+  /**
+   * Returns the first backup whose suspect changes a restore up to the given revision would use.
+   */
   public static Optional<Entry> firstUsed(Listing listing, Entry base, long last) {
     return listing.entries().stream()
         .filter(e -> e.hasSuspectChanges() && revision(e) < last)
@@ -45,7 +48,7 @@ public final class SuspectChanges {
         .min(Comparator.comparingLong(SuspectChanges::revision));
   }
 
-  /** Returns the warning for the changes from that backup up to a revision. */
+  /** Returns the warning for the changes from the given backup up to a revision. */
   public static String upTo(Entry first, long last) {
     return warning(first, "to " + last);
   }

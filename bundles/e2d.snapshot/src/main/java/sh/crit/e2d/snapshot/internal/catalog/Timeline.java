@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 /**
  * The history that a backup belongs to. Backups of one cluster and timeline continue each other in
  * revision order. A new timeline begins when a cluster replaces another, continues from older data
- * of its own, or jumps in a recovery. A restore uses the highest number, so that no clocks or
- * contents have to be compared.
+ * of its own, or bumps its revision in a recovery. A restore uses the timeline with the highest
+ * number, so that no clocks or contents have to be compared.
  *
- * @param number grows with each new timeline of the store
- * @param diverged whether the cluster does not continue the history of the store's owner; no
- *     restore uses such a timeline automatically
+ * @param number grows with each new timeline of the backup store
+ * @param diverged whether the cluster does not continue the history of the cluster that owns the
+ *     store; no restore uses such a timeline automatically
  * @param follows the cluster from whose backup this cluster was restored; 0 for none
  */
 public record Timeline(long number, boolean diverged, long follows) {
@@ -41,7 +41,7 @@ public record Timeline(long number, boolean diverged, long follows) {
     return new Timeline(Math.max(number + 1, FIRST.number), false, restoredFrom);
   }
 
-  /** Returns the timeline of a cluster that only shares the store. */
+  /** Returns the timeline of a cluster that writes to the store without owning it. */
   public Timeline asDiverged() {
     return new Timeline(number, true, 0);
   }
@@ -53,10 +53,10 @@ public record Timeline(long number, boolean diverged, long follows) {
 
   /**
    * Assigns timelines to backups that have none. When those backups were made, restores used the
-   * published backup, or a later backup of its cluster.
+   * published backup (the copy at the store's fixed name), or a later backup of its cluster.
    *
    * @param latestFirst all backups, by time
-   * @param published the backup at the published name, if it is one of these
+   * @param published the published backup, if it is one of these
    */
   static List<Entry> numbered(List<Entry> latestFirst, Optional<Entry> published) {
     List<Entry> numbered = new ArrayList<>();

@@ -17,8 +17,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
  */
 public final class UserChanges {
   /**
-   * How many earlier backups have their notes read. A recorder has long since left the chain of any
-   * older backup.
+   * The number of earlier backups whose notes are read. Changes have long since stopped being
+   * recorded in the chain of any older backup.
    */
   private static final int EARLIER_NOTES = 3;
 
@@ -27,7 +27,7 @@ public final class UserChanges {
   private final List<Sighting> later = new ArrayList<>();
   private boolean noted;
 
-  /** The auth version that a timeline had at that revision or after it. */
+  /** An observation of the auth version that a timeline had at this revision or later. */
   private record Sighting(long timeline, long term, long version, long revision) {
     /**
      * A revision jump ends a timeline even if its number stays the same, as in {@link

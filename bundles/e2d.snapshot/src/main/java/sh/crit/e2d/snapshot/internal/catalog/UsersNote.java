@@ -13,8 +13,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * A small object next to a backup, which records that users or roles were changed after that
- * backup. It is needed because recorded changes hold only keys, and the next backup may never be
- * made, or may be lost.
+ * backup. It is needed because incremental backups hold only etcd keys, and the next full backup
+ * may never be made, or may be lost.
  *
  * @param clusterId the ID of the cluster that has the changed users
  * @param timeline the number of that cluster's timeline
@@ -41,8 +41,8 @@ public record UsersNote(
   }
 
   /**
-   * Writes a note for the newest backup if the member's users differ from it. Called before the
-   * backup with the new users is made.
+   * Writes a note for the newest backup if the member's users differ from that backup's. Called
+   * before the backup with the new users is made.
    */
   public static void beforeBackup(Catalog catalog, Listing listing, Origin now)
       throws E2dException {

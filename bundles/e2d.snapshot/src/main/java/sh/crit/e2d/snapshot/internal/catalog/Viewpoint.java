@@ -3,13 +3,14 @@ package sh.crit.e2d.snapshot.internal.catalog;
 import java.util.Map;
 
 /**
- * Lets a listing determine which backups with this node's cluster ID really belong to this node's
- * cluster.
+ * Lets a listing of the backup store determine which backups with this node's cluster ID really
+ * belong to this node's cluster.
  *
  * @param clusterId 0 if it is not known
  * @param members the members' fingerprints by address; empty if they are not known
- * @param diverged whether all of the cluster's own backups are diverged
- * @param ownsStore whether the cluster may also delete backups other than those
+ * @param diverged whether all of the cluster's own backups have diverged from the store's main
+ *     history
+ * @param ownsStore whether the cluster may also delete backups other than its own diverged ones
  */
 public record Viewpoint(
     long clusterId, Map<String, String> members, boolean diverged, boolean ownsStore) {

@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Recognises times that come from a clock which was ahead. Such a time is in the future or, once it
- * has passed, after the time of a later backup.
+ * Recognises timestamps from a clock that was ahead. Such a timestamp is in the future or, once it
+ * has passed, is later than the timestamp of a newer backup.
  *
  * <p>When a clock that was more than 10 minutes ahead is corrected, a full backup is made, and the
- * recovery window starts again. A time between the clock jump and that backup is refused.
+ * recovery window starts again. A restore to a time between the clock jump and that backup is
+ * refused.
  */
 public record WrongTimes(Listing listing, Instant now) {
   /** How far the clocks of two machines may differ. */
@@ -20,7 +21,7 @@ public record WrongTimes(Listing listing, Instant now) {
    */
   private static final Duration RESET = Duration.ofDays(7);
 
-  /** Whether a time is further ahead of another than clocks may differ. */
+  /** Whether a time is ahead of another by more than the tolerated clock skew. */
   public static boolean isAhead(Instant time, Instant of) {
     return time.isAfter(of.plus(CLOCKS));
   }
@@ -39,7 +40,7 @@ public record WrongTimes(Listing listing, Instant now) {
             e -> e.sameTimeline(backup) && e.origin().revision() < backup.origin().revision());
   }
 
-  /** Whether the time of a change in the timeline of that backup is wrong. */
+  /** Whether the time of a recorded change in the given backup's timeline is wrong. */
   public boolean isWrong(Instant time, Entry backup, long revision) {
     return isAhead(time, now)
         || listing.entries().stream()
@@ -48,7 +49,7 @@ public record WrongTimes(Listing listing, Instant now) {
   }
 
   /**
-   * Whether a state in the timeline of that backup needs a new backup, because it is dated in the
+   * Whether a state in the given backup's timeline needs a new backup, because it is dated in the
    * future and no backup with a correct time covers it.
    */
   public boolean needsBackup(Entry backup, Instant time, long revision) {

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.crypto.UnusableObjectException;
  * They are read too, because only a complete archive proves that its content is intact.
  */
 abstract class Archive extends UnpackedInputStream {
-  /** Enough bytes to recognise the type of a compressed file. */
+  /** Enough bytes to recognise the type of a file even if it is compressed. */
   private static final int HEAD_BYTES = 160 << 10;
 
   private static final int MAX_NAMES = 3;

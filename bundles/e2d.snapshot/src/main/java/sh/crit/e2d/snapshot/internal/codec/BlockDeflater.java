@@ -41,7 +41,7 @@ final class BlockDeflater implements AutoCloseable {
         output = Arrays.copyOf(output, output.length + DeflateBlock.BYTES / 4);
       }
       produced += deflater.deflate(output, produced, output.length - produced, Deflater.SYNC_FLUSH);
-      // Unused space in the output means that zlib holds nothing back.
+      // Unused space in the output means that zlib has no more pending output.
     } while (produced == output.length);
     return produced;
   }

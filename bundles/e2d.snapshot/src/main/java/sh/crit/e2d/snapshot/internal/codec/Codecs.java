@@ -31,8 +31,8 @@ public final class Codecs {
   }
 
   /**
-   * Puts a compression in front of another layer, on one thread. Finishing or closing the result
-   * does the same to that layer, which is also closed if this fails.
+   * Opens a single-threaded compressing stream that writes to another layer. Finishing or closing
+   * the result also finishes or closes that layer. The layer is closed if opening fails.
    */
   public static FinishingOutputStream packInto(
       CompressionSettings packing, String object, FinishingOutputStream layer) throws IOException {

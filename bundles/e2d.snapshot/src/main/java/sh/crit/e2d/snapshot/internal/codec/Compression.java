@@ -25,7 +25,7 @@ public enum Compression {
   }
 
   /**
-   * Returns the compression of an object. A zip archive counts as gzip, since both are deflate.
+   * Returns the compression of an object. A zip archive counts as gzip, because both use deflate.
    *
    * @param head the object's first {@link #HEAD_BYTES} bytes, or all if there are fewer
    */

@@ -3,12 +3,12 @@ package sh.crit.e2d.snapshot.internal.codec;
 /**
  * A compression and its level.
  *
- * @param level from fast to small; 0 without compression
+ * @param level higher is slower but smaller; 0 without compression
  */
 public record CompressionSettings(Compression compression, int level) {
   public static final CompressionSettings NONE = new CompressionSettings(Compression.NONE, 0);
 
-  /** Not compressed, but with gzip's magic number and checksum, around encrypted data. */
+  /** For encrypted data: adds gzip's magic number and checksum, but does not compress. */
   public static final CompressionSettings GZIP_STORED =
       new CompressionSettings(Compression.GZIP, 0);
 

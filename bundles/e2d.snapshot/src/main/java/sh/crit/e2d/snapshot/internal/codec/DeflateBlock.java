@@ -33,7 +33,10 @@ final class DeflateBlock implements Callable<DeflateBlock> {
     this.deflater = new BlockDeflater(level);
   }
 
-  /** Starts again after the previous block, to whose end the result may refer; null for none. */
+  /**
+   * Resets this block to follow the previous one, whose end serves as the dictionary; null for the
+   * first block.
+   */
   void begin(DeflateBlock before) {
     filled = 0;
     windowed = 0;

@@ -32,7 +32,7 @@ final class GzipSink extends FinishingOutputStream {
   private static final int BLOCKS_PER_THREAD = 2;
   private static final long END_SECONDS = 10;
 
-  /** Magic number, deflate, no flags, no time, no hint, unknown system. */
+  /** The gzip header: magic number, deflate, no flags, no time, no extra flags, unknown OS. */
   private static final byte[] HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
 
   private static final byte[] LAST_BLOCK = {3, 0};

@@ -60,7 +60,7 @@ final class GzipSource extends UnpackedInputStream {
       throw input.damaged("its gzip header has unknown flags");
     }
     input.word(); // time
-    input.half(); // effort and system
+    input.half(); // extra flags and operating system
     if ((flags & FLAG_EXTRA) != 0) {
       input.skip(input.half());
     }

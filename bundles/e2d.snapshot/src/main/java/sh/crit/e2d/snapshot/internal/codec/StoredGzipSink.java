@@ -8,8 +8,8 @@ import java.util.zip.CRC32;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
- * Writes gzip of level 0, which does not compress. It needs neither the thread nor the large
- * buffers of {@link GzipSink}, which would be allocated again for each chunk of changes.
+ * Writes gzip of level 0, which does not compress. It needs neither the threads nor the large
+ * buffers of {@link GzipSink}, which would be allocated again for each incremental backup.
  */
 final class StoredGzipSink extends FinishingOutputStream {
   /** A stored block begins with its type, its length, and the complement of its length. */

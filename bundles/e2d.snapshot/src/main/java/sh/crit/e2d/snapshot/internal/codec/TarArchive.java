@@ -18,7 +18,10 @@ import sh.crit.e2d.internal.crypto.UnusableObjectException;
 final class TarArchive extends Archive {
   static final int BLOCK = TarConstants.DEFAULT_RCDSIZE;
 
-  /** The library holds long names and attributes in memory, and reads them recursively. */
+  /**
+   * Headers are limited in size and number, because the library holds long names and attributes in
+   * memory, and reads them recursively.
+   */
   private static final int MAX_HEADER_LENGTH = 1 << 20;
 
   private static final int MAX_HEADERS = 16;
@@ -79,8 +82,8 @@ final class TarArchive extends Archive {
   }
 
   /**
-   * Distinguishes damage from a failure of the store, which the source throws again on the next
-   * read.
+   * Classifies an error as damage. If the backup store failed instead, the read here throws that
+   * failure again.
    */
   private UnusableObjectException explained(Exception e) throws IOException {
     if (e instanceof UnusableObjectException known) {

@@ -31,7 +31,7 @@ final class UnpackedBackup extends FilterInputStream {
     return of(object, from, most, UnpackedBackup::isWrapped);
   }
 
-  /** Opens layers for as long as their beginning passes the test. */
+  /** Unwraps compression and archive layers as long as their first bytes pass the test. */
   static InputStream of(String object, InputStream from, int most, Predicate<byte[]> opens)
       throws IOException {
     UnpackedBackup unwrapped = new UnpackedBackup(from);

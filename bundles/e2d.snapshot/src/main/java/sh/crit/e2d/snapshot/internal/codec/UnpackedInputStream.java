@@ -26,7 +26,8 @@ abstract class UnpackedInputStream extends InputStream {
         done = in.read(first, filled, length - filled);
       }
     } catch (UnusableObjectException e) {
-      // The bytes read so far may explain the problem better, and the next read fails again.
+      // Damage is ignored here, because the bytes read so far may explain the problem better. The
+      // next read fails again.
       if (e.error().code() != ErrorCode.SNAPSHOT_DAMAGED) {
         throw e;
       }

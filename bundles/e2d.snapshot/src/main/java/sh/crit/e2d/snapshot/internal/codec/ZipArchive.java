@@ -135,14 +135,14 @@ final class ZipArchive extends Archive {
     return new Header(text, flags, method, sum, packed, plain, large);
   }
 
-  /** Compares the file with its size and checksum, which may follow it. */
+  /** Verifies the file's size and checksum, which may be stored after its data. */
   private void prove() throws IOException {
     int sum = file.checksum;
     long plain = file.size;
     if (file.described()) {
       sum = input.word();
-      // The signature is optional, and the checksum may have the same value by chance; then it
-      // comes twice.
+      // The descriptor's signature is optional. If the checksum equals it by chance, the value
+      // appears twice.
       if (sum == DESCRIPTOR) {
         sum = input.word();
       }

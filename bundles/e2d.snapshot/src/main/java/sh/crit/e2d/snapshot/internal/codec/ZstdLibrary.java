@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Loads the native library of zstd, from e2d's installation or from where the framework unpacks the
- * bundle's copy.
+ * Loads the native library of zstd, from e2d's installation or from where the OSGi framework
+ * unpacks this bundle's copy.
  */
 @SuppressWarnings("restricted")
 final class ZstdLibrary {
@@ -40,7 +40,8 @@ final class ZstdLibrary {
       System.load(library.get().toString());
       return true;
     } catch (UnsatisfiedLinkError e) {
-      // This bundle loaded the library before it was updated, and must now load a copy.
+      // This OSGi bundle already loaded that file before the bundle was updated, so it has to load
+      // a copy instead.
       return false;
     }
   }

@@ -34,8 +34,9 @@ public final class BackupText {
    * @param url where backups are stored
    * @param newest the newest known backup
    * @param problem why the last attempt failed; empty if it did not
-   * @param nextTime when the next one is due, ISO-8601 in UTC; empty if none is
-   * @param reach up to where changes after the newest backup are stored; empty if none are
+   * @param nextTime when the next backup is due, ISO-8601 in UTC; empty if none is
+   * @param reach how far the incremental backups after the newest backup extend; empty if there are
+   *     none
    * @param controlPlane whether the control plane files are saved; may be empty
    */
   public record State(
@@ -139,7 +140,7 @@ public final class BackupText {
                 + screen.time(stored.testTime()));
   }
 
-  /** The time that the stored changes cover; empty without changes. */
+  /** Describes the recovery window that the incremental backups cover; empty if there are none. */
   public static Optional<String> anySecond(BackupOutlook.Restorable stored, TextLayout screen) {
     return stored.fromTime().isEmpty()
         ? Optional.empty()
@@ -223,7 +224,7 @@ public final class BackupText {
     }
   }
 
-  /** What can be restored from the copy of a store's earlier state. */
+  /** The result of a rescue, which copies a store as it was at an earlier time. */
   public static String rescued(RescueView view, TextLayout screen) {
     String span = "any point in time from " + view.fromTime() + " to " + view.toTime();
     return new TextBuilder(screen)

@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 import sh.crit.e2d.spi.command.TextLayout;
 
-/** Makes, lists, tests and copies backups. A problem with one of them is an error. */
+/** Makes, lists, tests and copies backups. A problem with a backup makes the command fail. */
 @Component
 @CommandSpec(
     name = "snapshot",

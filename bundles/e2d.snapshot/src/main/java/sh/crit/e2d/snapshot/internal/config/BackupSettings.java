@@ -25,8 +25,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * @param files the node's files, which include temporary files
  * @param clientUrl the client URL of the node's own etcd
  * @param testRestoreInterval the time between restore tests
- * @param deltaInterval the time between two writes of changes
- * @param auto whether stored changes bring the backups up to date, until a full backup is
+ * @param deltaInterval the time between two incremental backups (changes)
+ * @param auto whether incremental backups keep the backups up to date, until a full backup is
  *     worthwhile
  * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
  *     as their backup
@@ -182,7 +182,7 @@ public record BackupSettings(
         ErrorCode.BAD_CONFIGURATION, "snapshot.config", key, "'" + value + "' " + what);
   }
 
-  /** Whether the store is a folder, so that each node may have its own. */
+  /** Whether the backup store is a directory, in which case each node may have its own. */
   public boolean isFolder() {
     return url.startsWith("file:");
   }

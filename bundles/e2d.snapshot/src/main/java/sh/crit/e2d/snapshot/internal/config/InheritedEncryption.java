@@ -8,13 +8,13 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
- * Keeps data that was in an encrypted backup from being stored in the clear while {@code
- * snapshot.encryption} is not set. This bundle only records that the data was encrypted. The
+ * Keeps data that was in an encrypted backup from being stored unencrypted while {@code
+ * snapshot.encryption} is not set. This class only records that the data was encrypted. The
  * configuration then turns encryption on within seconds, and nothing is stored meanwhile.
  * Thread-safe.
  *
- * @param fact the record; empty if {@code snapshot.encryption} is set, or if this process stores no
- *     backups
+ * @param fact where the node records this; empty if {@code snapshot.encryption} is set, or if this
+ *     process stores no backups
  * @param hasKey whether {@code tls.caKey} is set
  */
 public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey) {

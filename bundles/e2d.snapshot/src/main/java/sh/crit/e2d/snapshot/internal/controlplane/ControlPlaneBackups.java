@@ -81,7 +81,10 @@ public final class ControlPlaneBackups {
                 "the bundle e2d.keyspace is not active"));
   }
 
-  /** Starts a companion's loop, and returns an action that stops it. */
+  /**
+   * Starts the loop that saves or looks for control plane files on a companion, and returns an
+   * action that stops it.
+   */
   public Runnable start(Timing timing) {
     Loop loop = new Loop("the check of the control plane files", Loop.UNLIMITED, LOG::error);
     loop.repeatOn(timing::after, SOON, settings.enabled() ? rounds::turn : this::detect, RETRY);
@@ -114,8 +117,9 @@ public final class ControlPlaneBackups {
   }
 
   /**
-   * Tests the control plane files for a state, if this or another companion saves any. Versions
-   * that were replaced before that state are ignored, because retention may delete them first.
+   * Tests the control plane files for a restore point, if this or another companion saves any.
+   * Versions that were replaced before that point are ignored, because retention may delete them
+   * first.
    */
   public Verification test(Catalog catalog, Point point, Path database) throws E2dException {
     if (settings.enabled()) {
@@ -143,7 +147,8 @@ public final class ControlPlaneBackups {
   }
 
   /**
-   * Also reports on the machine's newest version, because the operator may just have edited a key.
+   * Tests the versions against etcd's data. Also reports on the machine's newest version, because
+   * the operator may just have edited a key in those files.
    */
   private Verification verify(Catalog catalog, List<FileVersion> versions, Inspection data)
       throws E2dException {

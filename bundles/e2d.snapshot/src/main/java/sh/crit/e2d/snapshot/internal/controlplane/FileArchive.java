@@ -20,9 +20,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 /**
- * The plaintext format of a version of the control plane files. It has no links, modes or
+ * The plaintext format of a saved version of the control plane files. It has no links, modes or
  * compression, and the reader checks every name and length, because anybody who has ever had the
- * key can forge it.
+ * encryption key can forge an archive.
  */
 final class FileArchive {
   /** Exceeds the size of any valid object. */
@@ -40,7 +40,10 @@ final class FileArchive {
 
   private FileArchive() {}
 
-  /** Replaces each file that the reader would refuse with a problem, so that the rest is usable. */
+  /**
+   * Drops each file that the reader would refuse, and records a problem for it, so that the rest is
+   * usable.
+   */
   static ControlPlaneFiles storable(ControlPlaneFiles found) {
     SortedMap<String, Bytes> files = new TreeMap<>();
     List<String> problems = new ArrayList<>(found.problems());

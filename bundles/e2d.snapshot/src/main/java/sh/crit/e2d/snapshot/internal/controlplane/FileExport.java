@@ -20,7 +20,10 @@ import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
-/** Writes a version and its restore steps into a new directory. One instance serves one export. */
+/**
+ * Writes a saved version of the control plane files, and the steps to restore them, into a new
+ * directory. Use an instance for one export only.
+ */
 final class FileExport {
   private static final Pattern MINOR_VERSION = Pattern.compile("\\d+\\.\\d+");
 
@@ -31,7 +34,7 @@ final class FileExport {
     this.directory = directory;
   }
 
-  /** Writes as much as it can, because these may be the only copies of the keys. */
+  /** Writes as many files as it can, because they may be the only copies of the secret keys. */
   ControlPlaneView write(FileChoice choice, Inspection data, Path snapshot, String etcdVersion)
       throws E2dException {
     try {

@@ -40,8 +40,8 @@ record FileHistory(List<FileVersion> versions) {
   }
 
   /**
-   * Returns the versions at a time and all later ones, because Kubernetes may use a new key before
-   * it is saved.
+   * Returns the versions at a time and all later ones, because Kubernetes may use a new secret key
+   * before it is saved.
    */
   List<FileVersion> from(Instant time) {
     return Stream.concat(at(time).stream(), versions.stream().filter(v -> v.time().isAfter(time)))

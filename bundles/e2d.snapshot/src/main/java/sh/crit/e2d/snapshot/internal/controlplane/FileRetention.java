@@ -21,18 +21,21 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Retains and copies the versions that backups need. Neither operation needs the key or this node's
- * clock.
+ * Retains and copies the versions of the control plane files that backups need. Neither task needs
+ * the encryption key or this node's clock.
  */
 public final class FileRetention {
   private static final Logger LOG = LoggerFactory.getLogger(FileRetention.class);
 
-  /** Allows for different clocks, and for the time between a snapshot and the end of its upload. */
+  /** Allows for clock skew, and for the time between a snapshot and the end of its upload. */
   private static final Duration MARGIN = Duration.ofDays(1);
 
   private FileRetention() {}
 
-  /** Deletes the versions that no remaining backup needs. A failure must not fail a backup. */
+  /**
+   * Deletes the versions that no remaining backup needs. A failure is only logged, because it must
+   * not fail a backup.
+   */
   public static void prune(Catalog catalog, List<Entry> backups) {
     try {
       for (FileVersion version : expired(FileVersion.list(catalog), backups)) {
@@ -59,7 +62,10 @@ public final class FileRetention {
     return all.stream().filter(v -> v.time().isBefore(limit) && !needed.contains(v)).toList();
   }
 
-  /** Copies the versions for a backup and its changes, unless the other store has them. */
+  /**
+   * Copies the versions that a backup and its incremental backups need, unless the other store has
+   * them.
+   */
   public static void copy(Catalog from, Catalog to, Entry backup, Consumer<String> progress)
       throws E2dException {
     List<FileVersion> all =

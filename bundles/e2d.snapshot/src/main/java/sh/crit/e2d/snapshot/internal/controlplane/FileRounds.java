@@ -16,12 +16,15 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
-/** Saves the files on every companion, independently of the backups, and reports the result. */
+/**
+ * Saves the control plane files on every companion, independently of the backups, and reports the
+ * result.
+ */
 final class FileRounds {
   private static final Logger LOG = LoggerFactory.getLogger(FileRounds.class);
   private static final Duration INTERVAL = Duration.ofSeconds(15);
 
-  /** For this long after a start, it is normal that etcd or a bundle is missing. */
+  /** For this long after a start, it is normal that etcd or an OSGi bundle is not available. */
   private static final Duration STARTUP = Duration.ofMinutes(2);
 
   private final FileSettings settings;
@@ -100,7 +103,10 @@ final class FileRounds {
     }
   }
 
-  /** Keeps the last known ID while etcd is down, because that is when people edit the files. */
+  /**
+   * Keeps the last known cluster ID while etcd is down, because that is when operators edit the
+   * files.
+   */
   private void refreshClusterId() throws E2dException {
     try {
       clusterId = member.status().clusterId();

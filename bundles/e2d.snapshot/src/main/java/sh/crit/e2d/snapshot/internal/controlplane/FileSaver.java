@@ -38,10 +38,10 @@ final class FileSaver {
   private Optional<Saved> last = Optional.empty();
   private Duration checked = Duration.ZERO;
 
-  /** The elapsed time at which a whole burst is allowed again. */
+  /** The elapsed time at which the rate limit allows a full burst again. */
   private Duration refilled;
 
-  /** Everything whose change makes a new version necessary. */
+  /** The properties of the files that require a new version when they change. */
   private record Summary(
       long clusterId,
       String keyId,

@@ -13,7 +13,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Identifies the files that one machine saved at one time.
+ * Identifies the control plane files that one machine saved at one time.
  *
  * @param machine a hash of the node's name, because not every name is a valid object name
  */
@@ -40,7 +40,10 @@ record FileVersion(long clusterId, String machine, Instant time) {
         .toList();
   }
 
-  /** Tolerates a store whose access policy lacks the folder, because saving files is optional. */
+  /**
+   * Lists the versions, but tolerates a store whose access policy does not cover their folder,
+   * because saving the files is optional.
+   */
   static List<FileVersion> listIfPermitted(Catalog catalog, Consumer<String> refusal)
       throws E2dException {
     try {
