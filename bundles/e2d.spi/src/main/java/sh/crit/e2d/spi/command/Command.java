@@ -27,7 +27,7 @@ public interface Command {
    */
   CommandResult<?> run(Call call) throws E2dException;
 
-  /** The words that Tab offers in the shell after the arguments that the call has so far. */
+  /** Returns the shell's Tab completions for the word after the call's arguments so far. */
   default List<String> complete(Call call) {
     return List.of();
   }

@@ -4,7 +4,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * The answer of a command.
+ * The result of a command.
  *
  * @param value what a script in the shell gets, and what {@code --output json} prints: a record, a
  *     list, a map or a plain value

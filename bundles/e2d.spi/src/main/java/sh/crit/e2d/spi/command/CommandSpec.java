@@ -55,7 +55,7 @@ public @interface CommandSpec {
   @Attribute
   Wait timeout() default Wait.MINUTE;
 
-  /** Why the component may be missing on a node that has started. */
+  /** The message that explains why the command may be unavailable on a node that has started. */
   @Attribute
   String unavailable() default "";
 
@@ -67,7 +67,7 @@ public @interface CommandSpec {
   @Attribute
   boolean shellOnly() default false;
 
-  /** The sections of the help, in its order. */
+  /** The sections of the help, in the order in which they are shown. */
   enum Section {
     NODE,
     STATE,

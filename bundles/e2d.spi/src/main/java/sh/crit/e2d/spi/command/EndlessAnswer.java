@@ -3,9 +3,9 @@ package sh.crit.e2d.spi.command;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An answer that continues until the user presses Ctrl-C. Each part is printed when it arrives, as
- * text or as one JSON value. e2d requests the next part only after the user has received the
- * previous one.
+ * A streaming result that continues until the user presses Ctrl-C. Each part is printed when it
+ * arrives, as text or as one JSON value. e2d requests the next part only after the user has
+ * received the previous one.
  */
 @ConsumerType
 @FunctionalInterface

@@ -12,7 +12,7 @@ import sh.crit.e2d.common.text.ShellQuoting;
  *
  * @param width columns; 0 if lines may have any length (a file, a pipe)
  * @param colours whether escape sequences are supported
- * @param caller the text before a typed command, for example {@code "e2d "}
+ * @param caller the prefix of the commands that the output suggests, for example {@code "e2d "}
  * @param now the time from which ages are counted; empty to show none
  */
 public record TextLayout(int width, boolean colours, String caller, Optional<Instant> now) {
@@ -32,12 +32,12 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
     this(width, colours, PROGRAM, Optional.empty());
   }
 
-  /** The same terminal, with another text before typed commands. */
+  /** Returns a copy with another prefix for suggested commands. */
   public TextLayout calledBy(String prefix) {
     return new TextLayout(width, colours, prefix, now);
   }
 
-  /** The same terminal, on which times are shown with their age. */
+  /** Returns a copy that shows times with their age. */
   public TextLayout at(Instant time) {
     return new TextLayout(width, colours, caller, Optional.of(time));
   }
@@ -52,7 +52,7 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
     }
   }
 
-  /** The same terminal, for commands that need the configuration file of their node. */
+  /** Returns a copy whose suggested commands specify the node's configuration file. */
   public TextLayout withConfig(String file) {
     return file.isEmpty() ? this : calledBy(PROGRAM + "-c " + ShellQuoting.word(file) + " ");
   }

@@ -19,7 +19,9 @@ public final class TextTable {
   private final Set<String> numbers;
   private final List<Row> rows = new ArrayList<>();
 
-  /** The titles are in capitals. The columns of numbers are aligned to the right. */
+  /**
+   * Creates a table. Titles are in capitals, and the columns in {@code numbers} are right-aligned.
+   */
   public TextTable(List<String> titles, String... numbers) {
     this.titles = titles;
     this.numbers = Set.of(numbers);

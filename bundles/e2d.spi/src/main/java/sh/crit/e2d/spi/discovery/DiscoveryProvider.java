@@ -49,10 +49,10 @@ public interface DiscoveryProvider {
 
   /**
    * How often a waiting node calls {@link #discover} once nothing has changed for a minute: from 5
-   * to 25 seconds. Optional, for a platform with a low rate limit. With more than five seconds,
-   * {@link #state} is called less often in proportion, and {@link #machines} follows each call of
-   * {@link #discover}, so that it can reuse the list. A node without a quorum asks again before it
-   * acts. Ignored unless {@link #machines} is supported.
+   * to 25 seconds. Optional, for a platform with a low rate limit. If the interval exceeds five
+   * seconds, {@link #state} is called proportionally less often, and {@link #machines} follows each
+   * call of {@link #discover}, so that it can reuse the list. A node without a quorum asks again
+   * before it acts. Ignored unless {@link #machines} is supported.
    */
   default Duration waitingInterval() {
     return Duration.ofSeconds(5);
@@ -158,11 +158,11 @@ public interface DiscoveryProvider {
    * keep waiting.
    */
   enum Readiness {
-    /** Nothing yet. */
+    /** The platform must keep waiting. */
     BUSY,
-    /** Finish its launch. */
+    /** The platform may finish launching the machine. */
     IN_SERVICE,
-    /** Finish its termination, or put it into reserve. */
+    /** The platform may finish terminating the machine, or put it into reserve. */
     DISPENSABLE
   }
 
@@ -170,7 +170,7 @@ public interface DiscoveryProvider {
   @FunctionalInterface
   @ConsumerType
   interface Watching extends AutoCloseable {
-    /** Nothing is reported after this. */
+    /** Stops the watch. No change is reported afterwards. */
     @Override
     void close();
   }

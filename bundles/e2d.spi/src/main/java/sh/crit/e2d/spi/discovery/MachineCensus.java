@@ -17,8 +17,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * Answers {@link DiscoveryProvider#machines} for a platform that forgets a deleted machine. Such a
- * platform also reports the machines of other accounts as nonexistent, and may do so for a new
+ * Implements {@link DiscoveryProvider#machines} for a platform that forgets a deleted machine. Such
+ * a platform also reports the machines of other accounts as nonexistent, and may do so for a new
  * machine. So a machine is gone only if the list lacks it, the list has another machine of the same
  * scope, and the platform has reported it as nonexistent twice in a row, ten seconds apart.
  *
@@ -46,7 +46,7 @@ public final class MachineCensus {
   @FunctionalInterface
   @ConsumerType
   public interface Lister {
-    /** Calls {@link PeerSearch#describe} for each of them. */
+    /** Calls {@link PeerSearch#describe} for each matching machine. */
     void list(PeerSearch search) throws E2dException;
   }
 
@@ -89,7 +89,7 @@ public final class MachineCensus {
    * Creates a census for a platform with a low rate limit.
    *
    * @param lookupInterval unlisted machines that still exist are looked up less and less often,
-   *     until all of them together take one request in this time
+   *     until all of them together cause one request per interval
    */
   public MachineCensus(
       Duration listLife,

@@ -5,10 +5,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 
 /**
- * The cause of a failure of {@link DiscoveryProvider#discover} that has still found some peers, for
- * example when one zone does not answer. A node contacts these peers and may join their cluster.
- * For all other purposes the search has failed, so no cluster is bootstrapped or recovered based on
- * it.
+ * The cause of a {@link DiscoveryProvider#discover} failure in which some peers were still found,
+ * for example when one zone does not answer. A node contacts these peers and may join their
+ * cluster. For all other purposes the search has failed, so no cluster is bootstrapped or recovered
+ * based on it.
  */
 public final class PartialAnswer extends Exception {
   private static final long serialVersionUID = 1L;

@@ -175,7 +175,10 @@ public final class PeerSearch {
         first.code(), operation, first.subject(), first.getMessage(), new PartialAnswer(answer()));
   }
 
-  /** All that was found. A provider that uses {@link #mayLack} returns {@link #complete}. */
+  /**
+   * Returns all that was found. A provider that uses {@link #mayLack} must call {@link #complete}
+   * instead.
+   */
   public Answer answer() {
     return new Answer(peers, leftOut);
   }

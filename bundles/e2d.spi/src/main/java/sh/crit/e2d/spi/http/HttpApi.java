@@ -29,14 +29,14 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
- * A client for the HTTP API of a cloud that fulfils the rules for plugins.
+ * A client for a cloud's HTTP API. It follows the rules for plugins.
  *
- * <p><b>Lifecycle.</b> Needs no resources before its first request; {@link #close} ends running
+ * <p><b>Lifecycle.</b> Needs no resources before its first request; {@link #close} aborts running
  * requests and rejects new ones. <b>Threading.</b> Safe for several threads. <b>Errors.</b> {@link
- * E2dException}: UNREACHABLE if there was no answer, with the address but without its query, which
- * may be a secret; an answer of any status is a {@link Reply}. Redirects are not followed, because
+ * E2dException}: UNREACHABLE if there was no response, with the URL but without its query, which
+ * may be a secret; a response of any status is a {@link Reply}. Redirects are not followed, because
  * they could send the token to another server. The proxies of {@link Proxies} are used.
- * <b>Cancellation.</b> An interrupt ends a request with CANCELLED, and the thread stays
+ * <b>Cancellation.</b> An interrupt aborts a request with CANCELLED, and the thread stays
  * interrupted.
  */
 public final class HttpApi implements AutoCloseable {
@@ -137,9 +137,9 @@ public final class HttpApi implements AutoCloseable {
   /**
    * Reads the address of an API that an operator can configure.
    *
-   * @param key the variable, which errors contain; they do not contain its value, which may have a
-   *     password
-   * @return the address without a slash at its end
+   * @param key the environment variable. Errors contain its name but not its value, which may have
+   *     a password
+   * @return the address without a trailing slash
    * @throws E2dException BAD_CONFIGURATION if it is not {@code http(s)://HOST[:PORT][/PATH]}
    */
   public static String endpoint(Map<String, String> environment, String key, String usual)
@@ -150,9 +150,9 @@ public final class HttpApi implements AutoCloseable {
   /**
    * Begins a request with a bearer token.
    *
-   * @param key the variable of the token, which errors contain
+   * @param key the name of the token's environment variable, for error messages
    * @param token may be null
-   * @throws E2dException BAD_CONFIGURATION if it is missing or invalid
+   * @throws E2dException BAD_CONFIGURATION if the token is missing or invalid
    */
   public static HttpRequest.Builder authorized(String url, String key, String token)
       throws E2dException {
@@ -325,7 +325,7 @@ public final class HttpApi implements AutoCloseable {
     }
   }
 
-  /** The login is only for the proxy; the JDK does not send it to the server. */
+  /** Adds the proxy's credentials. The JDK sends them only to the proxy, and not to the server. */
   private HttpRequest withLogin(HttpRequest request) {
     return proxies
         .authorization(request.uri())

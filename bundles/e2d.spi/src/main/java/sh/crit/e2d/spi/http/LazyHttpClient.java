@@ -44,7 +44,9 @@ final class LazyHttpClient {
     return client;
   }
 
-  /** Connections are kept while the content of the file stays the same. */
+  /**
+   * Trusts the CAs in a file. Connections are kept as long as the file's content stays the same.
+   */
   synchronized void trust(Path file) throws E2dException {
     // Unlike a channel, this stream does not fail on an interrupted thread.
     try (InputStream in = new FileInputStream(file.toFile())) {

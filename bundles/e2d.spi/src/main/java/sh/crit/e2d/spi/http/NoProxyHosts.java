@@ -99,7 +99,7 @@ record NoProxyHosts(List<String> entries) {
         : host.replaceAll("\\.$", "");
   }
 
-  /** Only for address literals: no name is resolved. */
+  /** Parses an IP address literal; empty for a host name, which is never resolved. */
   private static Optional<InetAddress> address(String host) {
     try {
       return host.contains(":") || IPV4.matcher(host).matches()

@@ -92,7 +92,8 @@ public final class Proxies extends ProxySelector {
     }
     boolean logins = servers.values().stream().anyMatch(server -> server.login().isPresent());
     if (logins && System.getProperty(KEPT_FROM_TUNNELS) == null) {
-      // The JDK reads this at its first request; by default it sends no passwords.
+      // Allow passwords for tunnels, which the JDK does not send by default. It reads this property
+      // at its first request.
       System.setProperty(KEPT_FROM_TUNNELS, "");
     }
   }
@@ -151,7 +152,7 @@ public final class Proxies extends ProxySelector {
             noProxy.holds(uri) || others == null ? List.of(Proxy.NO_PROXY) : others.select(uri));
   }
 
-  /** The caller reports the failure. */
+  /** Does nothing, because the caller reports the failure. */
   @Override
   public void connectFailed(URI uri, SocketAddress address, IOException e) {}
 

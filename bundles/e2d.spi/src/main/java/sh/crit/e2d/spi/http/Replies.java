@@ -10,7 +10,7 @@ import java.net.http.HttpResponse;
 final class Replies {
   // Limits the memory that a server can use up here.
   private static final int LARGEST_BODY = 16 << 20;
-  // Shorter texts are not secrets, and may appear in normal answers.
+  // Shorter tokens are not redacted: they are not secrets, and may appear in normal responses.
   private static final int MIN_TOKEN_LENGTH = 12;
 
   private Replies() {}
@@ -26,7 +26,7 @@ final class Replies {
     }
   }
 
-  /** Some servers repeat the token in their answer, which may be logged. */
+  /** Redacts the token, because some servers repeat it in their response, which may be logged. */
   private static String withoutToken(HttpRequest request, String text) {
     return request
         .headers()

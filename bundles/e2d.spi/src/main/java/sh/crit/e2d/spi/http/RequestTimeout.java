@@ -9,8 +9,8 @@ final class RequestTimeout {
   private volatile long movedNanos = System.nanoTime();
 
   /**
-   * @param timeout how long there may be no progress
-   * @param deadline for all of it
+   * @param timeout the maximum time without progress
+   * @param deadline the time limit for the whole request
    */
   RequestTimeout(Duration timeout, Duration deadline) {
     this.timeoutNanos = timeout.toNanos();

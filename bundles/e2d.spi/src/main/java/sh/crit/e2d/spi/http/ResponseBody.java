@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The body of an answer. Reading has a timeout without progress and can be interrupted, unlike the
- * JDK's own stream. Data is only requested from the connection as it is read.
+ * The body of a response. Unlike with the JDK's own stream, a read times out without progress and
+ * can be interrupted. Data is only requested from the connection as it is read.
  */
 final class ResponseBody extends InputStream implements BodySubscriber<ResponseBody> {
   /** Some bytes, a failure, or the end of the stream if it has neither. */
@@ -40,14 +40,14 @@ final class ResponseBody extends InputStream implements BodySubscriber<ResponseB
   private Arrival end;
 
   /**
-   * @param ended called at the end
+   * @param ended called when the body is closed
    */
   ResponseBody(RequestTimeout limit, Consumer<ResponseBody> ended) {
     this.limit = limit;
     this.ended = ended;
   }
 
-  /** Sets the request, which is cancelled with this body. */
+  /** Sets the request that is cancelled when this body is closed. */
   void of(Future<?> given) {
     answer = given;
   }
@@ -138,7 +138,8 @@ final class ResponseBody extends InputStream implements BodySubscriber<ResponseB
   }
 
   /**
-   * Also closes the connection, unless everything was read, and aborts a read by another thread.
+   * Closes the body and, unless everything was read, the connection. Aborts a read by another
+   * thread.
    */
   @Override
   public void close() {

@@ -22,7 +22,7 @@ public final class ResumingStream extends InputStream {
   /** Opens a connection at a position, and does its own retries. */
   @ConsumerType
   public interface Connections {
-    /** The content from there on; closing it must not wait for the rest. */
+    /** Returns the content from that position on. Closing the stream must not wait for the rest. */
     InputStream from(long position) throws E2dException;
   }
 

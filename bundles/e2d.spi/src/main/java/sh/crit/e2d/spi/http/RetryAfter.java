@@ -37,7 +37,10 @@ final class RetryAfter {
     return asked.compareTo(limit) < 0 ? asked : limit;
   }
 
-  /** Both times are the server's, so this machine's clock does not matter. */
+  /**
+   * Returns the time between two HTTP dates. Both come from the server, so this machine's clock
+   * does not matter.
+   */
   private static Duration until(String end, String now) {
     try {
       return Duration.between(
@@ -48,7 +51,7 @@ final class RetryAfter {
     }
   }
 
-  /** The answer that asked for a pause, while that lasts. */
+  /** Returns the response that asked for a pause, until that pause is over. */
   Optional<Reply> refusal(String address) {
     pauses.values().removeIf(pause -> nanos.getAsLong() - pause.endNanos() >= 0);
     return Optional.ofNullable(pauses.get(address)).map(Pause::refusal);

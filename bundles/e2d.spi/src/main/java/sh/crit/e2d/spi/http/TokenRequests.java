@@ -72,8 +72,8 @@ public final class TokenRequests {
   }
 
   /**
-   * The same requests, for a server that answers with this status while it is temporarily
-   * unavailable. Requests with retries wait two minutes for it to return.
+   * Returns a copy for a server that responds with this status while it is temporarily unavailable.
+   * Requests with retries then wait up to two minutes for the server.
    */
   public TokenRequests withTemporary(int status) {
     return new TokenRequests(sender, lasting, away.or(other -> other == status));

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 
-/** Reads the environment as the tools of clouds do. */
+/** Reads environment variables as the cloud providers' own tools do. */
 public final class Variables {
   private Variables() {}
 

@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * An upload to a store that takes large objects in chunks and small ones in one request. It buffers
- * the data, remembers a failure, and removes an incomplete upload once.
+ * the data, remembers a failure, and cleans up an incomplete upload exactly once.
  */
 public final class ChunkedUpload implements Upload {
   // System.Logger, because the SPI depends only on Java. These messages appear in the same log as

@@ -22,9 +22,9 @@ import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.http.Tokens;
 
 /**
- * A store with an HTTP API. This class handles names, order, errors and unfinished uploads; the
- * plugin implements the requests. It uses keys, which are the names within the bucket, including
- * {@link ObjectUrl#folder}, also for the objects that it returns.
+ * The base class for a store with an HTTP API. It handles names, sorting, errors and unfinished
+ * uploads; the plugin implements the requests. The plugin works with keys, also in the objects that
+ * it returns. A key is the full name within the bucket, including {@link ObjectUrl#folder}.
  *
  * <p>Lifecycle, threading, errors and cancellation are those of {@link Store}.
  */
@@ -45,7 +45,7 @@ public abstract class HttpStore implements Store {
    *     buffer
    * @param timeout how long there may be no progress before a request is repeated
    */
-  @SuppressWarnings("this-escape") // No token is issued before the first request.
+  @SuppressWarnings("this-escape") // Safe: no token is issued before the first request.
   protected HttpStore(String operation, ObjectUrl at, int chunk, Duration timeout) {
     this.operation = operation;
     this.at = at;
@@ -55,8 +55,8 @@ public abstract class HttpStore implements Store {
   }
 
   /**
-   * For stores that share the connections and the token of their provider, which is better: stores
-   * are opened every few seconds. {@link #issue} is not used.
+   * Creates a store that shares its provider's connections and token. Prefer this constructor,
+   * because stores are opened every few seconds. {@link #issue} is not used.
    *
    * @param http stays open when the store is closed
    */
@@ -177,7 +177,8 @@ public abstract class HttpStore implements Store {
       Page page = call(prefix, paging.request(next), reader);
       int before = all.size();
       page.objects().forEach(object -> all.put(object.name(), object));
-      // A server that ignores the token may still issue a new one each time.
+      // Stop if a page has nothing new. A server that ignores the page token may still issue a new
+      // one each time.
       if (!page.objects().isEmpty() && all.size() == before) {
         break;
       }
@@ -337,7 +338,7 @@ public abstract class HttpStore implements Store {
         .orElseThrow(() -> failure(ErrorCode.NOT_FOUND, key, "the object does not exist"));
   }
 
-  /** An object that is replaced before its first byte was read is looked up again. */
+  /** Reads an object. If it is replaced before its first byte was read, it is looked up again. */
   @Override
   public final InputStream read(String name, long offset) throws E2dException {
     for (int attempt = 1; ; attempt++) {

@@ -5,7 +5,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * The rules for the names of objects, which prevent access outside of the folder. Safe for several
+ * The rules for object names, which prevent access outside the store's folder. Safe for several
  * threads.
  */
 public final class ObjectNames {

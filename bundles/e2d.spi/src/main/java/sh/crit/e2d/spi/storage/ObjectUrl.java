@@ -105,7 +105,7 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
         .filter(ObjectNames::valid);
   }
 
-  /** The URL of an object, for people, in a form that they can give to a command. */
+  /** The URL of an object for display, in a form that users can pass to a command. */
   public String url(String name) {
     return urlOfKey(folder + name);
   }

@@ -37,7 +37,7 @@ public interface OldVersions {
 
   /** The outcome of an attempt to delete a version permanently. */
   enum Erasure {
-    /** The store keeps no versions of what is written now. */
+    /** The store keeps no versions of newly written objects. */
     UNVERSIONED,
     ERASED,
     REFUSED,

@@ -8,16 +8,16 @@ import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Objects by name, each complete or absent. A name is one or more words between single slashes,
- * relative to the folder of the URL that was opened; words are of letters, digits, and {@code -_.},
- * and do not begin with a dot.
+ * A store of named objects, each of which is either complete or absent. A name is one or more
+ * segments separated by single slashes, relative to the folder of the URL that was opened. A
+ * segment consists of letters, digits and {@code -_.}, and does not begin with a dot.
  *
- * <p><b>Lifecycle.</b> Open until {@link #close}, which ends unfinished uploads. <b>Threading.</b>
- * Safe for several threads. <b>Errors.</b> {@link E2dException}: NOT_FOUND for a missing object;
- * STORAGE_UNUSABLE for problems that somebody must solve (forbidden, no bucket, no space);
- * UNREACHABLE for temporary problems, after the store's own attempts. If a stream breaks, it throws
- * an {@link IOException} and never ends early. Each message begins with the object's URL.
- * <b>Cancellation.</b> A call ends if there is no progress for some time, or if its thread is
+ * <p><b>Lifecycle.</b> Open until {@link #close}, which aborts unfinished uploads.
+ * <b>Threading.</b> Safe for several threads. <b>Errors.</b> {@link E2dException}: NOT_FOUND for a
+ * missing object; STORAGE_UNUSABLE for problems that somebody must solve (forbidden, no bucket, no
+ * space); UNREACHABLE for temporary problems, after the store's own retries. If a stream breaks, it
+ * throws an {@link IOException} and never ends early. Each message begins with the object's URL.
+ * <b>Cancellation.</b> A call fails if there is no progress for some time, or if its thread is
  * interrupted; the total time is not limited.
  */
 @ConsumerType
@@ -25,7 +25,7 @@ public interface Store extends AutoCloseable {
   /** The name of the object that the store was opened with. */
   String newest();
 
-  /** The URL of an object, for people; without secrets. */
+  /** The URL of an object for display, without secrets. */
   String url(String name);
 
   /** The current object; empty if there is none. */
@@ -76,8 +76,8 @@ public interface Store extends AutoCloseable {
   void delete(String name) throws E2dException;
 
   /**
-   * Whether an empty store was ever written to, as far as the store can find out. If it has lost
-   * its backups or is not mounted, e2d does not bootstrap an empty cluster.
+   * Whether an empty store was ever written to, as far as the store can find out. If so, it has
+   * lost its backups or is not mounted, and e2d does not bootstrap an empty cluster.
    */
   default boolean wasUsed() {
     return false;
@@ -111,10 +111,11 @@ public interface Store extends AutoCloseable {
   }
 
   /**
-   * Reports each request to the server from now on, including parts, pages and repetitions.
+   * Reports each request to the server from now on, including parts, pages and retries.
    *
-   * @param counter is called on any thread, and returns at once
-   * @return false if this store does not do that; then each of its operations counts as one request
+   * @param counter is called on any thread, and returns immediately
+   * @return false if this store cannot report requests; then each of its operations counts as one
+   *     request
    */
   default boolean countRequests(Runnable counter) {
     return false;

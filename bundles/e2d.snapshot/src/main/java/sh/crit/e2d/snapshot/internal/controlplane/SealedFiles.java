@@ -19,13 +19,16 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Writes and reads versions. They are always sealed, whatever the format of the backups. */
+/**
+ * Writes and reads versions of the control plane's files. They are always encrypted, whatever the
+ * format of the backups.
+ */
 record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
   static final String OPERATION = "snapshot.files";
 
   record Opened(ControlPlaneFiles files, String keyId) {}
 
-  /** The ID of the key that seals new versions. */
+  /** The ID of the key that encrypts new versions. */
   String keyId() throws E2dException {
     return cipher.keyId(caKey.orElseThrow());
   }
@@ -58,7 +61,9 @@ record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
     }
   }
 
-  /** Rethrows a failure unless it affects only one version. */
+  /**
+   * Rethrows a failure that is not specific to one version: a cancellation or an unreachable store.
+   */
   static void rethrowIfTemporary(E2dException e) throws E2dException {
     if (e.code() == ErrorCode.CANCELLED || e.code() == ErrorCode.UNREACHABLE) {
       throw e;

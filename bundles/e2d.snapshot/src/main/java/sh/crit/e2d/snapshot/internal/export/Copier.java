@@ -96,7 +96,7 @@ public record Copier(
       Entry copied = copy(from, wanted.object(), entry, there, progress);
       LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
       FileRetention.copy(from, there, wanted, progress);
-      // Users may have changed before the last chunks that were copied.
+      // Check again, because etcd's users may have changed within the chunks that were just copied.
       Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
       warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
       return Views.withProblem(Views.of(there.store(), copied), warning);

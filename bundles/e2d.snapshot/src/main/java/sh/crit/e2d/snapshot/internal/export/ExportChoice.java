@@ -38,12 +38,12 @@ record ExportChoice(
     boolean unclaimed,
     Instant now) {
 
-  /** How long after a rollback of the cluster its newest state is always treated as doubtful. */
+  /** For this long after a rollback, the cluster's newest state is never exported by default. */
   private static final Duration DOUBT = Duration.ofDays(1);
 
   /**
-   * Returns at least one way to restore the state. A later entry is the fallback in case a backup
-   * turns out to be past the state.
+   * Returns one or more ways to restore the state. A later entry is the fallback in case the backup
+   * of an earlier entry turns out to be newer than the state.
    */
   List<Point> find(String id, String at) throws E2dException {
     if (at.isEmpty()) {
@@ -111,8 +111,8 @@ record ExportChoice(
   }
 
   /**
-   * A revision may occur in several timelines. It then refers to the latest timeline that has
-   * reached it.
+   * Finds the state at a revision. If several timelines have reached that revision, the latest of
+   * them is used.
    */
   private List<Point> atRevision(long revision) throws E2dException {
     List<Point> ways = new ArrayList<>();

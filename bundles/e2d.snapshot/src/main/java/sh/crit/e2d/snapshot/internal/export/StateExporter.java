@@ -89,7 +89,8 @@ public record StateExporter(
       Optional<Instant> time) {}
 
   /**
-   * A state, with the raised revision and the lease age that follow from the time elapsed since.
+   * A state to export, with the raised revision and the lease age. Both depend on the time that has
+   * elapsed since that state.
    */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 

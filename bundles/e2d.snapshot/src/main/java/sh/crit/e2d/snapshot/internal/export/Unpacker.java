@@ -62,7 +62,8 @@ public final class Unpacker {
   private final IntSupplier random;
 
   /**
-   * The targets in use. Other temporary files next to them were left behind by killed processes.
+   * The target directories that are being written. Temporary files of any other target were left
+   * behind by killed processes.
    */
   private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
@@ -82,10 +83,10 @@ public final class Unpacker {
   }
 
   /**
-   * Restores a state.
+   * Restores a state into a data directory.
    *
    * @param id ID or ID@REVISION; empty for the newest
-   * @param at the time whose state is wanted, after the backup of the id if one is given; may be
+   * @param at the time to restore to, starting from the backup {@code id} if one is given; may be
    *     null
    * @param to a new directory, whose parent exists
    */
@@ -210,7 +211,8 @@ public final class Unpacker {
   private void plan(Catalog catalog, Listing listing, Point point) {
     Set<String> ids = BackupsInUse.ids(point);
     if (point.chain().base().isForeign()) {
-      // The backup that is taken before the restore adds the foreign object to the history.
+      // Keep the foreign object under its future ID too, because the backup that is taken before
+      // the restore adds it to the history.
       listing.published().map(BackupObjectNames::foreignEntryId).ifPresent(ids::add);
     }
     fetcher.inUse().plan(catalog, ids);

@@ -22,18 +22,18 @@ import sh.crit.e2d.spi.storage.Store;
  * Determines from a cluster's lease record which leases a restored state still has. Times are
  * milliseconds since 1970.
  *
- * <p>A lock must not return to a previous holder. So a lease that gained or lost keys in the lost
- * writes does not keep the keys that it has in the restored state.
+ * <p>A lock must not return to a previous holder. So if a lease gained or lost keys in the writes
+ * that the restore loses, it does not keep the keys that it has in the restored state.
  *
- * <p>A long lease that has not been renewed yet may hold locks or data. If its keys differ, they
- * move to a lease that no client knows, so that both leases expire. With the old ID, a previous
- * holder could renew the lease while its lock runs out. When later states are given up on purpose,
- * later renewals do not count.
+ * <p>A long lease that has not been renewed yet may hold either locks or data. If its keys have
+ * changed, they move to a new lease that no client knows, so that both leases expire. If they kept
+ * the old lease ID, a previous holder could renew the lease while its lock runs out. In a
+ * deliberate rollback, renewals after the restored state are ignored.
  *
  * @param revision the revision of the state
  * @param asOf the time of the state's last write, or of its backup
  * @param now the time of the restore
- * @param rewinds whether later states are given up on purpose
+ * @param rewinds whether this is a deliberate rollback, which discards later states
  */
 public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   /** See {@link sh.crit.e2d.internal.snapshot.Backups#basis}. */
@@ -78,8 +78,8 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Returns the later keys if they are known. A lease that was a session remains a session in a
-   * restored cluster.
+   * Returns the later entry if its keys are known, and otherwise the earlier one. A lease that was
+   * a client session remains a session in a restored cluster.
    */
   private static Lease latestKeys(Lease earlier, Lease later) {
     if (later.unrenewedKeys() == KnownLeases.ANY_KEYS) {
@@ -89,9 +89,9 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Returns the fates of the leases.
+   * Determines what happens to each lease in the restore.
    *
-   * @param successor the record of a cluster that has been restored since, in which sessions
+   * @param successor the lease record of a cluster that has been restored since, in which sessions
    *     continued
    */
   Basis of(LeaseRecord record, Optional<LeaseRecord> successor, long backupMillis) {
@@ -120,9 +120,9 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Whether a recorded lease says anything about the state. A lease that ended before the state is
+   * Whether a recorded lease applies to the restored state. A lease that ended before that state is
    * a different lease with the same ID. A lease whose deadline had passed by then was renewed
-   * unobserved, and if recording had stopped, any other lease may have been too.
+   * without being recorded. If recording had stopped, the same may be true of any other lease.
    */
   private boolean appliesToState(LeaseRecord record, Lease lease) {
     long current =
@@ -135,9 +135,9 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Returns the time of the latest renewal that counts. Renewals after the state do not count if
-   * the cluster is rolled back on purpose. Otherwise a client that has since released a lock would
-   * get it back, and keep it for as long as its lease lives.
+   * Returns the latest time at which a renewal is honored. In a deliberate rollback, renewals after
+   * the restored state are ignored. Otherwise a client that has since released a lock would get it
+   * back, and keep it for as long as its lease lives.
    */
   private long latestRenewal(LeaseRecord record) {
     if (!rewinds || revision >= record.last().revision()) {

@@ -11,13 +11,13 @@ import java.util.List;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
- * The leases of a cluster at one time. Neither backups nor changes show when a lease was renewed or
- * revoked. All times are milliseconds since 1970.
+ * The leases of a cluster at one time. They are recorded because neither full nor incremental
+ * backups show when a lease was renewed or revoked. All times are milliseconds since 1970.
  *
- * @param moments the last times at which the cluster was seen at its latest revisions, oldest
- *     first; the last entry is the moment of this record
+ * @param moments for each of the latest revisions, the last time that the cluster was seen at it,
+ *     oldest first; the last entry is the moment of this record
  * @param period the time until the next poll of the leases
- * @param leases the live leases, and those that have ended but may be in a state to restore
+ * @param leases the live leases, and those that have ended but may exist in a restorable state
  */
 record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<Lease> leases) {
   /**
@@ -29,8 +29,8 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   static final int MAX_MOMENTS = 60;
 
   /**
-   * Marks an entry that holds only the unrenewed keys of the next entry. It is stored as a lease
-   * that ended before any state.
+   * The {@code until} value of an extra stored entry that holds only the unrenewed keys of the next
+   * entry. The extra entry looks like a lease that ended before any state.
    */
   private static final long PREFIX = -1;
 

@@ -75,8 +75,8 @@ public final class LeaseRecorder {
   private long unrenewedRevision;
 
   /**
-   * Whether the last upload was for a backup. A backup may hold a lock that no poll sees, so the
-   * record must advance past the backup.
+   * Whether the last upload was requested for a backup. A backup may hold a lock that no poll has
+   * seen, so another record must be uploaded at a revision after the backup.
    */
   private boolean followsBackup;
 
@@ -174,7 +174,7 @@ public final class LeaseRecorder {
 
   /**
    * Adds the keys of the long leases that have not been renewed yet. A lease that holds an etcd
-   * lock counts as a session.
+   * lock is treated as a client session instead.
    */
   private LeaseRecord withUnrenewedKeys(LeaseRecord record) throws E2dException {
     LeaseTracker tracker = term.orElseThrow().tracker();
@@ -191,15 +191,15 @@ public final class LeaseRecorder {
   }
 
   /**
-   * etcd's own locks and elections name their keys after the lease. A short ID was chosen by a
-   * client, and numbered data may end with it by chance.
+   * Whether a key is one of etcd's own locks or elections, whose names end with the lease ID. Short
+   * IDs are ignored: a client chose them, and a numbered data key may match by chance.
    */
   private static boolean isLock(byte[] key, long lease) {
     return lease >>> Integer.SIZE != 0
         && new String(key, StandardCharsets.ISO_8859_1).endsWith("/" + Long.toHexString(lease));
   }
 
-  /** Adds the keys of the leases that may hold locks. Without writes they stay as they were. */
+  /** Adds the keys of the leases that may hold locks. They are only read again after a write. */
   private LeaseRecord withKeys(LeaseRecord record, MemberStatus before) throws E2dException {
     LeaseTracker tracker = term.orElseThrow().tracker();
     List<Long> locks = tracker.locks(clock.millis());

@@ -33,7 +33,7 @@ public record LeaseStore(ChunkStore chunks) {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseStore.class);
   private static final String OPERATION = "snapshot.leases";
 
-  /** Twice the largest record. */
+  /** The download limit, which is twice the size of the largest record. */
   private static final int MAX_BYTES = 8 << 20;
 
   private static String name(Store store, long clusterId) {
@@ -86,7 +86,7 @@ public record LeaseStore(ChunkStore chunks) {
     }
   }
 
-  /** Returns empty if there is none, or if it is damaged or not authentic. */
+  /** Reads the record of a cluster; empty if it is missing, damaged or not authentic. */
   Optional<LeaseRecord> read(Store store, long clusterId) throws E2dException {
     Optional<byte[]> stored = download(store, clusterId);
     if (stored.isEmpty()) {

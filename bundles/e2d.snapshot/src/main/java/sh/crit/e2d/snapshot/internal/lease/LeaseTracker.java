@@ -21,12 +21,17 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
  * less harm than a lock that its holder loses.
  */
 final class LeaseTracker {
-  /** etcd reports whole seconds, and its response takes time. */
+  /**
+   * The tolerance for lease deadlines, because etcd reports whole seconds and responds with a
+   * delay.
+   */
   static final long TOLERANCE_MILLIS = 2000;
 
   private static final Duration MIN_PERIOD = Duration.ofSeconds(10);
 
-  /** Each lease takes one or two requests, so this limits them to 100 a second. */
+  /**
+   * Polling a lease takes one or two requests, so this limits the load to 100 requests a second.
+   */
   private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
 
   /** Leases with a TTL up to this are treated as locks before any renewal is seen. */
@@ -50,7 +55,7 @@ final class LeaseTracker {
      */
     static final long PREVIOUS = -1;
 
-    /** Whether a client keeps it alive, or has taken a lock with it. */
+    /** Whether the lease is a session: a client keeps it alive, or has taken a lock with it. */
     boolean isSession() {
       return pace > 0
           || (lease.keys() != KnownLeases.ANY_KEYS && lease.ttlSeconds() > LOCK_SECONDS);
@@ -71,7 +76,7 @@ final class LeaseTracker {
   }
 
   /**
-   * Returns by how much a period exceeds the usual one. A lease is assumed to have been renewed
+   * Returns by how much a poll period exceeds the minimum. A lease is assumed to have been renewed
    * during that extra time.
    */
   static long excessMillis(Duration period) {
@@ -88,8 +93,8 @@ final class LeaseTracker {
     living.forEach(lease -> next.put(lease.id(), alive(lease, tracked.remove(lease.id()), now)));
     tracked.values().stream()
         .map(gone -> gone.lease().hasEnded() ? gone : ended(gone, now))
-        // Forget an ended lease after its TTL, because by then the age of any state that has it
-        // makes it expire.
+        // Forget an ended lease after its TTL. By then any state that contains it is so old that a
+        // restore expires the lease anyway.
         .filter(gone -> gone.seen() + gone.lease().ttlMillis() > now.millis())
         .sorted(Comparator.comparingLong(gone -> -gone.seen()))
         .limit(Math.min(LeaseRecord.MAX_LEASES - living.size(), 1000 + living.size()))
@@ -133,9 +138,9 @@ final class LeaseTracker {
   }
 
   /**
-   * Returns a record with these fingerprints of keys, by the IDs of their leases.
+   * Returns a copy of the record with these key fingerprints, which are mapped by lease ID.
    *
-   * @param now read after the keys
+   * @param now the moment, read after the keys
    */
   LeaseRecord withKeys(LeaseRecord record, Map<Long, Long> keys, Moment now) {
     return with(record, keys, Lease::withKeys, now);
@@ -165,7 +170,10 @@ final class LeaseTracker {
     moments.subList(0, Math.max(0, moments.size() - LeaseRecord.MAX_MOMENTS)).clear();
   }
 
-  /** Keeps the deadline of a lease that was not renewed, so that the record stays the same. */
+  /**
+   * Updates a live lease. If it was not renewed, its old deadline is kept, so that the record does
+   * not change.
+   */
   private static Tracked alive(LiveLease live, Tracked before, Moment now) {
     long deadline = live.deadline().toEpochMilli();
     if (before == null
@@ -212,7 +220,7 @@ final class LeaseTracker {
       return lease;
     }
     long renewal = lease.deadline() - lease.ttlMillis() + each.pace();
-    // The pace is known only to about one period.
+    // Allow two periods, because the renewal pace is accurate only to about one period.
     boolean due =
         each.pace() > 0
             && renewal >= now - TOLERANCE_MILLIS

@@ -37,8 +37,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
- * Makes a backup of the member, reads it back and adds it to the catalog. It does so whatever else
- * is in the store, and replaces nothing.
+ * Makes a backup of the member, reads it back and adds it to the catalog. The backup is made
+ * regardless of what else is in the store, and replaces nothing.
  *
  * <p>Any thread, one call at a time.
  */
@@ -95,7 +95,7 @@ public final class BackupMaker {
   }
 
   /**
-   * The result.
+   * The result of a backup request.
    *
    * @param entry the backup that has the current state, or whose changes lead to it
    * @param fresh whether it was just made, because something had changed
@@ -129,7 +129,8 @@ public final class BackupMaker {
     BackupPlacement.Side side =
         placement.side(
             catalog, before, member.origin(), cause == BackupCause.REPLACE_NEWER, this::marker);
-    // Another node may have begun a timeline while the owner was asked.
+    // List the store again, because another node may have begun a timeline while this node waited
+    // for the store's owner to answer.
     Listing listing = side == BackupPlacement.Side.CONTINUES ? before : catalog.listing();
     listing =
         listing.seenFrom(
@@ -288,8 +289,8 @@ public final class BackupMaker {
   }
 
   /**
-   * Publishes the backup; returns the reason if that fails, because the backup is valid without a
-   * published copy.
+   * Copies the newest backup to the published name. A failure is returned as a message and not
+   * thrown, because the backup is valid without that copy.
    */
   public String publish(Catalog catalog, boolean ordered, Consumer<String> progress) {
     String why;
@@ -335,10 +336,11 @@ public final class BackupMaker {
   }
 
   /**
-   * Stores a backup in the history, the sidecar last. After a failure everything is deleted.
+   * Stores a backup in the history, and writes its sidecar last. After a failure, deletes what it
+   * has written.
    *
    * @param first whether the cluster has no backup yet, in which case this backup does not wait for
-   *     a comparison
+   *     the members' data to be compared
    */
   private Entry store(
       Catalog catalog, Origin origin, long memberId, boolean first, Consumer<String> progress)

@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Gathers the facts for {@link BackupPolicy#due}. They come from the store, so a restart or a new
- * leader neither causes a backup nor puts one off. One call at a time.
+ * leader neither causes nor postpones a backup. One call at a time.
  */
 final class BackupNeed {
   private static final Logger LOG = LoggerFactory.getLogger(BackupNeed.class);
@@ -55,7 +55,7 @@ final class BackupNeed {
   /**
    * The cluster's last usable backup, with its changes if those can be read.
    *
-   * @param keys how the member's keys compare with it; unknown at another revision
+   * @param keys how the member's keys compare with the backup; UNKNOWN if their revisions differ
    */
   record Last(Entry backup, Optional<Chain> chain, OwnMember.Lineage keys) {}
 
@@ -148,8 +148,8 @@ final class BackupNeed {
   }
 
   /**
-   * Whether a member that made or confirmed the backup has left. It may have been replaced because
-   * its data differed, without this node knowing.
+   * Whether a member that made or confirmed the backup has left the cluster. That member may have
+   * been replaced because its data differed, without this node knowing.
    */
   private boolean hasLostMember(Entry base) throws E2dException {
     Set<Long> previous = new HashSet<>(base.agreement().agreed());

@@ -36,9 +36,9 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Reads a backup, which must match its sidecar, or the object identified by its ID.
+   * Reads a backup. It must match its sidecar or, if another program wrote it, the hash in its ID.
    *
-   * @param quick whether it is enough to verify the database, without the bytes around it
+   * @param quick whether it is enough to verify the database, and not the whole stored object
    * @throws E2dException WRONG_KEY only if the sidecar specifies another key; otherwise an object
    *     that cannot be decrypted counts as damaged
    */
@@ -110,15 +110,15 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
       return;
     }
     Optional<E2dException> reason = peek(store, entry.object());
-    // Other problems with a backup of the catalog show when it is read completely.
+    // For a backup in the catalog, report only key problems here. Others show up in the full read.
     if (reason.isPresent() && (entry.isForeign() || Failures.isAboutKey(reason.get()))) {
       throw reason.get();
     }
   }
 
   /**
-   * Checks the key against the sidecar, because the Go program's format does not identify its key.
-   * Restoring an older backup because of a wrong key would lose data.
+   * Checks caKey against the key ID in the sidecar, because the format of e2d's Go version does not
+   * identify its key. Restoring an older backup because of a wrong key would lose data.
    *
    * @return whether caKey is known to be the right key
    */
@@ -131,7 +131,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
       throw otherKey(ErrorCode.BAD_CONFIGURATION, url, wanted, "no caKey is configured");
     }
     List<String> given = cipher.keyIds(caKey.get());
-    // For the Go program's format only the first key is tried.
+    // For the format of e2d's Go version, only the first key is tried.
     boolean any = entry.seal().filter(SealFormat.SEALED::equals).isPresent();
     if (!(any ? given : given.subList(0, 1)).contains(wanted)) {
       throw otherKey(ErrorCode.WRONG_KEY, url, wanted, "caKey is the key " + given.get(0));
@@ -207,7 +207,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     try (InputStream in = store.read(object, 0)) {
       return new Restore(cipher).run(order, in, sink, watch);
     } catch (IOException e) {
-      // Only closing a completely read stream throws this here.
+      // This can only come from closing the stream after it was read.
       throw Failures.ofStore("snapshot.read", order.object(), "cannot be closed", e);
     }
   }

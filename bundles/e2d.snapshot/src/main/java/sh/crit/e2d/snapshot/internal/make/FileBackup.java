@@ -38,7 +38,7 @@ public record FileBackup(
   private static final Logger LOG = LoggerFactory.getLogger(FileBackup.class);
 
   /**
-   * Makes the backup. It may begin a timeline only if it is the cluster's first backup, or its
+   * Makes the backup. It may begin a timeline only if it is the cluster's first backup, or the
    * first since a recovery, because no quorum confirms that the member's data is still current.
    */
   void make(Catalog catalog, Listing listing, MemberRemains member, String node)
@@ -107,8 +107,8 @@ public record FileBackup(
   }
 
   /**
-   * Returns a writer that already encrypts if encryption is due, because a stopping node cannot
-   * wait for the configuration to enable it.
+   * Returns a writer that encrypts if encryption is about to be enabled, because a stopping node
+   * cannot wait for the configuration to change.
    */
   private BackupWriter writer(Listing listing) {
     BackupFormat form = settings.form();

@@ -45,7 +45,10 @@ public record MajorityCheck(
     Consumer<Runnable> background) {
   private static final Logger LOG = LoggerFactory.getLogger(MajorityCheck.class);
 
-  /** Shorter than the time after which a backup that reports no progress counts as stuck. */
+  /**
+   * How long a backup waits for the comparison. It is shorter than the time after which a backup
+   * without progress is considered stuck.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   public boolean isContradicted() {
@@ -67,7 +70,9 @@ public record MajorityCheck(
     return differs();
   }
 
-  /** Whether a backup is from another member, which has left without confirming its data. */
+  /**
+   * Whether a backup is from another member that left the cluster before its data was confirmed.
+   */
   boolean isUnconfirmable(Entry backup, long ownId) throws E2dException {
     long source = backup.agreement().member();
     return source != 0
@@ -88,8 +93,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Refuses a member whose data differs from the majority's. The pending marks also cover a member
-   * that has left during its backup.
+   * Refuses a member whose data differs from the majority's. The pending marks are checked too,
+   * because they cover a member that has left the cluster during its backup.
    */
   void requireUncontradicted(long memberId) throws E2dException {
     if (isContradicted() || marks.all().stream().anyMatch(each -> each.memberId() == memberId)) {
@@ -102,8 +107,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Starts a comparison that yields the majority that has the same data as this member. The result
-   * is empty if no comparison is available.
+   * Starts comparing the members' data. The result is the IDs of the majority that has the same
+   * data as this member, or empty if no comparison is available.
    */
   CompletableFuture<Set<Long>> compare() {
     return comparison
@@ -137,8 +142,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Adds the agreement to a backup when the comparison finishes. No thread waits, because that may
-   * take hours.
+   * Records which members agree with a backup when the comparison finishes. No thread waits for the
+   * result, because it may take hours.
    */
   void recordLater(Entry backup, CompletableFuture<Set<Long>> result) {
     long memberId = backup.agreement().member();

@@ -23,8 +23,8 @@ final class NextTimeline {
   static Timeline begin(Listing listing, Origin now, boolean ordered, StoreOwner.Marker marker)
       throws E2dException {
     if (listing.entries().isEmpty()) {
-      // Record the cluster that this one was restored from, because it may still be running and
-      // claim the store.
+      // Record the cluster that this one was restored from, because that cluster may still be
+      // running and claim the store.
       return Timeline.first(marker.run().map(RestoreMarker::previous).orElse(0L));
     }
     Origin previous = listing.head().map(Entry::origin).orElse(Origin.UNKNOWN);

@@ -37,7 +37,7 @@ public final class OtherHistory {
   private final InstantSource clock;
 
   /**
-   * Caches the last state after each backup of such a cluster, because finding it reads all
+   * Caches the last state after each backup of the restored cluster, because finding it reads all
    * changes.
    */
   private final Map<String, String> ends = new ConcurrentHashMap<>();

@@ -39,7 +39,10 @@ final class Publisher {
   private final Failures.Attempt<Optional<RestoreMarker>> marker;
   private final InstantSource clock;
 
-  /** The last foreign object that was not replaced, cached so that it is not read each time. */
+  /**
+   * The last object of another program that was not replaced, cached so that it is not read each
+   * time.
+   */
   private Optional<Obstacle> last = Optional.empty();
 
   /**
@@ -168,8 +171,8 @@ final class Publisher {
   }
 
   /**
-   * Counts the kept copies. Their number is limited, in case another program writes there
-   * repeatedly.
+   * Counts the unreadable objects that were kept under another name. Their number is limited, in
+   * case another program keeps overwriting the published backup.
    */
   private static long kept(Catalog catalog) throws E2dException {
     return catalog.store().list(catalog.names().folder()).stream()
@@ -177,7 +180,7 @@ final class Publisher {
         .count();
   }
 
-  /** Adds another program's backup to the history. A second attempt continues the first. */
+  /** Adds another program's backup to the history. A retry resumes an interrupted attempt. */
   private void take(Catalog catalog, StoredObject foreign, Report report, Consumer<String> progress)
       throws E2dException {
     Store store = catalog.store();

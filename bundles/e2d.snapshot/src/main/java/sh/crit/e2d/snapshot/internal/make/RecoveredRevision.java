@@ -10,8 +10,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
 /**
- * Finds the revision from before the jump of a recovery. The jump would otherwise hide that the
- * recovery has discarded stored writes.
+ * Finds the revision that a cluster had before a recovery raised it. The raised revision would
+ * otherwise hide that the recovery has discarded stored writes.
  */
 final class RecoveredRevision {
   private RecoveredRevision() {}

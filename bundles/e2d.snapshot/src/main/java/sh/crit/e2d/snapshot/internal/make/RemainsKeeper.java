@@ -36,7 +36,9 @@ public record RemainsKeeper(
     FileBackup full) {
   private static final Logger LOG = LoggerFactory.getLogger(RemainsKeeper.class);
 
-  /** Few attempts are needed, because each lost race means that another node has stored a chunk. */
+  /**
+   * This limit is ample, because each failed attempt means that another node has stored a chunk.
+   */
   private static final int ATTEMPTS = 100;
 
   /**
@@ -91,8 +93,8 @@ public record RemainsKeeper(
       if (own.isEmpty() && !hasTakenPart(at)) {
         return 0;
       }
-      // A backup during a restore would have writes that the restored cluster lacks, and nobody
-      // would be warned.
+      // Refuse during a restore: the backup would have writes that the restored cluster lacks, and
+      // nobody would be warned.
       if (new OwnerObject(sources.chunks())
               .trace(catalog, listing, Party.of(at.clusterId(), at.term(), ""))
           != RestoreTrace.NONE) {
@@ -116,7 +118,10 @@ public record RemainsKeeper(
     return at.term() > 1 && at.admitted();
   }
 
-  /** Returns the revision that the store has afterwards; 0 if a full backup is needed. */
+  /**
+   * Stores the member's missing changes as chunks. Returns the revision that the store has
+   * afterwards; 0 if a full backup is needed.
+   */
   private long record(Catalog catalog, MemberRemains member) throws E2dException {
     Applied at = member.applied();
     majority.requireUncontradicted(at.memberId());
@@ -159,8 +164,8 @@ public record RemainsKeeper(
   }
 
   /**
-   * Whether a full backup is needed, because a restore would ask the operator however far the chain
-   * reached.
+   * Whether a full backup is needed, because even with all changes stored, a restore would have to
+   * ask the operator.
    */
   private static boolean needsBackup(Chain chain, Applied at) {
     Entry base = chain.base();

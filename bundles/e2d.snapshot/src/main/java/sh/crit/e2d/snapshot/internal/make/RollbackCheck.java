@@ -9,7 +9,10 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
-/** Compares the member with its last backup before the next one. One call at a time. */
+/**
+ * Detects a rollback by comparing the member with its last backup before a new backup is made. One
+ * call at a time.
+ */
 final class RollbackCheck {
   private final HistoryProbe probe;
   private final OwnMember member;
@@ -68,8 +71,8 @@ final class RollbackCheck {
 
   /**
    * Whether the member has the history from which the backup was taken. The revision does not show
-   * this, because the same revisions are used again after a return to older data. Hashing takes
-   * time, so the last result is cached while it is valid.
+   * this, because revisions are reused after a rollback. Hashing takes time, so the last result is
+   * cached while it is valid.
    */
   OwnMember.Lineage keys(Entry backup, Origin now) {
     if (backup.origin().revision() != now.revision()) {

@@ -24,10 +24,11 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * Keeps a backup from blocking its member. While etcd sends a snapshot, it cannot reuse the pages
  * that it frees, and a defragmentation or a growth of the memory map waits while holding all locks.
  *
- * <p>Once the member has waited briefly for the store, the rest is spooled to a file. If there is
- * no space for that, the backup continues at the pace of the store for as long as it does no harm,
- * because a cluster with a small disk and a slow link needs backups too. Spooled or not, a snapshot
- * is aborted if the database grows during it by half of the space that the quota had left.
+ * <p>Once the member has waited briefly for the store, the rest of the snapshot is spooled to a
+ * file. If there is no space for that, the backup continues at the pace of the store for as long as
+ * it does not harm etcd, because a cluster with a small disk and a slow link needs backups too.
+ * Spooled or not, a snapshot is aborted if the database meanwhile grows by half of its remaining
+ * quota.
  */
 public final class SnapshotGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotGuard.class);
@@ -80,10 +81,10 @@ public final class SnapshotGuard {
   private long leastInUse = Long.MAX_VALUE;
 
   /**
-   * The place for the spool.
+   * The disk space for the spool file.
    *
    * @param spare how many bytes may still be written there
-   * @param forStore how many of them the backup itself may need
+   * @param forStore how many of those bytes the backup itself may need
    */
   record SpoolSpace(Path directory, LongSupplier spare, long forStore) {}
 
@@ -118,7 +119,8 @@ public final class SnapshotGuard {
                 directory,
                 () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),
                 shared ? bytes : 0));
-    // The disk of the spool may hang together with the store, so the guard never touches it.
+    // Use two threads, and keep the guard's thread off the spool's disk, because that disk may hang
+    // together with the store.
     repeat("guard", guard::look);
     repeat("spool", guard::tendSpool);
     return snapshot;
@@ -158,7 +160,10 @@ public final class SnapshotGuard {
     return rest > 0;
   }
 
-  /** Returns whether the member still needs the guard. */
+  /**
+   * Checks the transfer, and aborts it if it harms etcd. Returns whether the member is still
+   * sending.
+   */
   boolean look() {
     long before = outstanding;
     outstanding = snapshot.outstanding();
@@ -200,11 +205,12 @@ public final class SnapshotGuard {
           ? Optional.of("its database grows while it waits for the slow store" + remedy())
           : Optional.empty();
     } catch (E2dException e) {
-      // A refusal shows that the member is working.
+      // An error response shows that the member is not blocked.
       if (e.code() != ErrorCode.UNREACHABLE) {
         return Optional.empty();
       }
-      // On a busy machine, the first timeout may be due to this node's own TLS handshake.
+      // Do not suspect the member at once: on a busy machine, the first timeout may be due to this
+      // node's own TLS handshake.
       boolean suspect = open.compareTo(GRACE) >= 0;
       open = open.plus(SUSPECT);
       return suspect && !snapshot.memberAnswers(BLOCKED)
@@ -215,8 +221,8 @@ public final class SnapshotGuard {
   }
 
   /**
-   * Whether the database has grown by half of its remaining quota. False under NOSPACE, because the
-   * database then accepts no more keys, and the backup may precede its repair.
+   * Whether the database has grown by half of its remaining quota. False under a NOSPACE alarm,
+   * because the database then accepts no more keys, and the backup may be needed before a repair.
    */
   private boolean fillsQuota(MemberStatus member) {
     long before = snapshot.bytes().orElseThrow() - HASH_BYTES;

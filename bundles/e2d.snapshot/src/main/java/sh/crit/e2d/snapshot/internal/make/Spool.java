@@ -38,8 +38,8 @@ final class Spool implements AutoCloseable {
   }
 
   /**
-   * Copies a stream to its end. After a failure the caller closes this, so that the reader fails
-   * too.
+   * Copies a stream to its end. After a failure the caller must close the spool, so that the reader
+   * fails too.
    */
   void fill(InputStream from, LongSupplier spare) throws IOException {
     byte[] block = new byte[BLOCK];

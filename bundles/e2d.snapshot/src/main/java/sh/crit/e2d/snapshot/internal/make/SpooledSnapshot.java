@@ -33,7 +33,8 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
   private final AtomicReference<E2dException> failure = new AtomicReference<>();
 
   /**
-   * Held while the reader takes bytes from the member. It is fair, so that the spooling can begin.
+   * Held while the reader takes bytes from the member. The lock is fair, so that the spooling
+   * thread can acquire it.
    */
   private final ReentrantLock direct = new ReentrantLock(true);
 

@@ -12,9 +12,9 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Detects that a backup which the other members have contradicted was restored, or would be chosen
- * by a restore. The contradiction and the restore are both stored, so every node knows of them,
- * even after a restart.
+ * Detects that a backup whose data differs from the other members' was restored, or would be chosen
+ * by a restore. The difference and the restore are both recorded persistently, so every node knows
+ * of them, even after a restart.
  */
 public final class WrongData {
   private static final Logger LOG = LoggerFactory.getLogger(WrongData.class);

@@ -8,12 +8,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
 /**
- * Reads the version of the member's users and roles from its database file, which lags slightly
- * behind what clients have seen. A companion asks the cluster first. Safe for several threads.
+ * Reads etcd's auth version (the version of its users and roles) from the member's database file,
+ * which lags slightly behind what clients have seen. A companion asks the cluster first. Safe for
+ * several threads.
  *
- * <p>That request changes no data, but adds about 12 entries a minute to etcd's log. With etcd 3.4,
- * and in the last seconds before the cluster is lost, only the file in companion.etcdDataDir shows
- * a change.
+ * <p>The companion's request changes no data, but adds about 12 entries a minute to etcd's log.
+ * With etcd 3.4, and in the last seconds before the cluster is lost, only the file in
+ * companion.etcdDataDir shows a change.
  */
 public record MemberUsers(OwnMember member, Path database) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberUsers.class);

@@ -32,7 +32,7 @@ public class OwnMember {
    */
   private static final long MAX_HASHED_BYTES = 32 << 20;
 
-  /** Ample for a database of that size. */
+  /** The deadline for hashing, which is ample for the largest database that is hashed. */
   private static final Duration PROOF_DEADLINE = Duration.ofMinutes(2);
 
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -58,7 +58,7 @@ public class OwnMember {
     return content;
   }
 
-  /** Its client URL, which is empty while there is none. */
+  /** The member's client URL; empty while there is no member. */
   public String url() {
     return url.get();
   }
@@ -98,7 +98,7 @@ public class OwnMember {
     }
   }
 
-  /** Returns its client URL, or fails while there is none. */
+  /** Returns the member's client URL, or fails while there is no member. */
   public String endpoint() throws E2dException {
     String now = url.get();
     if (now.isEmpty()) {
@@ -115,7 +115,10 @@ public class OwnMember {
     return cluster.status(endpoint(), DEADLINE);
   }
 
-  /** Whether a member may have led since a backup began. A term has only one leader. */
+  /**
+   * Whether a member may have been the leader since a backup began. This can be ruled out only if
+   * the term is unchanged and has another leader.
+   */
   public boolean mayHaveLed(Contradiction member, Entry backup) {
     try {
       EtcdCluster.MemberStatus now = status();
@@ -139,7 +142,7 @@ public class OwnMember {
     content.get(List.of(endpoint()), RestoreMarker.KEY, DEADLINE);
   }
 
-  /** Returns its current state. A snapshot that begins later includes all of it. */
+  /** Returns the member's current state. A snapshot that begins later includes all of it. */
   public Origin origin() throws E2dException {
     EtcdCluster.MemberStatus status = status();
     return new Origin(
@@ -191,7 +194,7 @@ public class OwnMember {
     }
   }
 
-  /** Returns the cluster's marker; empty if it was not restored. */
+  /** Returns the cluster's restore marker; empty if the cluster was not restored. */
   public Optional<RestoreMarker> marker() throws E2dException {
     return content
         .get(List.of(endpoint()), RestoreMarker.KEY, DEADLINE)
@@ -247,12 +250,16 @@ public class OwnMember {
           .orElse(Lineage.UNKNOWN);
     } catch (E2dException e) {
       LOG.debug("backup {} is not compared with the member", backup.id(), e);
-      // A learner is not asked: it gets all data from the leader, whose node compares.
+      // A learner refuses the request. Assume the same history: a learner gets all data from the
+      // leader, and the leader's node makes the comparison.
       return e.code() == ErrorCode.REFUSED_FOR_NOW ? Lineage.SAME : Lineage.UNKNOWN;
     }
   }
 
-  /** etcd hashes only what a compaction has left, which differs between etcd versions. */
+  /**
+   * Compares key counts and, where possible, hashes. etcd hashes only what a compaction has left,
+   * and that differs between etcd versions.
+   */
   private static Lineage compare(Entry backup, EtcdContent.Proof here, String etcdVersion) {
     EtcdContent.Proof there = backup.proof().orElseThrow();
     if (there.revision() != here.revision()) {

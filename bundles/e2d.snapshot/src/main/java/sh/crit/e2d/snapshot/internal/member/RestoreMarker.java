@@ -40,7 +40,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
     return PointId.parse(backup).id();
   }
 
-  /** The cluster of which this one is a copy or the successor; 0 if it is not known. */
+  /** The ID of the cluster that this cluster was restored or copied from; 0 if unknown. */
   public long previous() {
     return cluster == null || !cluster.matches("[0-9a-f]{1,16}") ? 0 : HexId.parse(cluster);
   }

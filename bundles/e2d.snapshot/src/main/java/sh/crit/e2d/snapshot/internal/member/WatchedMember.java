@@ -42,8 +42,8 @@ public final class WatchedMember extends OwnMember {
       return source.isEmpty() ? 0 : content().askAuthVersion(source, USERS_DEADLINE);
     } catch (E2dException e) {
       LOG.debug("{} does not tell of its users and roles", source, e);
-      // A refusal shows that the version is at least the next even one, since even versions have
-      // authentication enabled.
+      // If etcd accepted this node before and rejects it now, the auth version is at least the next
+      // even one. Even versions have authentication enabled.
       boolean changed = admitted != 0 && e.code() == ErrorCode.PRECONDITION_FAILED;
       return changed ? admitted + 2 - admitted % 2 : 0;
     }

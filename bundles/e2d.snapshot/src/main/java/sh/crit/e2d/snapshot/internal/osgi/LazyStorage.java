@@ -11,9 +11,9 @@ import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * A storage provider that is created when a URL with its schemes is first used, on the calling
- * thread. A plugin's constructor may take long or never return, and others must not wait for it.
- * Safe for several threads.
+ * A storage provider that is created when a URL with one of its schemes is first used, on the
+ * calling thread. A plugin's constructor may be slow or hang, and users of other plugins must not
+ * wait for it. Safe for several threads.
  */
 final class LazyStorage implements StorageProvider {
   private final BundleContext context;

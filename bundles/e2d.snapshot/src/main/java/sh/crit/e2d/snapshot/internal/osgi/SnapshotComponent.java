@@ -210,8 +210,8 @@ public final class SnapshotComponent {
 
   /**
    * Whether this node's member is the leader. If the node's status has no leader, asks the member
-   * directly, because a busy node's reading of the cluster may time out for minutes while its etcd
-   * leads.
+   * directly, because on a busy node the cluster status query may time out for minutes while its
+   * etcd is the leader.
    */
   private boolean leads() {
     return status()

@@ -35,7 +35,7 @@ final class ThreadTiming implements Timing, AutoCloseable {
     Loop.schedule(threads, delay, task);
   }
 
-  /** Interrupts running work, and waits a short time for its end. */
+  /** Interrupts running tasks, and waits briefly for them to stop. */
   @Override
   public void close() {
     threads.shutdownNow();

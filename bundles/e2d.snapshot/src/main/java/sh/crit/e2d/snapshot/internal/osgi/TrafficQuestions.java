@@ -37,9 +37,12 @@ final class TrafficQuestions {
     return served.keySet().stream().findAny();
   }
 
-  /** Returns the answers by node name. The answer is empty for a member that does not reply. */
+  /**
+   * Asks the other nodes, and returns their answers by node name. The answer is empty for a member
+   * that does not reply.
+   */
   Map<String, String> ask(List<PeerSighting> sightings, Optional<NodeStatusView> status) {
-    // The members of a companion's cluster have no nodes to ask.
+    // A companion skips the members, because they run no e2d node that could answer.
     List<MemberView> members =
         status
             .filter(own -> own.companion().isEmpty())

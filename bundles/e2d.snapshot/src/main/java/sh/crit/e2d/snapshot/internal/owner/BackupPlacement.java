@@ -19,11 +19,11 @@ import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Updates the cluster's relation to the history before a backup, and decides where the backup goes.
- * Safe for several threads.
+ * Decides whether a backup goes into the history that restores use, after updating the cluster's
+ * relation to that history. Safe for several threads.
  *
- * @param hasCore whether core reports on which machines the cluster runs, in which case that report
- *     is awaited
+ * @param hasCore whether the core bundle reports on which machines the cluster runs, in which case
+ *     that report is awaited
  */
 public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupPlacement.class);
@@ -44,7 +44,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Decides where a backup of this state goes. If the owner has to be asked, waits for its answer.
+   * Decides where a backup of this state goes. If the cluster that owns the store has to be asked,
+   * waits for its answer.
    *
    * @param ordered whether the operator wants restores to use this cluster
    */
@@ -85,8 +86,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Reads the owner's record again. A cluster whose identity is settled continues even if that
-   * fails.
+   * Reads the owner's record again. If that fails, the backup continues unless the cluster's
+   * relation to the history is unknown.
    */
   private void confirm(Catalog catalog, Listing listing, Origin now, Marker marker)
       throws E2dException {
@@ -127,8 +128,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Returns this node as a claimant. A member without a quorum keeps its role, because it does not
-   * prove that a previous owner is back.
+   * Returns this node as a claimant for the store's ownership. A member without a quorum keeps the
+   * role DOWN, because one member does not prove that a previous owner is back.
    */
   private Claimant claimant(Listing listing, Origin now, boolean ordered) {
     Optional<Claimant> node = owner.node();
@@ -162,7 +163,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     try {
       Listing listing = catalog.listing();
       owner.saw(listing);
-      // A clone begins a history only on a command, and an empty store had no record to claim.
+      // A clone begins a history only on an operator's command, so claim the store as a command
+      // does. While the store was empty, there was no owner's record to claim.
       boolean ordered = history().witness().isClone() && !stored.timeline().diverged();
       owner.turn(catalog, claimant(listing, stored, ordered), marker, () -> {});
     } catch (E2dException e) {

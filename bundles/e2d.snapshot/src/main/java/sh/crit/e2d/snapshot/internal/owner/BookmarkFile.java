@@ -17,13 +17,16 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
- * Keeps the {@link OwnerBookmark} while this node's cluster owns the store. A failure only slows
- * the next start down. One thread at a time.
+ * Maintains the {@link OwnerBookmark} file while this node's cluster owns the store. A failure only
+ * slows down the next start. One thread at a time.
  */
 final class BookmarkFile {
   private static final Logger LOG = LoggerFactory.getLogger(BookmarkFile.class);
 
-  /** How often the link is renewed, because it expires with the credentials that signed it. */
+  /**
+   * How often the signed link to the owner's record is renewed, because it expires with the
+   * credentials that signed it.
+   */
   private static final Duration RENEWAL = Duration.ofMinutes(5);
 
   private final Path file;
@@ -39,7 +42,7 @@ final class BookmarkFile {
     delete();
   }
 
-  /** Updates the bookmark with the result of a turn. */
+  /** Updates the bookmark with the result of an ownership check. */
   void update(Catalog catalog, Claimant me, Verdict verdict, Optional<OwnerObject.Stored> read) {
     if (verdict != Verdict.OWNER) {
       delete();

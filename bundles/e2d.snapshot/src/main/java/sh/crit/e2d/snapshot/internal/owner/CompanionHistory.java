@@ -34,8 +34,8 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 public final class CompanionHistory implements HistoryWitness {
 
   /**
-   * A margin larger than the number of revisions that a cluster makes between the readings of its
-   * index and its revision.
+   * A safety margin. It exceeds the number of revisions that etcd can write between the read of its
+   * raft index and the read of its revision.
    */
   static final long UNLOGGED = 500_000;
 
@@ -53,12 +53,12 @@ public final class CompanionHistory implements HistoryWitness {
    *
    * @param cluster the last cluster ID that etcd had
    * @param continued the last timeline that etcd has continued
-   * @param left the timeline with its own ID that etcd does not continue; or empty
-   * @param leftAt etcd's last revision since it left that timeline, updated until it reaches the
-   *     timeline's revision
+   * @param left a timeline with etcd's own cluster ID from which etcd has diverged; or empty
+   * @param leftAt etcd's latest revision since it diverged, updated until it reaches the timeline's
+   *     revision
    * @param leftTerm etcd's term at that revision; stored, but not used
-   * @param members the members with which etcd continued the history, except those that it had when
-   *     it left
+   * @param members the members that etcd had while it continued the history, except those that it
+   *     had when it diverged
    * @param leftHead the last backup of that timeline at the time; null if there is none, or in a
    *     file from 1.0.0
    */
@@ -140,7 +140,10 @@ public final class CompanionHistory implements HistoryWitness {
         .leaving(decided instanceof HistoryRelation.Diverged ? listing.timeline() : 0);
   }
 
-  /** A diverged backup may come from a rehearsal, so it only triggers a comparison of the data. */
+  /**
+   * Compares etcd's data with the store when a diverged backup appears. Such a backup alone proves
+   * no rollback, because it may come from a rehearsal.
+   */
   @Override
   public boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException {
     Optional<String> occasion = listing.divergedHead().map(e -> e.id() + "/" + cluster.term());
@@ -256,8 +259,8 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   /**
-   * Compares the member with the head, and caches the result. A hash delays etcd's writes, and
-   * different data can only appear with another term or member.
+   * Compares the member with the history's last backup. The result is cached, because a hash delays
+   * etcd's writes, and different data can only appear with another term or member.
    */
   private OwnMember.Lineage lineage(Entry head, Origin now) throws E2dException {
     List<Object> at =
@@ -273,7 +276,7 @@ public final class CompanionHistory implements HistoryWitness {
     return member.members().stream().map(Member::id).collect(Collectors.toSet());
   }
 
-  /** Reads the file into a new instance, because a command runs on another thread. */
+  /** Uses a new instance that reads the file again, because commands run on another thread. */
   @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
     return new CompanionHistory(file, probe).findStranger(listing, running);
@@ -292,7 +295,8 @@ public final class CompanionHistory implements HistoryWitness {
       return own ? Optional.empty() : Optional.of(HexId.format(running.get().clusterId()));
     }
     if (known().cluster().isEmpty()) {
-      // Any cluster with diverged backups in this store may be the one that the operator means.
+      // This configuration's cluster is unknown, so the operator may mean any cluster with diverged
+      // backups in this store.
       return listing.entries().stream()
           .filter(any -> Files.exists(file))
           .filter(e ->

@@ -19,14 +19,14 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The revisions at which the exports of a store begin. e2d does not take part in restoring an
- * export, so only the revision shows that a cluster came from one.
+ * Records the revision at which each exported snapshot begins. e2d does not take part in restoring
+ * an export, so only the revision shows that a cluster was restored from one.
  */
 public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   private static final Logger LOG = LoggerFactory.getLogger(ExportMarks.class);
   private static final int KEPT = 2000;
 
-  /** What etcd's manual advises to add to the revision in a restore. */
+  /** The revision bump that etcd's manual recommends for a restore. */
   private static final long BUMP = RestoreTime.BUMP;
 
   private String name() {
@@ -75,7 +75,8 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
 
   /** Whether a cluster was restored from an export, and has stored no backup since. */
   boolean isOriginOf(Listing listing, Origin now) throws E2dException {
-    // Each revision since the restore has taken an entry of the new log.
+    // A cluster can be at most one revision per raft log entry past the export that it was restored
+    // from.
     return read().stream()
         .flatMap(revision -> Stream.of(revision, revision + BUMP))
         .filter(begin ->

@@ -17,7 +17,10 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
 /** Prevents an export that specifies no backup from taking another cluster's data. Any thread. */
 public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {
-  /** Refuses if the history that restores use is not that of this node's cluster, and never was. */
+  /**
+   * Refuses the export if the history that restores use does not belong to this node's cluster, and
+   * never did.
+   */
   public void requireOwn(Catalog catalog, Listing listing, Optional<Origin> running)
       throws E2dException {
     Optional<String> own = witness.stranger(listing, running);

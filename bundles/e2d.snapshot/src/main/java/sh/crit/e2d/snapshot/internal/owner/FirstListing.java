@@ -15,9 +15,9 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Handles core's ownership turns during the first listing of the backups, which reads the
- * description of each one. Until that finishes, turns are answered from the owner's record alone.
- * Safe for several threads.
+ * Answers the core bundle's store ownership checks (turns) during the first listing of the backups,
+ * which reads every backup's description. Until the listing finishes, the answers are based on the
+ * owner's record alone. Safe for several threads.
  */
 public final class FirstListing implements StoreOwnership {
   /** After a store has not responded for this long, it stops delaying the node's start. */

@@ -21,8 +21,8 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
 
 /**
- * The only writer of the cluster's {@link HistoryRelation}. Other classes report evidence. Its
- * monitor is never held during a call to the store or to etcd.
+ * The only writer of the cluster's {@link HistoryRelation}. Other classes report evidence to it.
+ * Its lock is never held during a call to the store or to etcd.
  */
 public final class HistoryTracker {
   private final HistoryWitness witness;
@@ -36,7 +36,7 @@ public final class HistoryTracker {
   private boolean claimed;
   private boolean reviewed;
 
-  /** The timeline of a rollback that has not been passed to the witness yet; 0 for none. */
+  /** The timeline of a rollback that has not been passed to the HistoryWitness yet; 0 for none. */
   private long reported;
 
   /**
@@ -102,7 +102,7 @@ public final class HistoryTracker {
    */
   public void reportListing(Listing listing, EtcdCluster.MemberStatus now) throws E2dException {
     Party cluster = Party.of(now.clusterId(), now.term(), "");
-    // Before its first turn, a node does not know which backups are those of its members.
+    // Until its first ownership check, a node does not know which backups its own members made.
     boolean informed = listing.viewpoint().clusterId() == now.clusterId();
     if (informed
         && head(listing, cluster) == Head.SAME_ID
@@ -126,7 +126,7 @@ public final class HistoryTracker {
     place = own;
   }
 
-  /** Reports the result of a turn. One thread at a time. */
+  /** Reports the result of an ownership check. One thread at a time. */
   void reportStanding(Listing listing, Claimant me, StoreStanding standing) throws E2dException {
     boolean wasClone = relation().is(Reason.CLONE);
     synchronized (this) {
@@ -151,8 +151,8 @@ public final class HistoryTracker {
     long report;
     boolean savedClone = witness.isClone();
     synchronized (this) {
-      // A saved clone state applies only once the clone's backups can be distinguished from those
-      // of its original.
+      // Apply a saved clone flag only at the first review, when the clone's backups can be
+      // distinguished from those of its original.
       identity = savedClone && !reviewed ? Identity.CLONE : identity;
       reviewed = true;
       report = reported;

@@ -11,7 +11,10 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 
-/** Gathers the evidence for the history rule. Nodes and companions have different sources. */
+/**
+ * Gathers the evidence from which HistoryRule decides whether a cluster continues the stored
+ * history. Nodes and companions have different sources.
+ */
 public interface HistoryWitness {
   /**
    * Compares the cluster with the store. One thread at a time.
@@ -31,10 +34,15 @@ public interface HistoryWitness {
   /** Forgets a rollback that may only be damage in one member. */
   void forgetRollback();
 
-  /** Whether this node has saved that its cluster is a clone. A companion cannot detect that. */
+  /**
+   * Whether this node has recorded that its cluster is a clone. A companion cannot detect clones.
+   */
   boolean isClone();
 
-  /** Adds where a cluster was restored from, for a cluster that did not make the head backup. */
+  /**
+   * Adds to the claimant where its cluster was restored from. Used for a cluster that did not make
+   * the history's last backup.
+   */
   Claimant withOrigin(Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker)
       throws E2dException;
 

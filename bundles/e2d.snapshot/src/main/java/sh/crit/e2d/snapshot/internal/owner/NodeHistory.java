@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 
-/** The witness of a node that runs its own etcd. */
+/** Gathers the evidence about the stored history on a node that runs its own etcd. */
 public final class NodeHistory implements HistoryWitness {
   private final NodeFiles files;
   private final OwnMember member;
@@ -78,7 +78,8 @@ public final class NodeHistory implements HistoryWitness {
     return listing
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
-        // Without a source, only the time shows whether the backup may be of this cluster.
+        // If the backup does not record its source, only its time shows whether it may be from this
+        // cluster.
         .filter(e ->
             !e.origin().source().equals(DivergedSource.UNKNOWN)
                 || !e.time().isBefore(listing.head().orElseThrow().time()))
@@ -87,7 +88,10 @@ public final class NodeHistory implements HistoryWitness {
         .isPresent();
   }
 
-  /** A rolled-back cluster stays the owner, because nobody may restore it while it serves. */
+  /**
+   * Saves a clone or a rollback. A rolled-back cluster stays the store's owner, because no restore
+   * may replace it while it serves.
+   */
   @Override
   public Party remember(Listing listing, Party cluster, HistoryRelation decided) {
     if (decided.is(HistoryRelation.Reason.CLONE)) {
@@ -136,8 +140,9 @@ public final class NodeHistory implements HistoryWitness {
   }
 
   /**
-   * A restored cluster is no stranger, although until its first backup the store has only its
-   * predecessor's backups.
+   * Returns this cluster's ID if the history belongs to another cluster. A cluster that was
+   * restored from this store is exempt, although the store has only its predecessor's backups at
+   * first.
    */
   @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {

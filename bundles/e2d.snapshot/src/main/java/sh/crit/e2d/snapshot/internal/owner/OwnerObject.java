@@ -53,7 +53,7 @@ public final class OwnerObject {
     return record;
   }
 
-  /** Returns the record that was read last, unless it has since been replaced. */
+  /** Returns the record that was read last, unless this node has since replaced it. */
   Optional<Stored> last() {
     return record.map(read -> new Stored(read, content));
   }
@@ -78,8 +78,8 @@ public final class OwnerObject {
   }
 
   /**
-   * Replaces the record that was read last, and encrypts it if that one was encrypted. An owner
-   * that encrypts would ignore an unencrypted question.
+   * Replaces the record that was read last. The new record is encrypted if the old one was, because
+   * an owner that encrypts would ignore an ownership query in an unencrypted record.
    */
   void write(Catalog catalog, OwnerRecord next) throws E2dException {
     record = Optional.empty();

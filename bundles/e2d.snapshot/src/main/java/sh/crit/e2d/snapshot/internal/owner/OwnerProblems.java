@@ -13,7 +13,7 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
   private static final String TAKE_OVER =
       "; to replace the stored history with this cluster's data: e2d snapshot --replace-newer";
 
-  /** Returns the line for a cluster that does not continue what is stored under its ID. */
+  /** Returns the warning for a cluster that does not continue the history stored under its ID. */
   String rolledBack(Catalog catalog, Listing listing, Party own) throws E2dException {
     String restore =
         witness.restoreCommand(points.lastState(catalog, listing, listing.head().orElseThrow()));
@@ -35,7 +35,7 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
         "this cluster is a clone of the store's owner, so its backups are marked as diverged, and no automatic restore uses them. Give it another snapshot.file. Only if restores should use this cluster, take over the store: e2d snapshot --replace-newer");
   }
 
-  /** Returns the line for any other cluster that serves; empty if all is well. */
+  /** Returns the warning for any other serving cluster; empty if there is no problem. */
   String of(StoreStanding standing, Party own) {
     if (standing.verdict() == StoreStanding.Verdict.APART) {
       return line(

@@ -12,8 +12,9 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * The owner's record and the history of a store. A turn costs one request as long as the record is
- * unchanged, because it reuses the listings that are made for the status. One thread at a time.
+ * Reads the owner's record and the history of a store. An ownership check (a turn) costs one
+ * request as long as the record is unchanged, because it reuses the listings that are made for the
+ * status. One thread at a time.
  */
 final class StoreLedger {
   private final OwnerObject object;

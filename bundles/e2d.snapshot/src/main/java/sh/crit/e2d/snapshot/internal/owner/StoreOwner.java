@@ -30,8 +30,8 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
  * Runs the {@link OwnerProtocol} on this node's store, and reports the results to the {@link
- * HistoryTracker}. Core takes the turns of a node, and {@link CompanionRounds} those of a
- * companion. Safe for several threads.
+ * HistoryTracker}. Each step of the protocol is a turn. The core bundle triggers the turns on a
+ * node, and {@link CompanionRounds} on a companion. Safe for several threads.
  */
 public final class StoreOwner implements StoreOwnership {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOwner.class);
@@ -131,7 +131,7 @@ public final class StoreOwner implements StoreOwnership {
     }
   }
 
-  /** Returns this node as of its last regular turn. */
+  /** Returns the description of this node from its last regular turn. */
   Optional<Claimant> node() {
     return node;
   }

@@ -7,7 +7,7 @@ import sh.crit.e2d.common.files.Sha256;
 
 /**
  * Hashes the bytes written to it, on another thread. A backup needs the hash of its database and
- * usually that of its object, and these take most of the time on CPUs without SHA instructions.
+ * usually that of its object, and hashing takes most of the time on CPUs without SHA instructions.
  */
 final class BackgroundDigest extends BackgroundOutput {
   private final MessageDigest digest;
@@ -17,7 +17,9 @@ final class BackgroundDigest extends BackgroundOutput {
     this.digest = digest;
   }
 
-  /** Returns the hash of all bytes so far, in hexadecimal digits. More may follow. */
+  /**
+   * Returns the hash of all bytes so far, in hexadecimal digits. More bytes may be written later.
+   */
   String hex() throws IOException {
     flush();
     return Sha256.hex(Sha256.copy(digest).digest());

@@ -20,7 +20,7 @@ class BackgroundOutput extends OutputStream {
    */
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /** The thread exits after a second without work, because nobody closes a digest. */
+  /** The thread exits after a second without work, because a BackgroundDigest is never closed. */
   private final Executor thread =
       new ThreadPoolExecutor(
           0, 1, 1, SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("e2d-backup-stream"));

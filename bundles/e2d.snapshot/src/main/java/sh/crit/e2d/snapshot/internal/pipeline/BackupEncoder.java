@@ -27,9 +27,9 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
    * A backup to make.
    *
    * @param object its name in messages, such as its URL
-   * @param caKey PEM file of the key, for an encrypted one
-   * @param sourceBytes the size of the source with etcd's hash, if known; the Go program's
-   *     encrypted format needs it
+   * @param caKey the PEM file of the key, if the backup is encrypted
+   * @param sourceBytes the size of the source with etcd's hash, if known; the encrypted format of
+   *     e2d's Go version needs it
    */
   public record Order(
       String object, BackupFormat form, Optional<Path> caKey, OptionalLong sourceBytes) {

@@ -19,7 +19,7 @@ public record BackupFormat(
   public enum Family {
     /** e2d's own format, with etcd's hash at the end of the database. */
     OWN,
-    /** The format of the Go program, without etcd's hash. */
+    /** The format of e2d's Go version, without etcd's hash. */
     E2D
   }
 

@@ -35,11 +35,11 @@ final class DatabaseStream {
   /**
    * The expected properties of a database.
    *
-   * @param name for messages
-   * @param noDatabase the failure if it does not begin like a database
+   * @param name identifies the database in messages
+   * @param noDatabase the failure if the stream does not begin like a database
    * @param databaseBytes its size without the hash, if known
    * @param hashDemanded whether etcd's hash is required
-   * @param keepsHash whether the hash is passed on
+   * @param keepsHash whether the hash is copied to the output
    */
   record Rules(
       String name,
@@ -90,7 +90,8 @@ final class DatabaseStream {
     try {
       return from.read(buffer, holding, BUFFER_BYTES);
     } catch (UnusableObjectException e) {
-      // The beginning of a database proves that the key was right, so later failures mean damage.
+      // The first page was decrypted, which proves that the key is right, so this failure means
+      // damage.
       if (e.error().code() == ErrorCode.WRONG_KEY && passed >= FirstPage.BYTES) {
         throw damaged("is damaged: its authentication code does not match its content");
       }

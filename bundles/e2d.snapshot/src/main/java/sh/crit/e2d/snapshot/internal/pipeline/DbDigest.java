@@ -12,7 +12,7 @@ public record DbDigest(long bytes, String sha256, boolean proven) {
   /** The value for a database that has not been read, or is unreadable. */
   public static final DbDigest UNKNOWN = new DbDigest(0, "", false);
 
-  /** Returns its size after a restore, including the hash if there was one. */
+  /** Returns the database's size after a restore, including etcd's hash if there was one. */
   public long restoredBytes() {
     return proven ? bytes + HASH_BYTES : bytes;
   }

@@ -71,8 +71,8 @@ public final class Failures {
   }
 
   /**
-   * Returns a failure of a store's stream. A store may throw {@link UnusableObjectException}
-   * itself, which is kept.
+   * Wraps an exception of a store's stream as a failure of the store. An {@link
+   * UnusableObjectException} from the store itself is returned unchanged.
    */
   static IOException ofStore(IOException e, String what, String object) {
     if (e instanceof UnusableObjectException || isInterruption(e)) {
@@ -95,7 +95,7 @@ public final class Failures {
     return e.code() == ErrorCode.SNAPSHOT_DAMAGED || e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED;
   }
 
-  /** Whether the key is wrong or missing. */
+  /** Whether the encryption key is wrong or missing. */
   public static boolean isAboutKey(E2dException e) {
     return e.code() == ErrorCode.WRONG_KEY || e.code() == ErrorCode.BAD_CONFIGURATION;
   }
@@ -137,7 +137,7 @@ public final class Failures {
     }
   }
 
-  /** Returns the first line of its message. */
+  /** Returns the first line of the exception's message. */
   public static String firstLine(IOException e) {
     String message = e.getMessage();
     return message == null || message.isBlank()
@@ -146,8 +146,8 @@ public final class Failures {
   }
 
   /**
-   * Whether etcd has failed, and not the store. Both use the same codes, but the bundles for etcd
-   * begin the name of each of their operations with "etcd.".
+   * Whether etcd has failed, and not the store. Both use the same error codes, but the operation in
+   * an etcd error begins with "etcd.".
    */
   public static boolean isOfEtcd(E2dException e) {
     return e.operation().startsWith("etcd.");

@@ -74,7 +74,7 @@ final class ForeignFile {
     return begin.contains("html") ? "a web page" : "an XML document";
   }
 
-  /** Also accepts UTF-8 and older encodings. */
+  /** Whether a byte can occur in text, including UTF-8 and older encodings. */
   private static boolean isText(int one) {
     return (one >= ' ' && one != 0x7f) || one == '\n' || one == '\r' || one == '\t';
   }

@@ -5,11 +5,11 @@ import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 
 /**
- * What was written or read, available at the end.
+ * Describes a backup object after it was completely written or read.
  *
  * @param seal how it is encrypted, if at all
  * @param sealVersion the version of that format; 0 if it has none or is unknown
- * @param keyId the ID of the key
+ * @param keyId the ID of the encryption key
  */
 public record Report(
     DbDigest database,

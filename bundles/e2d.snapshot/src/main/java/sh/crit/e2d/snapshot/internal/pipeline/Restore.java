@@ -32,7 +32,7 @@ public record Restore(SnapshotCipher cipher) {
   /** The suffix of the message about a key that is wrong or missing. */
   public static final String KEY_REMEDY = "; set caKey to the CA key of the cluster that wrote it";
 
-  /** Enough to recognise other types of files too. */
+  /** The number of bytes to peek at, which is enough to recognise other file types too. */
   private static final int HEAD_BYTES = 512;
 
   /**
@@ -120,7 +120,7 @@ public record Restore(SnapshotCipher cipher) {
     }
   }
 
-  /** The database in an object, and what opening it has shown for the {@link Report}. */
+  /** The database stream of an object, with the format details for the {@link Report}. */
   private record Content(
       InputStream stream, Compression compression, int sealVersion, Optional<String> keyId) {}
 
@@ -174,8 +174,9 @@ public record Restore(SnapshotCipher cipher) {
   }
 
   /**
-   * Rewords an error about the key for a command that runs without a node, so that it points to
-   * --key. A Kubernetes operator would take "the cluster's CA" to mean a different CA.
+   * Rewords an error about the encryption key for a command that runs without a node, so that it
+   * points to --key. A Kubernetes administrator would take "the cluster's CA" to mean a different
+   * CA.
    */
   public static E2dException askingForKeyFlag(E2dException e) {
     String remedy = "; set --key to the file that tls.caKey specified when the backup was taken";

@@ -15,7 +15,9 @@ public interface BackupDuty extends AutoCloseable {
     return now.leaderId() == now.memberId();
   }
 
-  /** Whether a node that does not lead knows that the leading one uses the same directory. */
+  /**
+   * Whether a node without the job can be sure that the node with the job uses the same directory.
+   */
   default boolean provesSharedStore() {
     return false;
   }

@@ -92,8 +92,8 @@ public record LatestWrites(
   }
 
   /**
-   * Refuses a state that was found for a time only because the recorded changes end there. The
-   * writes that the store still lacks may have come before that time.
+   * Refuses a point-in-time state if it is merely the end of the recorded changes. The writes that
+   * the store still lacks may have happened before the requested time.
    */
   public void requireNotAtEnd(Snapshots.Target found, Instant at) throws E2dException {
     Optional<MemberStatus> now = recorder.isPresent() ? acknowledged() : Optional.empty();
@@ -146,8 +146,8 @@ public record LatestWrites(
   }
 
   /**
-   * Takes a full backup if users have changed, because only full backups contain them. If that
-   * fails, reports what the copy lacks.
+   * Takes a full backup if etcd's users have changed, because only full backups contain them. If
+   * that fails, reports that the latest users are not backed up.
    */
   private void renewUsers(Consumer<String> progress, Failures.Attempt<?> backup)
       throws E2dException {

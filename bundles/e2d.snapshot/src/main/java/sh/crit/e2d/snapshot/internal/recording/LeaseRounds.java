@@ -58,8 +58,8 @@ public final class LeaseRounds implements AutoCloseable {
   }
 
   /**
-   * Schedules an extra turn. It may find locks, which need further turns before the next regular
-   * one.
+   * Schedules an extra turn. If that turn finds locks, further extra turns follow until the next
+   * regular one.
    */
   private void extraTurnAfter(Duration delay) {
     Runnable work =

@@ -21,19 +21,20 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Elects one of a cluster's companions to make the backups and record the changes. Companions share
- * only the store, because they must not write to etcd. One renews a {@link RecorderClaim}, and
- * another takes it over when it has not been renewed for a while. No clocks are compared.
+ * only the store, because they must not write to etcd. The elected companion renews a {@link
+ * RecorderClaim}, and another takes over when the claim has not been renewed for a while. No clocks
+ * are compared.
  *
  * <p>Two concurrent recorders only waste work, because each chunk of changes is written
  * conditionally. So a node records whenever it is in doubt, for example when it cannot read the
- * store. Nodes that each have their own folder all record. The next recorder continues where the
- * store ends, long before Kubernetes has etcd compact those changes.
+ * store. If each node has its own folder, all of them record. The next recorder continues after the
+ * last stored change, long before Kubernetes makes etcd compact the later changes.
  *
  * <p>Safe for several threads.
  *
  * <p>When the recorder is lost or cut off, another companion takes over within about 45 seconds.
- * Companions do not communicate with each other, so the recorder sends the alerts. The others
- * repeat an alert that lasts for 10 minutes, and all send it if none can record.
+ * Companions do not communicate with each other, so the recorder sends the alerts. The other
+ * companions also send an alert once it has lasted for 10 minutes, or if none of them can record.
  */
 public final class RecorderElection implements BackupDuty {
 
@@ -150,8 +151,8 @@ public final class RecorderElection implements BackupDuty {
   }
 
   /**
-   * Resets the state when the claim object changes. What is known about one claim says nothing
-   * about another, which this node may have held before.
+   * Resets the state when another claim object applies. The state of the previous object says
+   * nothing about the new one, which this node may have held before.
    */
   private void turnTo(RecorderClaim claim) {
     if (!claim.name().equals(object)) {

@@ -33,13 +33,13 @@ import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 /**
  * Checks that changes are stored, without relying on any recorder: it remembers a revision of etcd,
  * and expects it in the store within the promised time. Every node does this, so a problem is
- * noticed even when nobody records. The store is not queried while nothing is written. With {@code
- * auto}, the leader's node does not query for changes that its recorder has read back, because its
- * regular check of the backups does that.
+ * noticed even when no node records. The store is not queried while nothing is written. If
+ * snapshot.interval is {@code auto}, the leader's node does not query for changes that its recorder
+ * has read back, because its regular check of the backups does that.
  *
  * <p>A full backup stores the missing changes, but does not clear the warning, because the next
- * change would be just as late. Only recorded changes clear it, or a recorder that has nothing left
- * to record.
+ * change would be just as late. The warning clears only when changes are recorded, or when the
+ * recorder has nothing left to record.
  *
  * <p>Safe for several threads. Queries run separately from the timer, because they may hang.
  *
@@ -58,7 +58,7 @@ public final class RecordingCheck implements AutoCloseable {
    */
   private static final int INTERVALS = 3;
 
-  /** Enough for a change of the leader. */
+  /** The minimum promised time, which is long enough for a leader change. */
   private static final Duration MIN_PROMISE = Duration.ofSeconds(30);
 
   /** How long a recorder or a query may make no progress before it is restarted. */
@@ -88,19 +88,19 @@ public final class RecordingCheck implements AutoCloseable {
   private long seen;
 
   /**
-   * A revision that is not awaited: at it, this node found that its folder is not shared, or this
-   * node recorded it.
+   * A revision that need not be looked for in the store, because this node recorded it, or found at
+   * that revision that its folder is not shared.
    */
   private long excused;
 
   /**
-   * How far the changes reached at the last check since this node was the leader; 0 before the
-   * first check.
+   * The revision that the stored changes reached at the last check; 0 until the first check after
+   * this node's leadership changed.
    */
   private long followed;
 
   /**
-   * Whether changes have arrived since this node was the leader, which shows that the folder is
+   * Whether changes have arrived while this node was a follower, which shows that the folder is
    * shared.
    */
   private boolean othersRecord;
@@ -151,7 +151,10 @@ public final class RecordingCheck implements AutoCloseable {
     this.questions = new StoreWatchdog(known, timing);
   }
 
-  /** Sets how to find out whether a node of version 1, which may lead, records no changes. */
+  /**
+   * Sets the check for whether a node with e2d version 1, which may be the leader, records no
+   * changes.
+   */
   public void excuseOthersWhile(BooleanSupplier upgrading) {
     this.upgrading = upgrading;
   }
@@ -187,7 +190,7 @@ public final class RecordingCheck implements AutoCloseable {
     }
   }
 
-  /** Returns whether the member has answered. */
+  /** Runs one check, and returns whether the member has answered. */
   private boolean ask() {
     MemberStatus now;
     try {
@@ -199,7 +202,8 @@ public final class RecordingCheck implements AutoCloseable {
     }
     Optional<Awaited> due = due(now);
     if (due.isPresent() && !member.catchUp()) {
-      // Nobody records without a quorum, and this member may be of a cluster that was replaced.
+      // Postpone the check: no node records without a quorum, and this member may belong to a
+      // cluster that was replaced.
       postpone();
     } else if (due.isPresent()) {
       compareWithStore(now, due.get());

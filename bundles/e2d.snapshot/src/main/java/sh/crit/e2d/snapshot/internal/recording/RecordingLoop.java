@@ -15,8 +15,8 @@ public final class RecordingLoop implements AutoCloseable {
   private static final Duration AFTER_MISTAKE = Duration.ofSeconds(5);
 
   /**
-   * Shorter than the time for which a leaving member keeps serving after it has lost the
-   * leadership.
+   * The interval of the check for lost leadership. It is shorter than the time for which a leaving
+   * member keeps serving after it has lost the leadership.
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 

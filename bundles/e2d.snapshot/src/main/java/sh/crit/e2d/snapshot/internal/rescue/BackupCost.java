@@ -27,10 +27,16 @@ record BackupCost(boolean auto, double perDay, long bytes) {
    */
   private static final long EXPENSIVE_COPIES = 1000;
 
-  /** At the default interval, a backup of 36 MiB reaches this. */
+  /**
+   * The daily upload volume that causes a warning. A 36 MiB backup reaches it at the default
+   * interval.
+   */
   private static final double MUCH_PER_DAY = 10L << 30;
 
-  /** With {@code auto}, a busy cluster also takes several full backups a day. */
+  /**
+   * Fewer backups a day cause no warning, because with {@code auto} a busy cluster also takes
+   * several.
+   */
   private static final double MANY_PER_DAY = 12;
 
   static BackupCost of(boolean auto, Duration interval, List<StoredObject> backups, Instant now) {

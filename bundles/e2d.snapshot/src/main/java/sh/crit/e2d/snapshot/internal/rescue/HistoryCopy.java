@@ -109,7 +109,7 @@ final class HistoryCopy {
     return view;
   }
 
-  /** Returns what is copied before the descriptions of the backups. */
+  /** Returns the objects that are copied before the descriptions of the backups. */
   private List<StoredObject> wanted(Listing listing) {
     Set<String> descriptions =
         listing.entries().stream()
@@ -122,8 +122,8 @@ final class HistoryCopy {
   }
 
   /**
-   * Writes a backup's description. It contains the object's name, so it is rewritten, and only
-   * copied if it cannot be parsed.
+   * Writes a backup's description. It is rewritten because it contains the object's name. A
+   * description that cannot be parsed is copied unchanged.
    */
   private void describe(Entry backup) throws E2dException {
     if (backup.isDescribed()) {
@@ -180,7 +180,10 @@ final class HistoryCopy {
     return verifyChanges(backup.problem().isEmpty() ? backup.verifiedAt(clock.instant()) : backup);
   }
 
-  /** Records where the changes break off, because a node's status relies only on chunk names. */
+  /**
+   * Verifies the changes after a backup, and records where they are damaged, because a node's
+   * status relies only on chunk names.
+   */
   private Entry verifyChanges(Entry backup) throws E2dException {
     try {
       chains.follow(there, backup).broken().ifPresent(why -> problems.add(why.getMessage()));
@@ -204,7 +207,8 @@ final class HistoryCopy {
 
   private RescueView view(String url, Instant asOf) throws E2dException {
     Listing all = there.confirmedListing();
-    // A placeholder whose description is missing too is listed as a backup.
+    // Filter out placeholders for unreadable objects. One whose description is missing too is
+    // listed as a backup.
     Listing listing =
         all.with(
             all.entries().stream()

@@ -18,9 +18,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A view of a store as it was just before a given time. That is what a crash at that time would
- * have left, and all writes are ordered to tolerate a crash. It holds one entry for each object
- * that existed then, however many versions there are.
+ * A view of a store as it was just before a given time. A crash at that time would have left the
+ * same content, and e2d orders all writes to tolerate a crash. The view holds one entry for each
+ * object that existed then, however many versions there are.
  */
 final class PastStore implements ReadingStore {
   private final Store store;
@@ -43,7 +43,7 @@ final class PastStore implements ReadingStore {
     this.time = time;
   }
 
-  /** Adds the objects with a prefix. Only those that were added can be found. */
+  /** Adds the objects with a prefix to the view. The view contains only added objects. */
   void add(String prefix) throws E2dException {
     versions.list(prefix, this::consider);
     settle();
@@ -143,7 +143,7 @@ final class PastStore implements ReadingStore {
     return new E2dException(code, Rescuer.OPERATION, e.subject(), e.getMessage() + suffix, e);
   }
 
-  /** The store itself is closed by whoever has opened it. */
+  /** Does nothing, because the caller that opened the underlying store closes it. */
   @Override
   public void close() {}
 }

@@ -33,8 +33,8 @@ import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Copies a store as it was at a given time. Only the store's own timestamps decide what is
- * included, because whoever has the key can forge the times in names and descriptions. All checks
- * that can refuse the rescue run before anything is written. Safe for several threads.
+ * included, because anybody who has the key can forge the times in names and descriptions. All
+ * checks that can refuse the copy run before anything is written. Safe for several threads.
  *
  * @param stores the unwrapped plugins, because a wrapper would hide the old versions of their
  *     stores

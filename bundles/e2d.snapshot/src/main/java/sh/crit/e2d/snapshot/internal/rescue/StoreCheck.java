@@ -39,7 +39,9 @@ public record StoreCheck(
     BackupSettings settings, Stores stores, InstantSource clock, IntSupplier random) {
   static final String LACKING = "e2d cannot read old versions in this kind of store";
 
-  /** Shorter than the 25 seconds for which another node's doctor waits. */
+  /**
+   * The time limit of the check. It is below the 25 seconds that e2d doctor on another node waits.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String STORE = "store";
@@ -119,7 +121,10 @@ public record StoreCheck(
     }
   }
 
-  /** Backups work without access to the bucket's settings, so an error here is no failure. */
+  /**
+   * Reviews the bucket's settings. Backups work without access to them, so an error does not fail
+   * the check.
+   */
   private void reviewBucket(Store store, BackupCost cost, CheckFindings findings) {
     Optional<StoreDiagnostics> diagnostics = store.diagnostics();
     try {

@@ -38,8 +38,8 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
 /**
- * Offers core the state that {@link StateChooser} has chosen, fetches it, and ensures that no
- * failure repeats forever without a way out.
+ * Offers the core bundle the state that {@link StateChooser} has chosen for a restore, and fetches
+ * it. It ensures that no failure repeats forever without a remedy.
  */
 public final class BackupOffers implements Backups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupOffers.class);
@@ -94,8 +94,8 @@ public final class BackupOffers implements Backups {
   }
 
   /**
-   * Returns these offers, with a fallback to those of the store that the cluster is copied from
-   * while there are none.
+   * Returns offers that use this store, or the store that the cluster is copied from while this
+   * store has no backup.
    */
   public Backups orThoseOf(RestoreSource stores) {
     return new CopyOffers(stores, this, at(stores.source(), fetcher.replayer().chunks(), false));
@@ -259,7 +259,8 @@ public final class BackupOffers implements Backups {
         LOG.error("backup {} is no longer used: {}", id, e.getMessage());
         chooser.reject(id, e.getMessage());
       } else if (e.code() == ErrorCode.NOT_FOUND) {
-        // Another program's backup is identified by its bytes, which may have been read wrongly.
+        // Clear the caches. Another program's backup is identified by its bytes, which may have
+        // been read wrongly.
         known.cache().forgetPublished();
         points.forget();
       }
@@ -292,8 +293,8 @@ public final class BackupOffers implements Backups {
         point.id(),
         catalog.url(),
         Views.of(catalog.store(), base).whose());
-    // If the operator was not asked here, either the users are current or the plan of an operation
-    // has already warned about them.
+    // Check the users only if the operator was asked here. Otherwise they are current, or the plan
+    // of the operator's command has already warned about them.
     Doubts doubts =
         chooser.choice().isPresent()
             ? Doubts.about(point, catalog, listing, Optional.empty())

@@ -14,20 +14,21 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
 /**
- * The offers of a cluster that starts as a copy: its own backups, or those of the {@link
- * RestoreSource} until it has one. It never reports an empty store. Safe for several threads.
+ * Offers the states to restore for a cluster that starts as a copy of another: its own backups, or
+ * those of the {@link RestoreSource} until it has one. It never reports an empty store. Safe for
+ * several threads.
  */
 final class CopyOffers implements Backups {
   private final RestoreSource stores;
   private final Backups own;
   private final Backups source;
 
-  /** The offers that were queried last. The operator sees their questions. */
+  /** The offers that were queried last. Their questions are the ones shown to the operator. */
   private volatile Backups asked;
 
   /**
-   * The source's state stays on offer until it fails. The original cluster keeps writing, and
-   * initial members that kept finding a newer state would restart the restore indefinitely.
+   * The source's state, which stays on offer until it fails. The original cluster keeps writing,
+   * and initial members that kept finding a newer state would restart the restore indefinitely.
    */
   private volatile Optional<Offer> kept = Optional.empty();
 

@@ -80,8 +80,8 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     String remedy;
     try {
       remedy = "backup " + backup.make(progress).id() + " has the current state";
-      // The backup has already reported the same damaged chunk, with different wording than a
-      // replay uses.
+      // Pass the cause, because the backup has already reported the same damaged chunk in other
+      // words than a replay uses.
       String cause =
           (failure.getCause() instanceof E2dException inner ? inner : failure).getMessage();
       known

@@ -15,7 +15,8 @@ import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
- * The reasons to distrust a restorable state. Only the operator may choose a state that has any.
+ * The reasons to distrust a restorable state. A state with any doubts is restored only if the
+ * operator chooses it.
  *
  * @param users the change of users or roles that the state lacks
  * @param suspect the first backup after which the state has changes from a member whose data

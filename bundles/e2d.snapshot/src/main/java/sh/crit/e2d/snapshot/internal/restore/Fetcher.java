@@ -51,9 +51,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Writes a state to a file. If changes follow the backup, a new database is written from both. Only
- * if the writer does not know the database's format are the changes replayed in a temporary etcd,
- * whose snapshot then becomes the file. Safe for several threads.
+ * Writes a state to a file. If changes follow the backup, a new database is written from both. If
+ * the writer does not know the database's format, the changes are instead replayed in a temporary
+ * etcd, whose snapshot then becomes the file. Safe for several threads.
  */
 public record Fetcher(
     BackupReader reader, NodeParts parts, Replayer replayer, LocalDisks disks, BackupsInUse inUse) {
@@ -67,20 +67,26 @@ public record Fetcher(
 
   /** What a state is fetched for. */
   public enum Purpose {
-    /** Needs space for the data directory, and for a database without the expired leases. */
+    /**
+     * A cluster restore, which needs space for the data directory, and for a database without the
+     * expired leases.
+     */
     CLUSTER(2, OldRevisions.DROP),
     /** Like CLUSTER, but a lease whose ID was reused keeps its first TTL. */
     FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
-    /** Like CLUSTER, for a file that the owner of a cluster restores. */
+    /** Like CLUSTER, for a snapshot file that the cluster's administrator restores. */
     EXPORT(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
     DIRECTORY(1, OldRevisions.KEEP_IF_SPACE),
-    /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
+    /**
+     * A restore test, which checks every stored byte and limits its load on the serving etcd's
+     * disk.
+     */
     TEST(2, OldRevisions.DROP);
 
     /**
-     * How many times the size of the file must additionally be free, for the files that are made
-     * from it.
+     * The additional free space for the files that are made from the fetched file, in multiples of
+     * its size.
      */
     private final int spare;
 
@@ -138,8 +144,8 @@ public record Fetcher(
 
   /**
    * Creates a file with a state, and deletes it after a failure. The file is not synced: it is only
-   * used to create a data directory, which is synced. The caller must hold the state, see {@link
-   * #inUse}.
+   * used to create a data directory, which is synced. The caller must protect the state from
+   * deletion, see {@link #inUse}.
    *
    * @return the backup as it was read, with the database of that file
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
@@ -234,9 +240,8 @@ public record Fetcher(
   }
 
   private Report unpack(Job job, BackupSpace space, Path to) throws E2dException {
-    // A quick read does not check the hash of the object, by which changes identify their backup,
-    // so it is used only without changes. A backup counts as damaged only after a thorough second
-    // read.
+    // Use a quick read only without changes, because it does not check the object's hash, by which
+    // changes identify their backup. A backup counts as damaged only after a thorough second read.
     AtomicBoolean quick = new AtomicBoolean(!job.isTest() && !job.point().replays());
     Source source =
         sink -> {
@@ -310,7 +315,8 @@ public record Fetcher(
         if (reached.get() == 0 || !isOfReplay(e)) {
           throw e;
         }
-        // Leases expire, and requests time out, while etcd applies a large revision.
+        // The failure may be due to timing: leases expire, and requests time out, while etcd
+        // applies a large revision.
         boolean mayBeTime = !Failures.isDamage(e) && pace == EtcdRestore.Pace.USUAL;
         boolean again = reached.get() == before && !mayBeTime;
         if (again || attempt == ATTEMPTS) {
@@ -331,8 +337,8 @@ public record Fetcher(
   }
 
   /**
-   * Builds the error for a failed replay. After the last revision only the copy can fail, which is
-   * no reason to offer an earlier state.
+   * Builds the error for a failed replay. If the last revision was reached, only copying the result
+   * has failed, which is no reason to offer an earlier state.
    */
   private static E2dException failure(Point point, long reached, E2dException e) {
     return reached < point.revision()
@@ -405,7 +411,10 @@ public record Fetcher(
     }
   }
 
-  /** Deletes a fetched file. Deleting it gradually would first write all of it to the disk. */
+  /**
+   * Deletes a fetched file. Except in a test, it is deleted in one step, because deleting it
+   * gradually would first write all of it to the disk.
+   */
   public static void discard(Path file, Purpose purpose) {
     if (purpose == Purpose.TEST || !file.toFile().delete()) {
       remove(file);

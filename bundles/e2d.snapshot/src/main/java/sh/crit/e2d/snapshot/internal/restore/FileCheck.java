@@ -25,7 +25,8 @@ final class FileCheck {
   }
 
   /**
-   * Tests the files against a database, unless that still lacks the changes of the tested state.
+   * Tests the control plane files against a database, unless the database still lacks the changes
+   * of the tested state.
    */
   void inspect(Catalog catalog, Point fetched, Path database) throws E2dException {
     if (fetched.replays() || !tested.replays()) {
@@ -33,7 +34,7 @@ final class FileCheck {
     }
   }
 
-  /** Returns the notes for the operator. */
+  /** Throws if the check has failed, and otherwise returns its notes for the operator. */
   List<String> requirePassed() throws E2dException {
     Verification found = result.orElseThrow();
     if (!found.failures().isEmpty()) {

@@ -8,8 +8,8 @@ import sh.crit.e2d.internal.snapshot.Backups.Offer;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 
 /**
- * The question to the operator about the newest state, and its answer. An answer is valid only
- * while the store has nothing newer than when it was given. Safe for several threads.
+ * The question to the operator about which state to restore, and the answer. An answer is valid
+ * only until a newer state appears in the store. Safe for several threads.
  */
 final class OperatorChoice {
   private Optional<Choice> question = Optional.empty();

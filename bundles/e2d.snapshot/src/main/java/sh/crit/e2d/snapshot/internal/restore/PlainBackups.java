@@ -10,9 +10,9 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Refuses unencrypted backups if encryption is configured, until the operator releases one.
+ * Refuses unencrypted backups if encryption is configured, until the operator approves one.
  * Otherwise anybody who can write to the store could choose the cluster's content. If encryption is
- * not configured, restoring an encrypted backup turns it on. Safe for several threads.
+ * not configured, restoring an encrypted backup turns encryption on. Safe for several threads.
  */
 final class PlainBackups {
   private final boolean encrypted;

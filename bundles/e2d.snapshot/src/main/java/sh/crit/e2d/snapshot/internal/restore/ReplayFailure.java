@@ -15,7 +15,7 @@ public final class ReplayFailure {
   private ReplayFailure() {}
 
   /**
-   * Creates the error; its subject is that state.
+   * Creates the error, whose subject is the last state that works.
    *
    * @param works the last revision that was applied
    */

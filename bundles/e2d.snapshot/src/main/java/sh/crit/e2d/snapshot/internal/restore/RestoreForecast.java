@@ -26,7 +26,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * step exceeds the forecast.
  */
 public final class RestoreForecast implements Catalog.CheckListener {
-  /** A request takes about as long as this many bytes. */
+  /** A request takes about as long as transferring this many bytes. */
   private static final long REQUEST_BYTES = 200_000;
 
   private final Catalog catalog;

@@ -53,7 +53,7 @@ public record RestoreTester(
     Timing clock) {
 
   /**
-   * Tests a backup. Only one test may run at a time, so that remains of a killed one can be
+   * Tests a backup. Only one test may run at a time, so that the files of a killed test can be
    * recognised.
    *
    * @param id a backup alone, or ID@REVISION; empty for the newest and all changes after it

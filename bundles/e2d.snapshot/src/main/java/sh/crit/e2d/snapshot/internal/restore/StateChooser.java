@@ -26,13 +26,13 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
  * Chooses the state that is offered for a restore: the newest of the history, or an earlier one if
- * that is damaged. Without a history, it is another program's object at the published name.
+ * that is damaged. Without a history, it offers another program's object at the published name.
  *
  * <p>A damaged backup is not offered again until this process restarts. A backup that needs another
- * key, or that the store does not serve, is offered again, because that can be fixed: restoring an
- * older backup instead would lose data without an operator's command. For the same reason nothing
- * is offered after changes could not be applied, or if there are {@link Doubts} about the newest
- * state, until the operator chooses a state. Safe for several threads.
+ * encryption key, or that the store does not serve, is offered again, because that can be fixed:
+ * restoring an older backup instead would lose data without an operator's command. For the same
+ * reason nothing is offered after changes could not be applied, or if there are {@link Doubts}
+ * about the newest state, until the operator chooses a state. Safe for several threads.
  */
 final class StateChooser {
   private static final Logger LOG = LoggerFactory.getLogger(StateChooser.class);
@@ -98,9 +98,9 @@ final class StateChooser {
   }
 
   /**
-   * Returns the last state after a backup, or what is restored instead.
+   * Returns the last state after a backup, or the state that is restored instead.
    *
-   * @throws E2dException with the commands by which the operator chooses one
+   * @throws E2dException if the operator must choose a state; the message has the commands for that
    */
   private Point restorable(Catalog catalog, Listing listing, Entry entry) throws E2dException {
     plain.beforeOffer(catalog.store(), entry);
@@ -125,8 +125,8 @@ final class StateChooser {
   }
 
   /**
-   * If the state is damaged, returns its backup alone, so that all nodes learn whether the backup
-   * itself is damaged.
+   * If the state is damaged, returns its backup without changes, so that all nodes learn whether
+   * the backup itself is damaged.
    */
   private Point usable(Point state) {
     return unusable.containsKey(state.id()) ? Point.of(state.chain().base()) : state;
@@ -139,7 +139,8 @@ final class StateChooser {
       return chosen.get();
     }
     Doubts doubts = Doubts.about(newest, catalog, listing, Optional.empty());
-    // A standby with outdated users refuses clients, and is still needed for a failover.
+    // A standby may restore outdated users, because it refuses clients, and is still needed for a
+    // failover.
     if (doubts.warning().isEmpty() || (followed && doubts.suspect().isEmpty())) {
       choice.withdrawUnlessFailing(newest.id());
       return newest;
@@ -205,8 +206,8 @@ final class StateChooser {
 
   private static Offer offer(Point point) {
     Entry base = point.chain().base();
-    // A contradicted backup is offered with the first term, so that it loses against every backup
-    // of its cluster in another node's store.
+    // A backup whose data differs from the majority's is offered with term 1, so that it ranks
+    // below every backup of its cluster in another node's store.
     OwnMember.Position position =
         base.isContradicted() ? new OwnMember.Position(1, 0, point.revision()) : point.position();
     return new Offer(
@@ -235,8 +236,8 @@ final class StateChooser {
   }
 
   /**
-   * Returns the open question. It is hidden until an unencrypted backup, or changes that cannot be
-   * applied, have been decided on.
+   * Returns the open question to the operator. It is hidden until the operator has decided about an
+   * unencrypted backup, or about changes that cannot be applied.
    */
   Optional<Choice> choice() {
     return choice
@@ -262,8 +263,8 @@ final class StateChooser {
     } else if (asked
         .filter(q -> PointId.parse(q.newest().id()).id().equals(state.id()))
         .isEmpty()) {
-      // The backup that a question is about needs no release, because it is already encrypted if
-      // that is required.
+      // Approve only another backup for an unencrypted restore. The backup that the question is
+      // about is already encrypted if that is required.
       plain.release(state.id());
     }
   }
@@ -277,9 +278,9 @@ final class StateChooser {
   }
 
   /**
-   * Refuses a backup without its changes after it has failed with them, if an earlier backup
-   * reaches further. The backup's database may be intact even though its object is not the one that
-   * the changes refer to.
+   * If a backup has failed together with its changes, refuses the backup alone when an earlier
+   * backup reaches a later revision. The backup's database may be intact even though its object is
+   * not the one that the changes refer to.
    */
   void requireBest(Catalog catalog, Listing listing, Point state) throws E2dException {
     Optional<String> failed =
@@ -311,10 +312,10 @@ final class StateChooser {
   }
 
   /**
-   * Adds to a possibly permanent failure the command with which the operator can skip the offered
-   * state.
+   * Extends the message of a possibly permanent failure by the command with which the operator can
+   * skip the offered state.
    *
-   * @param ofChanges whether the backup itself was read
+   * @param ofChanges whether the failure concerns the changes, and the backup itself was read
    */
   E2dException withSkipAdvice(
       Catalog catalog, Listing listing, Point state, E2dException why, boolean ofChanges) {

@@ -49,7 +49,10 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
     }
   }
 
-  /** Damage at the beginning can look like another key, or like a file that is not a backup. */
+  /**
+   * Whether a failure may mean damage. Damage at the beginning of an object can look like a wrong
+   * encryption key, or like a file that is not a backup.
+   */
   private static boolean mayBeDamage(E2dException e) {
     return Failures.isDamage(e) || e.code() == ErrorCode.WRONG_KEY;
   }
@@ -115,7 +118,7 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
   void probe(Catalog catalog, String id, Path to) throws E2dException {
     PointId wanted = PointId.parse(id);
     Listing listing = catalog.confirmedListing();
-    // Whether the bytes match the ID is only known when all of them have been read.
+    // Do not check the hash in the ID of another program's backup, because that needs a full read.
     boolean foreign =
         BackupObjectNames.isForeign(id)
             && listing.entries().isEmpty()

@@ -22,7 +22,7 @@ final class UnappliedChanges {
    * A replay that has failed.
    *
    * @param works the last state before the failure
-   * @param chosen what is restored instead; empty until the operator has said so
+   * @param chosen the state that is restored instead; empty until the operator has chosen one
    */
   record Stuck(PointId works, E2dException why, Optional<PointId> chosen, Instant since) {
     /** Whether there is no point in another attempt now. */
@@ -55,13 +55,13 @@ final class UnappliedChanges {
   /**
    * Records a {@link ReplayFailure}, and returns it in the form shown to the operator.
    *
-   * @param followed whether a standby restores. It needs no command to start from an earlier state,
-   *     because its primary has the rest
+   * @param followed whether a standby restores. A standby needs no command to start from an earlier
+   *     state, because its primary has the later writes
    */
   synchronized E2dException failed(E2dException failure, boolean followed) {
     PointId works = ReplayFailure.lastWorking(failure).orElseThrow();
     E2dException why = followed ? failure : ReplayFailure.offering("e2d restore", failure);
-    // The operator may have chosen during this attempt.
+    // Keep a choice that the operator has made during this attempt.
     Optional<PointId> chosen =
         followed
             ? Optional.of(works)

@@ -25,8 +25,8 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
  * The backups that must not be deleted, because some process is reading them or is about to restore
- * them. Other processes learn of this through a {@link HoldMark}. If the store does not accept the
- * mark, the work continues, and only this process knows. Any thread.
+ * them. Other processes learn of this through a {@link HoldMark} in the store. If the store does
+ * not accept the mark, the work continues, and only this process knows. Any thread.
  *
  * <p>So a node can delete a backup that another process is reading if that process cannot write to
  * the store, or if their clocks differ by more than 25 minutes. The read then fails.
@@ -34,10 +34,13 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 public final class BackupsInUse {
   private static final Logger LOG = LoggerFactory.getLogger(BackupsInUse.class);
 
-  /** How long a mark is valid: enough to confirm a plan, or to make the backup before a restore. */
+  /**
+   * How long a mark is valid: enough for the operator to confirm a restore plan, or for the backup
+   * that is made before a restore.
+   */
   private static final Duration TERM = Duration.ofMinutes(30);
 
-  /** How often a mark is renewed. The rest of the term allows for clock skew. */
+  /** How often a mark is renewed. The rest of its validity allows for clock skew. */
   private static final Duration RENEWAL = Duration.ofMinutes(5);
 
   /** How long the mark of a plan is reused for the next steps of the same restore. */
@@ -64,7 +67,7 @@ public final class BackupsInUse {
     return ids;
   }
 
-  /** Protects backups for one term, because somebody has requested them. */
+  /** Protects backups for {@code TERM}, because a restore from them is planned. */
   public void plan(Catalog catalog, Set<String> ids) {
     ids.forEach(id -> planned.put(id, timing.elapsed()));
     mark(catalog, ids).forEach(m -> marked.put(List.of(catalog.url(), m.id()), timing.elapsed()));
@@ -161,7 +164,7 @@ public final class BackupsInUse {
       this.catalog = catalog;
     }
 
-    /** Keeps only these backups from now on. */
+    /** Narrows the hold to these backups. */
     public synchronized void keepOnly(Set<String> needed) {
       if (holds.contains(this) && !needed.equals(ids)) {
         List<HoldMark> previous = List.copyOf(marks);

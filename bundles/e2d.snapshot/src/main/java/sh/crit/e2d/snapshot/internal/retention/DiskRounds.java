@@ -27,7 +27,10 @@ public final class DiskRounds implements AutoCloseable {
   private static final Duration SOONEST = Duration.ofSeconds(2);
   private static final Duration LATEST = Duration.ofMinutes(1);
 
-  /** A rate in bytes per second that exceeds what etcd and its backups can sustain. */
+  /**
+   * The assumed maximum rate at which the disk fills, in bytes per second. It exceeds what etcd and
+   * its backups can sustain.
+   */
   private static final long FASTEST = 100 << 20;
 
   /** How long the warning stays after space was freed by shortening the history. */
@@ -66,13 +69,15 @@ public final class DiskRounds implements AutoCloseable {
     Optional<StoreFolder> folder = disks.own();
     if (folder.flatMap(StoreFolder::space).isEmpty()) {
       warn("");
-      // The kubelet for which a backup was refused may have stopped.
+      // Retry a backup that was refused to keep disk space for a kubelet, because the kubelet may
+      // have stopped.
       if (folder.isPresent() && folder.get().takeRefusal()) {
         backUp.run();
       }
       return folder.isEmpty() ? SOONEST : LATEST;
     }
-    // While the cluster is down, any backup may be the one that somebody is about to restore.
+    // Delete backups only while etcd serves. While the cluster is down, somebody may be about to
+    // restore any of them.
     boolean serves = disks.askMember();
     Optional<StoreBudget> budget = folder.flatMap(this::budget);
     if (budget.isEmpty()) {

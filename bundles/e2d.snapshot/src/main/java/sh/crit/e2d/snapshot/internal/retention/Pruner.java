@@ -50,7 +50,7 @@ public final class Pruner {
     this.points = points;
     this.timing = timing;
     this.inUse = new BackupsInUse(timing);
-    // With automatic backups, it is usual that the last one is nearly a day old.
+    // With automatic backups, allow two days, because the last backup is often nearly a day old.
     this.ages = new AgeClock(timing, Duration.ofDays(settings.auto() ? 2 : 1));
   }
 
@@ -189,7 +189,7 @@ public final class Pruner {
    */
   private List<Entry> expendable(Catalog catalog, Listing listing) throws E2dException {
     Set<Entry> thin = Set.copyOf(policy.thinned().superfluous(listing, ages.now(listing)));
-    // No backup may count as recent, whatever the clocks say.
+    // Use a time after all backups, so that none is kept for being recent, whatever the clocks say.
     Instant afterAll =
         listing.entries().stream()
             .map(Entry::time)
@@ -217,8 +217,8 @@ public final class Pruner {
   }
 
   /**
-   * Deletes a backup unless it is in use. Use is checked for each backup, because deleting takes a
-   * long time.
+   * Deletes a backup unless it is in use. That is checked again for each backup, because deleting
+   * takes a long time.
    */
   private boolean remove(Catalog catalog, Entry entry, Instant now) throws E2dException {
     if (inUse.read(catalog, now).test(entry)) {
@@ -235,7 +235,7 @@ public final class Pruner {
    * threads.
    */
   private static final class AgeClock {
-    /** Larger than any change that time synchronisation makes. */
+    /** The tolerated clock jump, which is larger than any that time synchronisation makes. */
     private static final Duration STEP = Duration.ofMinutes(10);
 
     private static final Duration BELIEVED = Duration.ofDays(1);
@@ -258,8 +258,8 @@ public final class Pruner {
     }
 
     /**
-     * Compares the clock once with the last backup. The clock may have been ahead at startup, when
-     * a time soon after a backup is expected.
+     * Compares the startup time with the last backup, once. If that backup is unusually old, the
+     * clock may have been ahead at startup, so the backup's time is used instead.
      */
     private void compare(Listing listing) {
       if (!compared) {
@@ -275,8 +275,8 @@ public final class Pruner {
     }
 
     /**
-     * Returns the clock's time, or the time derived from the elapsed time if the clock is ahead of
-     * that.
+     * Returns the clock's time. If the clock has jumped ahead, returns the time derived from the
+     * monotonic clock instead, for up to a day.
      */
     synchronized Instant now(Listing listing) {
       compare(listing);

@@ -17,14 +17,19 @@ import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
  * @param all the whole store
  */
 record RetentionScope(Listing all) {
-  /** For this long, the owner leaves diverged backups to the retention of their own cluster. */
+  /**
+   * For this long, the store's owner leaves diverged backups to the retention of their own cluster.
+   */
   private static final Duration ABANDONED = Duration.ofDays(30);
 
   boolean ownsStore() {
     return all.viewpoint().ownsStore();
   }
 
-  /** Returns the history for the owner, and its own diverged backups for any other cluster. */
+  /**
+   * Returns the backups that this cluster's retention covers: the history if it owns the store, and
+   * otherwise its own diverged backups.
+   */
   Listing own() {
     Stream<Entry> entries =
         ownsStore()

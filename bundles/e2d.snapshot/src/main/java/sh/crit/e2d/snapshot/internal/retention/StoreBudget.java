@@ -12,7 +12,10 @@ import sh.crit.e2d.common.files.DiskSpace;
  * @param next the expected size of the next backup
  */
 record StoreBudget(DiskSpace disk, long held, long next) {
-  /** Free {@code wanted} bytes if possible, but delete nothing unless that frees {@code least}. */
+  /**
+   * A request to free {@code wanted} bytes if possible. Nothing is deleted unless that frees at
+   * least {@code least} bytes.
+   */
   record Deletion(long wanted, long least) {}
 
   /** The most that the store may hold. It never grows as other files fill the disk. */
@@ -26,7 +29,7 @@ record StoreBudget(DiskSpace disk, long held, long next) {
     return 2 * next + changes - disk.balance();
   }
 
-  /** Whether a history of this size could not grow by a third. */
+  /** Whether the disk lacks the space for a history of this size to grow by a third. */
   boolean isTightFor(long history) {
     return history + history / 3 > held - missing();
   }

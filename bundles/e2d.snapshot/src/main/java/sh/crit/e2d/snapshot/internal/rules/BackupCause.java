@@ -16,9 +16,7 @@ public enum BackupCause {
   OWNER_CHANGED(Urgency.SOON, "the cluster has gained or lost ownership of the store"),
   SPACE_FREED(Urgency.SOON, "the disk has free space again"),
   INTERVAL(Urgency.AT_CHECK, "snapshot.interval has passed"),
-  /**
-   * The regular check with {@code snapshot.interval: auto}, which may find any of the following.
-   */
+  /** The regular check with {@code snapshot.interval: auto}, which may find any cause below. */
   CHECK(Urgency.AT_CHECK, "the regular check is due"),
   CHANGES_LARGE(Urgency.AT_CHECK, "the changes have reached half the size of the last backup"),
   DAY_OLD(Urgency.AT_CHECK, "the last backup is a day old"),

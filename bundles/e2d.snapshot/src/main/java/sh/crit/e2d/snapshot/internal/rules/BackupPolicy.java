@@ -21,10 +21,10 @@ public final class BackupPolicy {
   /**
    * The cluster's last usable backup in its own timeline, which may be a diverged one.
    *
-   * @param sameKeys whether it has the cluster's revision and keys
+   * @param sameKeys whether the backup has the cluster's revision and keys
    * @param sameLog whether nothing else has changed either, such as a lease
-   * @param changes those that follow it; empty if some are missing
-   * @param defect why it has to be renewed even if nothing has changed
+   * @param changes the changes that follow the backup; empty if some are missing
+   * @param defect why the backup has to be replaced even if nothing has changed
    */
   public record LastBackup(
       boolean sameKeys, boolean sameLog, Optional<Changes> changes, Optional<BackupCause> defect) {}
@@ -89,7 +89,7 @@ public final class BackupPolicy {
     return applies ? Optional.of(cause) : Optional.empty();
   }
 
-  /** Returns the age at which a backup is renewed. It allows for the time until the next check. */
+  /** Returns the age at which a new backup is due. It allows for the time until the next check. */
   public static Duration lifetime(Duration interval) {
     return Duration.ofDays(1).minus(interval.multipliedBy(2));
   }

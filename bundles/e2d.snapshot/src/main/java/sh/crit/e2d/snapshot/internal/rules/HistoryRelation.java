@@ -5,7 +5,7 @@ public sealed interface HistoryRelation {
   /** The cluster may add to the history, or begin one in an empty store. */
   record Continues() implements HistoryRelation {}
 
-  /** The cluster has the ID of an owner, but does not continue its history. */
+  /** The cluster has the same ID as the store's owner, but does not continue its history. */
   record Diverged(Reason reason) implements HistoryRelation {}
 
   /** The history is that of another cluster, or of this one before a recovery. */

@@ -9,18 +9,21 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
 public final class HistoryRule {
   private HistoryRule() {}
 
-  /** Which cluster has made the head, which is the last backup of the history. */
+  /** Which cluster has made the last backup of the history (the head). */
   public enum Head {
     NONE,
     OTHER_ID,
     SAME_ID,
-    /** This cluster, which has been recovered from a lost quorum since. */
+    /** This cluster, which has since been recovered from a loss of quorum. */
     BEFORE_OUR_RECOVERY,
     /** A cluster with this ID that was recovered without this one's members. */
     AFTER_THEIR_RECOVERY
   }
 
-  /** What the owner's record says about the cluster's machines. A clone has the same cluster ID. */
+  /**
+   * Whether the cluster runs on the machines in the owner's record. The cluster ID does not show
+   * this, because a clone has the same ID.
+   */
   public enum Identity {
     /** The record has not been read yet, or its owner still has time to answer. */
     PENDING,
@@ -83,8 +86,9 @@ public final class HistoryRule {
   }
 
   /**
-   * Returns the identity after the owner's record was read. A clone remains a clone when its
-   * original stops answering or the store is emptied, until the operator gives it the store.
+   * Returns the identity after the owner's record was read. A clone remains a clone even if its
+   * original stops answering or the store is emptied, until the operator makes it the store's
+   * owner.
    *
    * @param serves whether the cluster has a quorum, without which it does not ask the owner
    */

@@ -6,7 +6,7 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy.Action;
 
-/** The requests for a backup by the leader's node. Any thread; a request never waits. */
+/** Queues the backup requests for the leader's node. Any thread; a request never blocks. */
 public final class BackupQueue {
   /** The last request, which stays pending until a backup that began after it has succeeded. */
   private final AtomicReference<Request> pending = new AtomicReference<>();

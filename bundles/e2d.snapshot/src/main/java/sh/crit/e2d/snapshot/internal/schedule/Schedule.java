@@ -38,7 +38,7 @@ public final class Schedule implements AutoCloseable {
   private String lastFailure = "";
   private final AtomicBoolean wanted = new AtomicBoolean();
   private volatile boolean running;
-  private volatile Duration ended; // of the last run
+  private volatile Duration ended; // when the last run ended
 
   public interface Work {
     void run() throws E2dException;
@@ -111,8 +111,8 @@ public final class Schedule implements AutoCloseable {
       return varied(shorter(CHECK, job.interval()));
     }
     Instant now = timing.instant();
-    // The clock was set back: a run that was due in an hour must not wait until the clock reaches
-    // that time again.
+    // Reschedule if the clock was set back: a run that was due in an hour must not wait until the
+    // clock reaches that time again.
     if (due.isEmpty() || due.get().isAfter(now.plus(wait))) {
       planIn(due.isEmpty() ? job.begin() : wait);
     }
@@ -131,7 +131,8 @@ public final class Schedule implements AutoCloseable {
     } finally {
       ended = timing.elapsed();
       running = false;
-      // A run that has ended abruptly is reported by the loop, and repeated like any that failed.
+      // If the run has thrown an unexpected exception, the loop reports it, and the run is retried
+      // like any failed one.
       planIn(next.orElseGet(this::countFailure));
     }
   }
@@ -152,7 +153,7 @@ public final class Schedule implements AutoCloseable {
     }
   }
 
-  /** Logs an error once for each reason, and after each interval. */
+  /** Logs an error when its reason changes, and otherwise about once per interval. */
   private void logOnce(E2dException e, Duration wait) {
     if (!e.getMessage().equals(lastFailure) || wait.compareTo(job.interval().dividedBy(2)) > 0) {
       LOG.error(
@@ -162,7 +163,7 @@ public final class Schedule implements AutoCloseable {
     lastFailure = e.getMessage();
   }
 
-  /** Returns the time until the next attempt. */
+  /** Counts a failure, and returns the time until the next attempt. */
   private Duration countFailure() {
     failures++;
     return varied(new Backoff(FIRST_RETRY, job.interval()).after(failures));

@@ -8,7 +8,7 @@ import sh.crit.e2d.internal.runtime.Loop;
 
 /** Clock and threads, which tests replace. */
 public interface Timing extends InstantSource {
-  /** Returns the time since a fixed moment, which does not depend on the clock. */
+  /** Returns monotonic time, which is not affected by changes of the wall clock. */
   Duration elapsed();
 
   /**

@@ -28,7 +28,10 @@ public final class BackupRepair implements DataComparison.Listener {
   private static final Duration RETRY = Duration.ofSeconds(15);
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** The leadership moves within this time, unless healing is switched off. */
+  /**
+   * The time in which the leadership moves away from a member whose data differs, unless healing is
+   * disabled.
+   */
   private static final Duration HANDOVER = Duration.ofSeconds(30);
 
   private final BackupSettings settings;
@@ -79,7 +82,10 @@ public final class BackupRepair implements DataComparison.Listener {
     return marked;
   }
 
-  /** The first pass does not wait for a running backup, which may be waiting for the comparison. */
+  /**
+   * Marks the backups. The first pass does not wait for a running backup, which may itself be
+   * waiting for the comparison of the members.
+   */
   private void mark(CompletableFuture<Void> marked) {
     try (Catalog catalog = majority.store().open()) {
       majority.marks().write(catalog);
@@ -133,7 +139,8 @@ public final class BackupRepair implements DataComparison.Listener {
    */
   private boolean lacksBackup(Instant since) throws E2dException {
     Listing listing = survey.refresh();
-    // With auto, restores rely on changes that the member may have recorded hours ago.
+    // With snapshot.interval auto, marks do not matter: restores rely on changes that the differing
+    // member may have recorded hours ago.
     return (settings.auto()
             || listing.entries().stream()
                 .anyMatch(e -> e.isContradicted() || e.hasSuspectChanges()))

@@ -60,7 +60,7 @@ public final class BackupRunner {
     this.lock = new BackupLock(known, timing);
   }
 
-  /** From now on, gives up a backup that has stopped making progress. */
+  /** Starts the watchdog that aborts a backup which has stopped making progress. */
   public void watch() {
     lock.watch();
   }
@@ -70,7 +70,7 @@ public final class BackupRunner {
     return lock.isProgressing();
   }
 
-  /** Makes a backup; the status reports a failure until the next one. */
+  /** Makes a backup. A failure stays in the status until the next backup. */
   BackupView make(Topic topic, BackupCause cause, boolean prunes, Consumer<String> progress)
       throws E2dException {
     BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, cause, prunes, lines);
@@ -161,7 +161,7 @@ public final class BackupRunner {
         (catalog, lines) -> {
           boolean shortened = disk.shorten(catalog);
           if (shortened) {
-            // Publish again, because the copy of the newest backup may only fit after this.
+            // Publish again, because the copy of the newest backup may not have fitted before.
             status.recordResult(Topic.PUBLISHING, maker.publish(catalog, false, lines));
           }
           return shortened;
@@ -189,8 +189,8 @@ public final class BackupRunner {
   }
 
   /**
-   * Writes the marks when no backup is in progress, and replaces a marked backup at the published
-   * name.
+   * Marks the backups of members whose data differed, when no backup is in progress. If the
+   * published backup is marked, it is replaced.
    */
   void finishMarks(PendingMarks marks) throws E2dException {
     marks.remove(
@@ -201,7 +201,7 @@ public final class BackupRunner {
               marks.write(catalog);
               Listing listing = survey.refresh(catalog);
               if (listing.entries().stream().anyMatch(Entry::isContradicted)) {
-                // If this fails, the backup that follows is published.
+                // A failure is harmless, because the next backup is published anyway.
                 maker.publish(catalog, false, lines);
               }
               return written;

@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 public final class BackupScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
 
-  /** Gives a node that has just become the leader time for other work. */
+  /** The delay of the first backup, which gives a new leader's node time for other work. */
   private static final Duration BEFORE_FIRST = Duration.ofSeconds(5);
 
   private final BackupSettings settings;
@@ -67,7 +67,9 @@ public final class BackupScheduler {
     return duty.leads();
   }
 
-  /** Acts as the leader's node. If a backup fails, the next turn repeats it. */
+  /**
+   * Requests a backup as the leader's node. If the backup fails, the next scheduled run retries it.
+   */
   void asLeader(BackupCause cause) throws E2dException {
     if (queue.request(cause)) {
       turn();
@@ -114,9 +116,9 @@ public final class BackupScheduler {
   }
 
   /**
-   * Returns whether this node leads, and brings the next turn forward if it leads a different
-   * cluster than before. Until a restored cluster has its first backup, a total loss undoes the
-   * restore. If there is a recorder, it requests that backup itself.
+   * Returns whether this node leads, and requests a backup if it leads a different cluster than
+   * before. Until a restored cluster has its first backup, a total loss would undo the restore. If
+   * there is a recorder, it requests that backup itself.
    */
   private boolean noticingRestore() {
     if (!leads()) {

@@ -21,8 +21,9 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
  * Makes backups on a follower's node when its store receives none: the leader's node may have its
  * own folder, or a broken one.
  *
- * <p>It measures how long the store has received no backup, and does not compare the timestamps of
- * backups: a node whose clock is ahead would find all of them late, and delete them by that clock.
+ * <p>It measures how long the store has received no backup, and does not use the timestamps of
+ * backups: a node whose clock is ahead would consider all of them too old, and delete them
+ * according to that clock.
  *
  * <p>One call at a time.
  */
@@ -38,10 +39,13 @@ public final class FollowerBackups {
   /** The newest backup at the last check; empty before the first check. */
   private Optional<String> last = Optional.empty();
 
-  /** The revision that this backup reached at the last check, including the changes that count. */
+  /**
+   * The revision that the newest backup reached at the last check, including its changes if
+   * snapshot.interval is auto.
+   */
   private long reached;
 
-  /** When that backup or revision was last new, or included all changes. */
+  /** When a new backup or revision last appeared, or the store last had all changes. */
   private Duration since = Duration.ZERO;
 
   /** Whether the store and the cluster answered at the last check. */
@@ -82,7 +86,10 @@ public final class FollowerBackups {
     }
   }
 
-  /** Leaves the next turn to the leader's node, which may not have been able to work either. */
+  /**
+   * Skips the next chance to make a backup, so that the leader's node can act first. It may have
+   * been unable to work too.
+   */
   void skipTurn() {
     ready = false;
     status.recordResult(Topic.FOLLOWER, "");

@@ -33,7 +33,9 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
     /** The newest backup with its changes, written as ID@REVISION. */
     STATE,
     BACKUP,
-    /** The state at a time, which is that of the running cluster if that has any backup. */
+    /**
+     * The state at a given time. It is taken from the running cluster's backups, if there are any.
+     */
     TIME
   }
 

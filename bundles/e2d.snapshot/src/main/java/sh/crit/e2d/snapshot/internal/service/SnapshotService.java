@@ -186,7 +186,7 @@ public final class SnapshotService implements Snapshots {
     return passed;
   }
 
-  /** Tests the newest state of this cluster, even if it only shares the store. */
+  /** Tests the newest state of this cluster, even if another cluster owns the store. */
   void testRestoreOwn(Consumer<String> progress) throws E2dException {
     try (Catalog catalog = known.open()) {
       testRestore(tools.others().ownState(catalog), progress);

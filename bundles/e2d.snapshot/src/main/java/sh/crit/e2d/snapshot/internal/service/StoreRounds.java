@@ -31,7 +31,10 @@ public record StoreRounds(
   /** How often each node checks the store for changes made by others. */
   private static final Duration LOOK = Duration.ofMinutes(5);
 
-  /** By then a new leader has made its first backup, unless that fails. */
+  /**
+   * The delay of the first check. By then a new leader has made its first backup, unless that
+   * fails.
+   */
   private static final Duration BEFORE_FIRST_LOOK = Duration.ofMinutes(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -85,8 +88,8 @@ public record StoreRounds(
   }
 
   /**
-   * Reads the store, for the status. The leader's node makes a backup at once if a restore would
-   * not use one of this cluster, as when the store was emptied.
+   * Reads the store to update the status. The leader's node makes a backup immediately if a restore
+   * would find none of this cluster, for example after the store was emptied.
    */
   private void checkStore() throws E2dException {
     housekeeping.run();
@@ -120,7 +123,7 @@ public record StoreRounds(
   private void testRestoreUnlessDone() throws E2dException {
     Duration half = settings.testRestoreInterval().dividedBy(2);
     Instant longAgo = timing.instant().minus(half);
-    // A time in the future comes from a clock that was wrong.
+    // Ignore test times in the future, which come from a wrong clock.
     Instant soon = timing.instant().plus(half);
     String cluster = HexId.format(member.status().clusterId());
     boolean done =

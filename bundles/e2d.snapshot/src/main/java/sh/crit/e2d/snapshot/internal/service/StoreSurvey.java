@@ -84,7 +84,7 @@ public record StoreSurvey(
     BackupStatus status = known.status();
     Instant now = known.clock().instant();
     List<String> problems = new ArrayList<>(listing.broken());
-    // A file that is not a backup has no compression either.
+    // An empty compression field identifies a file that is not a backup.
     Optional<BackupView> file = foreign.filter(view -> view.compression().isEmpty());
     file.map(BackupView::problem).ifPresent(problems::add);
     if (foreign.isPresent() && file.isEmpty()) {

@@ -21,7 +21,7 @@ public final class SurvivorRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SurvivorRounds.class);
   private static final Duration TICK = Duration.ofSeconds(2);
 
-  /** An election is over by then. */
+  /** How long to wait for a leader before storing the data. An election takes less time. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
 
   /**
@@ -84,7 +84,8 @@ public final class SurvivorRounds implements AutoCloseable {
     } else if (now.compareTo(due) >= 0) {
       store(answer == Answer.NO_LEADER || now.minus(since).compareTo(SILENCE) >= 0);
     }
-    // Each request may cost a login, which makes a busy etcd even slower.
+    // Poll an unresponsive member less often: each request may cost a login, which makes a busy
+    // etcd even slower.
     return answer == Answer.NONE ? ELECTION_TIMEOUT : TICK;
   }
 

@@ -140,7 +140,8 @@ public final class UsersCheck implements AutoCloseable {
   }
 
   /**
-   * @param extra false for the first backup, which may be under way with the previous users
+   * @param extra whether the cluster already has a backup. The first backup is requested without a
+   *     rate limit, because one with the previous users may be in progress
    */
   private void requestBackup(boolean extra) {
     if (extra) {

@@ -25,9 +25,12 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 
-/** The state of backups, without reading the store. Safe for several threads. */
+/**
+ * The status of the backups, which is available without reading the store. Safe for several
+ * threads.
+ */
 public final class BackupStatus {
-  /** The age of an overdue backup, in intervals. */
+  /** A backup is overdue after this many intervals. */
   private static final int LATE = 3;
 
   /** How long an incident is reported. */
@@ -70,7 +73,7 @@ public final class BackupStatus {
     recordResult(Topic.READING, "");
   }
 
-  /** Work that can fail independently, and the beginning of its warning. */
+  /** A kind of work that can fail independently, and the prefix of its warning. */
   public enum Topic {
     BACKUP(WarningCode.BACKUP_FAILED, "the last backup failed: "),
     FOLLOWER(
@@ -229,7 +232,10 @@ public final class BackupStatus {
         overdueChanges.isEmpty() ? "" : Topic.CHANGES.begins + overdueChanges);
   }
 
-  /** With {@code auto}, most turns only check the changes, and just the daily backup is certain. */
+  /**
+   * Returns the expected time of the next backup. With {@code auto}, most scheduled runs only check
+   * the changes, and only the daily backup is certain.
+   */
   private Instant nextBackup(Instant turn) {
     return proven
         .filter(time -> auto && problem(Topic.BACKUP).isEmpty())
@@ -238,7 +244,10 @@ public final class BackupStatus {
         .orElse(turn);
   }
 
-  /** Returns the time of the newest backup, which another node may have made. */
+  /**
+   * Returns the latest time up to which the backups are known to be complete. Another node may have
+   * made the newest backup.
+   */
   private Optional<Instant> upToDate() {
     return Stream.of(current, proven).flatMap(Optional::stream).max(Comparator.naturalOrder());
   }

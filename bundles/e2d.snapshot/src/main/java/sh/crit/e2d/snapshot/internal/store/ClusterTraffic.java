@@ -35,7 +35,7 @@ public final class ClusterTraffic {
   }
 
   /**
-   * Includes the other nodes from now on.
+   * Includes the other nodes' traffic from now on.
    *
    * @param asking returns each node's {@link #answer} by node name, or an empty text
    */
@@ -43,12 +43,12 @@ public final class ClusterTraffic {
     others = asking;
   }
 
-  /** Returns this node's part, for the others. */
+  /** Returns this node's traffic as JSON, for the other nodes. */
   public String answer() {
     return Gsons.COMPACT.toJson(own.lastDay());
   }
 
-  /** Asks the other nodes, and waits for them. */
+  /** Returns the total traffic, after asking the other nodes and waiting for their answers. */
   BackupOutlook.Traffic total() {
     Map<String, String> answers = new TreeMap<>(others.get());
     StoreTraffic.Day sum = own.lastDay();

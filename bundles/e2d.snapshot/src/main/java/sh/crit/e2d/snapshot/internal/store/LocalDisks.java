@@ -31,7 +31,7 @@ public final class LocalDisks {
     this.disks = disks;
   }
 
-  /** The size of the member's database, as far as it is known without asking. */
+  /** The size of the member's database, as far as it is known without asking etcd. */
   public long database() {
     return Math.max(database, settings.database().toFile().length());
   }

@@ -27,10 +27,10 @@ final class ProgressStore implements ForwardingStore {
 
   /** Follows the work of a store, on the threads that do it. */
   interface Listener {
-    /** Receives how long the next progress may take, beyond the usual limit. */
+    /** Reports progress. The timeout is how much longer than usual the next progress may take. */
     void progressed(Duration timeout);
 
-    /** An operation begins. */
+    /** Called when a store operation begins. */
     default void called() {}
 
     default void transferred(long uploaded, long downloaded) {}
@@ -137,7 +137,9 @@ final class ProgressStore implements ForwardingStore {
     };
   }
 
-  /** A copy reports nothing before its end, so it gets a second for each MiB. */
+  /**
+   * Copies an object. A copy reports no progress, so it is allowed an extra second for each MiB.
+   */
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
     sign.progressed(Duration.ofSeconds(sizes.getOrDefault(from, 0L) >> MEBI));

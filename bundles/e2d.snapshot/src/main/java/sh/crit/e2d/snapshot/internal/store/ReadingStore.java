@@ -7,7 +7,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Refuses every change before it reaches the store, whatever the credentials would allow. */
+/** A store view that refuses every write and deletion, whatever the credentials would allow. */
 public interface ReadingStore extends ForwardingStore {
   @Override
   default Upload write(String name) throws E2dException {

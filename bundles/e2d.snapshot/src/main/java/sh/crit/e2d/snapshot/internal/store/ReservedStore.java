@@ -13,8 +13,8 @@ import sh.crit.e2d.spi.storage.Upload;
 
 /**
  * A store in a directory, whose backups, changes and saved files must not use the {@link
- * DiskReserve}. The other objects are always written: they are small, and a restore goes wrong
- * without their marks and leases.
+ * DiskReserve}. Other objects, such as marks and lease records, are always written: they are small,
+ * and a restore goes wrong without them.
  */
 record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore {
   /** The message contains no numbers, so that it stays the same and is logged only once. */
@@ -29,7 +29,8 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
     boolean backup = folder.names().idOfObject(name).isPresent();
-    // A barrier of 1.1.0 or older has the name of a chunk, but no revision.
+    // Exclude the barrier object of e2d 1.1.0 or older, which is named like a chunk but has no
+    // revision.
     boolean changes = folder.names().place(name).filter(at -> at.from() > 0).isPresent();
     boolean files = name.startsWith(folder.names().files());
     Optional<DiskReserve> reserve =

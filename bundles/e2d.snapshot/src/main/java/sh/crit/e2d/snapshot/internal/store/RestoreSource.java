@@ -16,7 +16,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 public record RestoreSource(KnownStore own, KnownStore source) {
   public static final String KEY = "snapshot.restoreFrom";
 
-  /** Empty unless the key is set. */
+  /** Returns the restore source; empty unless {@code snapshot.restoreFrom} is set. */
   public static Optional<RestoreSource> of(BackupSettings settings, KnownStore own) {
     return settings
         .restoreFrom()
@@ -32,8 +32,8 @@ public record RestoreSource(KnownStore own, KnownStore source) {
   }
 
   /**
-   * Whether a state is read from the source. This continues after the cluster's first backup,
-   * because a slow initial member may still need that state.
+   * Whether a state is read from the source. This can be true even after the cluster's first
+   * backup, because a slow initial member may still need that state.
    *
    * @param id ID or ID@REVISION; empty for the newest
    */

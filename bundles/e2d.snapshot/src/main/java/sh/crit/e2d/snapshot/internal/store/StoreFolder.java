@@ -97,9 +97,9 @@ public final class StoreFolder {
   }
 
   /**
-   * Returns the space that changes must leave free for the next backup, without which they could
-   * never be deleted. A store that holds little more than its newest backup and the published copy
-   * would gain nothing from that.
+   * Returns the space that changes must leave free for the next backup, because old changes can
+   * only be deleted after a new backup. No space is kept if the store holds little more than its
+   * newest backup and the published copy, because a new backup would free nothing.
    */
   long leftByChanges() {
     long surplus = held() - published() - nextBackup();

@@ -68,7 +68,7 @@ public final class StoreTraffic {
     }
   }
 
-  /** The file. Times are seconds since 1970. */
+  /** The content of the file. Times are seconds since 1970. */
   private record Saved(String url, long since, Map<Long, Count> slots) {}
 
   StoreTraffic(String url, Path file, InstantSource clock) {

@@ -7,7 +7,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Repeated work on the store, which another thread can interrupt when it makes no progress. One
+ * Runs work on the store so that another thread can interrupt it when it makes no progress. One
  * call at a time.
  */
 public final class StoreWatchdog {
@@ -52,7 +52,7 @@ public final class StoreWatchdog {
     }
   }
 
-  /** The interrupt was meant for the work, and must not reach what its thread does next. */
+  /** Clears the watchdog's interrupt, so that it does not affect what the thread does next. */
   private synchronized void end() {
     thread = Optional.empty();
     if (interrupted) {

@@ -29,7 +29,7 @@ public final class Stores {
     this.wrapper = wrapper;
   }
 
-  /** Returns the same plugins, now and later, with their traffic counted. */
+  /** Returns a live view of the same plugins, whose stores count their traffic. */
   public Stores countedBy(StoreTraffic traffic) {
     return new Stores(providers, traffic::counted, key);
   }

@@ -19,7 +19,7 @@ final class SystemDisks implements Disks {
   @Override
   public long size(Path path) {
     try {
-      // The dot follows a link to a directory on another disk.
+      // Appending "." follows a symbolic link to a directory on another disk.
       return Files.isDirectory(path) ? FileTree.size(path.resolve(".")) : path.toFile().length();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -37,8 +37,9 @@ public final class UsedStores {
   }
 
   /**
-   * Remembers a store with backups, and checks an empty one. A file at the published name may not
-   * be a backup, so {@link #remember} is called once it has proven to be one.
+   * Remembers the store if it has backups, and checks whether an empty store had some before. A
+   * file at the published name may not be a backup, so the caller calls {@link #remember} once it
+   * has proven to be one.
    *
    * @return a message for the operator about a store that has become empty
    */
@@ -62,7 +63,10 @@ public final class UsedStores {
             + " mount it, or restore its files");
   }
 
-  /** Refuses a store that has become empty, even if this node does not remember it. */
+  /**
+   * Refuses a store that has lost its backups, even if only the store itself shows that it was
+   * used.
+   */
   public void requireNotLost(Store store, Listing listing) throws E2dException {
     Optional<String> lost = detectLoss(listing);
     if (lost.isEmpty() && listing.nothing() && store.wasUsed()) {

@@ -56,7 +56,7 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     return last().filter(chunk -> chunk.head().last().isAfter(wanted)).isPresent();
   }
 
-  /** Returns the IDs of the backups after which the chain's changes were recorded. */
+  /** Returns the IDs of the backups that the chain's chunks were recorded for. */
   public Set<String> bases() {
     return chunks.stream().map(chunk -> chunk.head().base()).collect(Collectors.toSet());
   }
@@ -66,9 +66,7 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
     return chunks.stream().mapToLong(chunk -> chunk.ends().size()).sum();
   }
 
-  /**
-   * Returns the latest time at which the cluster reached that revision. Merging does not change it.
-   */
+  /** Returns the time by which the cluster had reached the revision. Merging does not change it. */
   public Optional<Instant> time(long revision) {
     long wanted = Math.min(revision, reach());
     return chunks.stream()

@@ -32,7 +32,9 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 public final class ChainChoice {
   private static final Logger LOG = LoggerFactory.getLogger(ChainChoice.class);
 
-  /** A longer chain is slow to read, so a new backup begins the next one. */
+  /**
+   * The number of objects at which a new backup is requested, because long chains are slow to read.
+   */
   private static final int MAX_OBJECTS = 5_000;
 
   /**
@@ -45,8 +47,8 @@ public final class ChainChoice {
   private static final Duration SEARCH = Duration.ofMinutes(1);
 
   /**
-   * The search interval while nothing is written. Requests cost money, and a new backup then has no
-   * changes to record.
+   * The search interval while etcd has no writes. It is longer because requests cost money, and
+   * there are no changes to record after a new backup.
    */
   private static final Duration IDLE_SEARCH = Duration.ofMinutes(15);
 
@@ -57,9 +59,9 @@ public final class ChainChoice {
   private final BackupRequests requests;
   private final ChainEnds ends;
   private HistoryProbe probe;
-  private String abandoned = ""; // the backup whose chain has failed last
+  private String abandoned = ""; // the ID of the backup whose chain failed most recently
   private Instant searched = Instant.EPOCH;
-  private boolean written; // since the last search
+  private boolean written; // whether etcd had writes since the last search
   private volatile boolean searchWanted;
 
   public ChainChoice(
@@ -103,7 +105,7 @@ public final class ChainChoice {
     written = false;
   }
 
-  /** The chain of this backup is not continued once there is a newer backup. */
+  /** Stops continuing the chain of this backup as soon as there is a newer backup. */
   public void abandon(String backup) {
     abandoned = backup;
   }
@@ -132,7 +134,8 @@ public final class ChainChoice {
         LOG.debug("the chain of the former backup is not continued", e);
       }
     }
-    // If there is a chunk, its last revision is compared when etcd sends it.
+    // A chain with chunks needs no check here: its last revision is compared when the watch sends
+    // it.
     if (!chain.hasChunks()) {
       requireSameHistory(catalog, listing, chain);
     }
@@ -199,8 +202,8 @@ public final class ChainChoice {
     if (watch.next().isPresent()) {
       return false;
     }
-    // Merging frees chunk names, so a stalled recorder may have missed that another recorder
-    // continued the chain.
+    // Compare with the stored chain, because a stalled recorder may have missed that another
+    // recorder continued it. Merging frees chunk names, so writing a chunk need not fail.
     Chain stored = sources.chains().follow(catalog, newest);
     if (stored.length() != current.chunks()) {
       return false;

@@ -36,15 +36,16 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
   private static final String OPERATION = "snapshot.copy";
   private static final int ATTEMPTS = 2;
 
-  /** The suffix of a damaged chunk, which no longer belongs to the chain. */
+  /** The suffix that is added to a damaged chunk's name to keep it outside the chain. */
   private static final String ASIDE = ".damaged";
 
   /**
-   * Copies missing chunks.
+   * Copies the chunks that the target store lacks.
    *
    * @param original the backup in the source store
    * @param base the backup in the target store
-   * @throws E2dException PRECONDITION_FAILED if other changes follow the backup there
+   * @throws E2dException PRECONDITION_FAILED if different changes follow the backup in the target
+   *     store
    */
   public void run(
       Catalog from, Entry original, Catalog there, Entry base, Consumer<String> progress)
@@ -122,7 +123,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
         }
         if (attempt == ATTEMPTS) {
           store.delete(object);
-          // If the source chunk is corrupt, the error must report that.
+          // Check the source chunk too, so that the error blames it if it is corrupt.
           chunks.check(from.store(), chunk.object());
           throw e;
         }

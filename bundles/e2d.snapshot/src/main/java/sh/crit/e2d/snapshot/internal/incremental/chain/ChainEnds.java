@@ -37,8 +37,8 @@ public record ChainEnds(Recorder.Sources sources) {
 
   /**
    * Returns the chain of a previous backup, if a recorder stopped before it switched away from that
-   * chain. The chain either lacks changes that a standby needs, or has changes that etcd need not
-   * send again.
+   * chain. Such a chain is worth continuing: either it lacks changes that a standby needs, or it
+   * has changes that etcd then need not send again.
    *
    * @param newest the chain of the newest backup
    */

@@ -17,13 +17,14 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The objects that hold the changes after one backup, judged only by their names. A merged chunk
- * and its originals coexist for a while. Two objects never overlap unless one contains the other.
+ * The listed objects that hold the changes after one backup. This class uses only their names. A
+ * merged chunk and its original chunks coexist for a while. Two objects never overlap unless one
+ * contains the other.
  */
 public final class ChainFolder {
   private static final int LISTINGS = 5;
 
-  /** Each merged chunk comes right before those that it contains. */
+  /** Sorts each merged chunk directly before the chunks that it contains. */
   private static final Comparator<Listed> ORDER =
       Comparator.comparingLong((Listed chunk) -> chunk.place().number())
           .thenComparingLong(chunk -> -chunk.place().last());
@@ -34,7 +35,8 @@ public final class ChainFolder {
   public record Listed(Place place, StoredObject object) {}
 
   private ChainFolder(List<Listed> objects) {
-    // Releases up to 1.1.0 write a barrier, which is named like a chunk that begins at revision 0.
+    // Skip the barrier object of releases up to 1.1.0, which is named like a chunk that begins at
+    // revision 0.
     all = objects.stream().filter(o -> o.place().from() > 0).sorted(ORDER).toList();
   }
 
@@ -44,8 +46,8 @@ public final class ChainFolder {
 
   /**
    * Lists the chunks after a backup. A listing is not atomic, and may miss both a new merged chunk
-   * and its deleted originals, so a gap counts only if the next listing has the same objects. The
-   * last chunk of a chain is never merged, so the end cannot be missed that way.
+   * and its deleted originals, so a gap is accepted as real only if the next listing has the same
+   * objects. The last chunk of a chain is never merged, so the end cannot be missed that way.
    */
   public static ChainFolder list(Store store, String base) throws E2dException {
     String prefix = new BackupObjectNames(store.newest()).changes(base);
@@ -84,7 +86,7 @@ public final class ChainFolder {
         .toList();
   }
 
-  /** Returns the temporary error for a reader that is repeatedly overtaken by merging. */
+  /** Returns the temporary error for chunks that are merged again and again while they are read. */
   public static E2dException changing(String url) {
     return Failures.about(
         ErrorCode.UNREACHABLE, "snapshot.delta", url, "kept changing while it was read; try again");
@@ -104,7 +106,7 @@ public final class ChainFolder {
     return all.stream().filter(chunk -> merged.contains(chunk.place())).toList();
   }
 
-  /** Returns the smallest merged chunk that contains another one. */
+  /** Returns the smallest merged chunk that contains the wanted chunk. */
   public Optional<Listed> holder(Place wanted) {
     return all.stream()
         .filter(chunk -> chunk.place().contains(wanted))

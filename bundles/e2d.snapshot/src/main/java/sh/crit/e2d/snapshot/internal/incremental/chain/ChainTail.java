@@ -26,8 +26,8 @@ import sh.crit.e2d.snapshot.internal.incremental.merge.ChunkMerger;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Reads the chunks of a history as they arrive. The name of the next one follows from the last, so
- * the store is listed only when a chain ends, or where chunks were merged.
+ * Reads the chunks of a history as they arrive. Each chunk's name can be derived from the previous
+ * chunk, so the store is listed only when a chain ends, or where chunks were merged.
  */
 public final class ChainTail implements Replication.Tail {
 
@@ -35,8 +35,8 @@ public final class ChainTail implements Replication.Tail {
   private static final int BACKUPS_SEARCHED = 3;
 
   /**
-   * How long a chain that has not reached a later backup may stall, for example during a leader
-   * change.
+   * How long to wait for a stalled chain to reach the revision of a later backup. A chain may stall
+   * during a leader change, for example.
    */
   private static final Duration LATE = Duration.ofSeconds(30);
 
@@ -48,8 +48,8 @@ public final class ChainTail implements Replication.Tail {
   private Optional<Chunk> last = Optional.empty();
 
   /**
-   * The backup whose chain is read, and the newest backup. Changes of users are recorded next to
-   * these backups.
+   * The backup whose chain is read, and the newest backup. Changes to etcd's users are recorded
+   * next to these backups.
    */
   private volatile List<Entry> watched = List.of();
 
@@ -88,8 +88,8 @@ public final class ChainTail implements Replication.Tail {
                 revision + 1,
                 before.place().last() + 1);
         if (catalog.store().find(catalog.names().chunk(next)).isPresent()) {
-          // Forget the last chunk, so that after a failed read the search checks whether a backup
-          // is past it.
+          // Forget the last chunk, so that after a failed read the next call searches the store and
+          // checks whether a later backup exists.
           last = Optional.empty();
           return read(catalog, next, before.sealed(), Optional.of(before.sha256()), revision);
         }
@@ -242,7 +242,7 @@ public final class ChainTail implements Replication.Tail {
 
           @Override
           public void lease(long id, long ttlSeconds) {
-            // A later original in a merged chunk may lack the lease's TTL, so keep the highest.
+            // A later part of a merged chunk may lack the lease's TTL, so keep the highest value.
             changes.ttls().merge(id, ttlSeconds, Math::max);
           }
         };

@@ -74,7 +74,7 @@ public final class Chains {
     return follow(new Walk(catalog, base, ChainFolder.list(catalog, base.id()), asksByName));
   }
 
-  /** Reads the chain only as far as it is listed in that folder. */
+  /** Reads the chain only as far as the given folder lists it. */
   public Chain follow(Catalog catalog, Entry base, ChainFolder folder) throws E2dException {
     return follow(new Walk(catalog, base, folder, false));
   }
@@ -137,7 +137,8 @@ public final class Chains {
       walk.throughUnlisted(Long.MAX_VALUE, false);
       return new Chain(walk.end.base(), walk.all, Optional.empty());
     } catch (E2dException e) {
-      // With the wrong key the backup is useless too, and reading it reports that.
+      // If the backup is encrypted too, a wrong key only ends the chain. Reading the backup then
+      // reports the wrong key.
       boolean otherKey = e.code() == ErrorCode.WRONG_KEY && base.seal().isPresent();
       if (!otherKey && !Failures.isDamage(e)) {
         throw e;
@@ -181,7 +182,8 @@ public final class Chains {
 
     private void take(ChainFolder.Listed chunk, Failures.Attempt<Chunk> reading)
         throws E2dException {
-      // A listing that lags shows originals in place of the merged chunk that was found by name.
+      // Skip a chunk that is part of the last one read. A stale listing shows the originals of a
+      // merged chunk that was found by name.
       if (end.last().filter(last -> last.place().contains(chunk.place())).isPresent()) {
         skip(reading);
         return;
@@ -210,7 +212,8 @@ public final class Chains {
           && ChainFolder.list(catalog, end.base().id()).all().contains(chunk)) {
         throw damaged(catalog, object, "is listed, but has been deleted");
       }
-      // A merged chunk that was damaged on its way to the store still has its sources.
+      // If a merged chunk was damaged during its upload, its source chunks still exist, so read
+      // them instead.
       List<ChainFolder.Listed> sources = folder.sources(chunk.place());
       if (sources.isEmpty() || !(Failures.isDamage(why) || Failures.isAboutKey(why))) {
         throw why;
@@ -280,7 +283,7 @@ public final class Chains {
     known.clear();
   }
 
-  /** Forgets the chunks of a chain that have been merged into others. */
+  /** Removes a chain's chunks from the cache if they have been merged into others. */
   private void tidy(Entry base, ChainFolder folder) {
     Set<String> current =
         folder.widest().stream().map(StoredObject::name).collect(Collectors.toSet());
@@ -315,7 +318,10 @@ public final class Chains {
     return follow(catalog, base);
   }
 
-  /** Reads back a chunk that was just written. Following its chain does not read it again. */
+  /**
+   * Reads back and caches a chunk that was just written, so that it is not read again with its
+   * chain.
+   */
   public void readBack(Catalog catalog, String object, String sha256) throws E2dException {
     Optional<StoredObject> stored = catalog.store().find(object);
     if (stored.isEmpty() || !read(catalog, stored.get()).sha256().equals(sha256)) {
@@ -342,7 +348,7 @@ public final class Chains {
   /** Returns the new end of a chain, as a chain that contains only the next chunk. */
   private static Chain next(Catalog catalog, Chain chain, Chunk chunk) throws E2dException {
     Chunk.Head head = chunk.head();
-    // If a backup's sidecar cannot be read, the first chunk after it describes the backup.
+    // If a backup's sidecar cannot be read, take its cluster ID and hash from the first chunk.
     Entry base =
         chain.base().isDescribed()
             ? chain.base()

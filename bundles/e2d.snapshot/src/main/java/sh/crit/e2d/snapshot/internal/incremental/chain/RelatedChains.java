@@ -19,15 +19,15 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Finds the chains of other backups that may continue a backup. Safe for several threads. */
 public record RelatedChains(Chains chains) {
-  /** Some stores report the time when an upload began, others when it was completed. */
+  /** The tolerance for object timestamps: some stores report an upload's start, others its end. */
   private static final Duration SLACK = Duration.ofMinutes(10);
 
   /** How many earlier backups are checked. The chains of older backups ended long ago. */
   private static final int EARLIER_ASKED = 2;
 
   /**
-   * Limits the chains that are checked by name. A listing lacks only recent objects, so the ends of
-   * older chains are taken from the listing.
+   * Limits the chains for which unlisted chunks are requested by name. A listing lacks only recent
+   * objects, so the ends of older chains are taken from the listing.
    */
   private static final int MAX_ASKED = 20;
 
@@ -82,7 +82,7 @@ public record RelatedChains(Chains chains) {
         .toList();
   }
 
-  /** Returns the last chunk after a backup, which may follow the last listed one. */
+  /** Returns the last chunk after a backup, even if the store does not list it yet. */
   private Optional<ChainFolder.Listed> withUnlisted(
       Catalog catalog, Entry backup, Optional<ChainFolder.Listed> listed) throws E2dException {
     Optional<ChainFolder.Listed> last =

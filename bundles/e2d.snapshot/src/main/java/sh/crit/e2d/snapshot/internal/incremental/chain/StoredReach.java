@@ -12,14 +12,14 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * How far the store has caught up with a cluster. This relies on chunk names and reads only the
- * last chunks, so that every node can check often.
+ * The revision up to which a store holds a cluster's data. It is found from chunk names and only
+ * the last chunks, so that every node can check often.
  *
  * @param backup the cluster's newest backup, if it is verified
  * @param changes a revision that the recorded changes reach; 0 for none
  */
 public record StoredReach(Optional<Entry> backup, long changes) {
-  /** How many backups are searched. The recorder has already left the chains of older backups. */
+  /** How many backups are searched. The recorder does not write to the chains of older backups. */
   private static final int BACKUPS_SEARCHED = 10;
 
   /**
@@ -56,7 +56,8 @@ public record StoredReach(Optional<Entry> backup, long changes) {
           : chunks.check(catalog.store(), catalog.names().chunk(last)).head().to();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED || Failures.isAboutKey(e)) {
-        // A node with a newer version or another key may have written the chunk.
+        // Trust the chunk's name, because a node with a newer e2d version or another encryption key
+        // may have written the chunk.
         return last.from();
       }
       Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND);

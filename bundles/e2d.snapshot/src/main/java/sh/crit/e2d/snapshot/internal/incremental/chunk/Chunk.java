@@ -5,8 +5,9 @@ import java.util.List;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
 /**
- * A chunk of changes that was read and is complete. A merged chunk takes its start from its first
- * original, and its end and hash from its last original.
+ * A chunk of changes that was read and is complete. A chunk is either an original, as recorded, or
+ * is merged from several originals. A merged chunk takes its start from its first original, and its
+ * end and hash from its last original.
  *
  * @param object its name in the store
  * @param sha256 the hash of its content, hexadecimal

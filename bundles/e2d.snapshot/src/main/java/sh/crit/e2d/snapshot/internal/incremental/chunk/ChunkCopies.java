@@ -28,7 +28,7 @@ public final class ChunkCopies {
   private int searches;
   private boolean used;
 
-  /** Copies, which the receiver must close. */
+  /** The cached chunks and their file. The caller of {@code take} must close them. */
   public record Kept(ChunkFile file, Map<Chunk, ChunkFile.Copy> copies) implements AutoCloseable {
     public boolean has(Chunk chunk) {
       return copies.containsKey(chunk);

@@ -50,8 +50,8 @@ public final class ChunkIndex {
   private final List<Piece> pieces = new ArrayList<>();
 
   /**
-   * Caches the revision times of the last few objects, because a search compares revisions of
-   * several objects.
+   * Caches the revision times of the last few chunks read, because a search alternates between
+   * them.
    */
   private final List<Times> timed = new ArrayList<>();
 
@@ -88,8 +88,8 @@ public final class ChunkIndex {
   }
 
   /**
-   * Adds the changes after these backups if all backups and changes are below a revision. Returns
-   * whether they are.
+   * Adds the changes after these backups, but only if all the backups and changes are below the
+   * given revision. Returns whether they were added.
    */
   public boolean addIfBelow(List<Entry> timeline, long revision) throws E2dException {
     List<Piece> more = new ArrayList<>();
@@ -167,8 +167,8 @@ public final class ChunkIndex {
    * Delivers the chunks in order. At an unusable chunk, drops it from the index and returns early.
    */
   private void deliver(List<Piece> way, Delivery delivery) throws E2dException {
-    // The file holds only the few chunks that are read ahead. An undelete needs that much space
-    // however full the disk is.
+    // Allow a minimum of space however full the disk is, because an undelete needs it. The file
+    // holds only the few chunks that are read ahead.
     long space = Math.max(DiskReserve.TO_RUN, DiskReserve.forRepair(chunks.spool()).balance(0));
     try (ChunkFile file = new ChunkFile(chunks.spool(), space);
         var ahead =
@@ -225,7 +225,8 @@ public final class ChunkIndex {
     if (!Failures.isDamage(why) && !Failures.isAboutKey(why)) {
       Failures.rethrowUnless(why, ErrorCode.NOT_FOUND);
     }
-    // All chunks after a backup have the same key.
+    // If the encryption key is the problem, drop the later chunks of that backup too, because they
+    // have the same key.
     pieces.removeIf(other ->
         other.equals(piece)
             || (Failures.isAboutKey(why)
@@ -322,7 +323,7 @@ public final class ChunkIndex {
     return List.copyOf(problems);
   }
 
-  /** Passes each wanted revision on once. */
+  /** Passes each wanted revision to the receiver exactly once. */
   private static final class Delivery implements ChunkReader.Sink {
     private final long upTo;
     private final StoredHistory.Receiver receiver;

@@ -33,7 +33,7 @@ final class ChunkInput extends InputStream {
     receiver = next;
   }
 
-  /** Passes on all bytes up to the current position, and returns that position. */
+  /** Passes all bytes up to the current position to the receiver, and returns that position. */
   long settle() {
     receiver.accept(block, passed, position - passed);
     count += position - passed;

@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 
 /**
- * Reads a chunk. The caller may use its content only after this has returned, because the checksum
- * comes last.
+ * Reads a chunk. The caller may use the content only after the read has returned, because the
+ * checksum is at the end.
  */
 public final class ChunkReader {
   private static final int BLOCK = 64 * 1024;
@@ -53,7 +53,7 @@ public final class ChunkReader {
   }
 
   /**
-   * @param url its name in messages
+   * @param url identifies the chunk in messages
    * @param spool the directory for revisions that are too large for the heap
    */
   public ChunkReader(String url, InputStream plain, Path spool) {

@@ -48,7 +48,7 @@ public record ChunkStore(
     SnapshotCipher cipher, Optional<Path> caKey, BackupFormat form, Path spool) {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStore.class);
 
-  /** The length of the header of encrypted objects, which its last bytes authenticate. */
+  /** The length of an encrypted object's header. The header's last bytes authenticate it. */
   private static final int HEADER_BYTES = 96;
 
   private static final int HIGHEST_VERSION = 31;
@@ -62,8 +62,8 @@ public record ChunkStore(
   }
 
   /**
-   * Whether new chunks would differ from the given backup in whether they are encrypted, or in
-   * their key.
+   * Whether new chunks would be encrypted differently from the given backup: only one of the two is
+   * encrypted, or their keys differ.
    */
   public boolean hasOtherFormThan(Entry base) throws E2dException {
     return encrypted() != base.seal().isPresent()
@@ -118,9 +118,9 @@ public record ChunkStore(
   }
 
   /**
-   * Without configured compression, uses zstd only for full chunks. A full chunk means that etcd is
-   * busy, and zstd takes a fraction of gzip's CPU time. A quiet node saves the memory of the zstd
-   * library.
+   * Chooses the compression. If none is configured, zstd is used only for full chunks: they mean
+   * that etcd is busy, and zstd takes a fraction of gzip's CPU time. An idle node uses gzip, and
+   * saves the memory of the zstd library.
    */
   private CompressionSettings unencryptedPacking(boolean full) {
     return switch (form.packing().compression()) {

@@ -28,7 +28,7 @@ public final class ReadAhead<T, R> implements AutoCloseable {
    */
   private static final long MAX_BYTES = 32 << 20;
 
-  /** This many objects are read concurrently, whatever their size. */
+  /** At least this many objects are read concurrently, whatever their size. */
   private static final int MIN_OBJECTS = 4;
 
   private static final long END_SECONDS = 5;
@@ -43,7 +43,9 @@ public final class ReadAhead<T, R> implements AutoCloseable {
       Executors.newCachedThreadPool(DaemonThreads.named("e2d-read-ahead"));
   private long bytes;
 
-  /** Reads one object, on any thread. Its result must be small, because many of them may wait. */
+  /**
+   * Reads one object, on any thread. The result must be small, because many results may be queued.
+   */
   public interface Reading<T, R> {
     R read(T object) throws E2dException;
   }

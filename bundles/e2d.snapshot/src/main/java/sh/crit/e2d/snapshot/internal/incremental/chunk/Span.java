@@ -5,7 +5,7 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 
 /**
- * A stretch of history in which any second and any revision can be restored.
+ * A period of history in which any point in time and any revision can be restored.
  *
  * @param from when its first backup was completed
  * @param to the time of its last change or backup

@@ -13,9 +13,9 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 
 /**
- * Finds stretches of history that have no gap. It relies on chunk names and last chunks, so it only
- * knows of damage that this node has found, or that a command has recorded in a backup's
- * description. Safe for several threads.
+ * Finds periods of history that have no gap. It reads only chunk names and the last chunk of each
+ * chain, so it only knows of damage that this node has found, or that a command has recorded in a
+ * backup's description. Safe for several threads.
  */
 public record Spans(Chains chains) {
 
@@ -52,9 +52,9 @@ public record Spans(Chains chains) {
   }
 
   /**
-   * Adds the changes after a backup.
+   * Extends a span by the changes after a backup.
    *
-   * @param surveyed its chunks; null if there are none
+   * @param surveyed the backup's listed chunks; null if there are none
    */
   private Span withChanges(Span begun, Catalog catalog, Entry backup, ChainFolder surveyed)
       throws E2dException {

@@ -11,8 +11,8 @@ import sh.crit.e2d.snapshot.internal.incremental.merge.MergePlan;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Finds chunks that a listing does not show yet. The name of each chunk follows from the one before
- * it, so the store can be asked for it.
+ * Finds chunks that a listing does not show yet. Each chunk's name can be derived from the previous
+ * chunk, so it can be requested directly.
  */
 public final class UnlistedChunks {
   private UnlistedChunks() {}
@@ -40,8 +40,8 @@ public final class UnlistedChunks {
   }
 
   /**
-   * Returns the merged chunk that contains a deleted chunk, whose neighbours the folder still
-   * lists.
+   * Finds by name the merged chunk that contains a deleted chunk, while the folder still lists the
+   * deleted chunk's neighbours.
    */
   public static Optional<ChainFolder.Listed> holder(Store store, ChainFolder folder, Place wanted)
       throws E2dException {

@@ -105,7 +105,7 @@ public final class ChunkMerger {
     return !object.modified().isAfter(clock.instant().minus(age));
   }
 
-  /** Returns whether the chain needs no further visit unless it grows. */
+  /** Merges what is due in one chain. Returns whether the chain is finished unless it grows. */
   private boolean visit(Catalog catalog, Entry base, Entry newest) throws E2dException {
     ChainFolder folder = ChainFolder.list(catalog, base.id());
     boolean quiet = folder.last().stream().allMatch(last -> isOlder(AGE, last.object()));
@@ -140,7 +140,7 @@ public final class ChunkMerger {
     return small <= MergePlan.FAN && folder.all().size() == folder.widest().size();
   }
 
-  /** Returns whether there was anything to do. */
+  /** Merges the old chunks of a chain. Returns whether there was anything to do. */
   private boolean merge(Catalog catalog, ChainFolder folder, Entry base) throws E2dException {
     Map<String, ChainFolder.Listed> listed =
         folder.all().stream()
@@ -169,8 +169,9 @@ public final class ChunkMerger {
   }
 
   /**
-   * Returns the chunks that are followed by an old original chunk. That original is kept, so a
-   * missing merged chunk always leaves a gap, and never looks like the end of the chain.
+   * Returns the chunks that may be merged: those before the last unmerged chunk that is old enough.
+   * That chunk is kept, so a missing merged chunk always leaves a gap, and never looks like the end
+   * of the chain.
    */
   private List<Chunk> aged(Chain chain, Map<String, ChainFolder.Listed> listed) {
     for (int i = chain.chunks().size() - 1; i > 0; i--) {

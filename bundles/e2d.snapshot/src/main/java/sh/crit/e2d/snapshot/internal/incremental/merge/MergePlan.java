@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
 
 /**
- * Decides which chunks are merged. A merged chunk holds a block of originals whose count is a power
- * of two, and which begins after a multiple of that count. So if two nodes merge at the same time,
- * either one result contains the other, or they do not overlap.
+ * Decides which chunks are merged. A merged chunk holds an aligned block of original chunks: their
+ * count is a power of two, and the block begins after a multiple of that count. So if two nodes
+ * merge at the same time, either one result contains the other, or they do not overlap.
  */
 public final class MergePlan {
   /**
-   * A block that can still grow is merged only at powers of this number, so that each change is
-   * uploaded only a few times.
+   * A block that can still grow is merged only when its number of chunks is a power of this value,
+   * so that each change is uploaded only a few times.
    */
   static final int FAN = 16;
 

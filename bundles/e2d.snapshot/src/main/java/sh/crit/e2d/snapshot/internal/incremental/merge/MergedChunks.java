@@ -28,9 +28,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Writes and reads merged chunks. Such an object holds the stored bytes of its originals, so
- * merging changes no hash, no time and no encryption, and a reader can still get any original that
- * it has listed.
+ * Writes and reads merged chunks. A merged chunk holds the stored bytes of the original chunks, so
+ * merging changes no hash, time or encryption, and a reader can still get any original that it has
+ * listed.
  */
 public final class MergedChunks {
   /**
@@ -77,8 +77,8 @@ public final class MergedChunks {
   }
 
   /**
-   * Reads the stored bytes of a chunk of either kind, and checks that its originals continue each
-   * other.
+   * Reads the stored bytes of an original or merged chunk, and checks that the originals in a
+   * merged chunk are consecutive.
    */
   public static Chunk read(Store store, String object, InputStream stored, Decoder decoder)
       throws IOException, E2dException {

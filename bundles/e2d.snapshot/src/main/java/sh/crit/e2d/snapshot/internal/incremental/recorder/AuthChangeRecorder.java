@@ -20,7 +20,7 @@ final class AuthChangeRecorder {
   private final MemberUsers users;
   private final Catalog.Opening store;
 
-  /** For each auth version, the last revision that is known to have had it. */
+  /** For each auth version, the last revision at which etcd is known to have had that version. */
   private final TreeMap<Long, Long> until = new TreeMap<>();
 
   /** For each backup, the auth version that is recorded next to it. */
@@ -41,7 +41,8 @@ final class AuthChangeRecorder {
   }
 
   /**
-   * Reads an auth version that is at least as recent as all changes that the watch has collected.
+   * Reads etcd's auth version. The version is at least as recent as all changes that the watch has
+   * collected.
    */
   void look(ChainWatch watch) {
     Entry base = watch.restorable().base();
@@ -66,7 +67,7 @@ final class AuthChangeRecorder {
     followed = Optional.of(base);
   }
 
-  /** Writes the notes that the chains of the watch need before their next chunks. */
+  /** Records a change of users next to the watch's backups, before their next chunks are stored. */
   void note(ChainWatch watch) throws E2dException {
     note(watch.restorable().base());
     if (watch.next().isPresent()) {

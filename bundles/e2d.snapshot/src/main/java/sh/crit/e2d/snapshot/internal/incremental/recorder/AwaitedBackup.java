@@ -11,8 +11,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 
 /**
  * Buffers changes while the backup that they will follow is being taken. A large backup takes so
- * long that etcd may have compacted them by its end. If buffering fails, the changes are requested
- * from etcd later. One thread at a time.
+ * long that etcd may compact those changes before it is complete. If buffering fails, the changes
+ * are requested from etcd later. One thread at a time.
  */
 public final class AwaitedBackup {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitedBackup.class);

@@ -20,8 +20,8 @@ public final class BackupRequests {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRequests.class);
 
   /**
-   * After this time a restored cluster has the marker that identifies the backup it was restored
-   * from.
+   * The wait before a first backup. By then a restored cluster has the marker that identifies the
+   * backup it was restored from.
    */
   static final Duration SETTLED = Duration.ofSeconds(5);
 
@@ -83,8 +83,8 @@ public final class BackupRequests {
    * temporary.
    */
   void giveUp(String base, String why) {
-    // A large backup takes longer than the pause, so a repeated request must not cause a second
-    // backup.
+    // Flag a repeated request, so that it does not cause a second backup. A large backup takes
+    // longer than the pause.
     boolean again = pause.filter(previous -> previous.subject().equals(base)).isPresent();
     pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
     LOG.warn(

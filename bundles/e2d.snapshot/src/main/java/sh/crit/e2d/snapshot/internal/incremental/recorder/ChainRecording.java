@@ -22,11 +22,11 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
  * A chain that is being recorded: its last revision in the store, and the pending changes. After
- * any failure it is discarded, and the next one continues from the end of the chain in the store.
- * One thread at a time.
+ * any failure the recording is discarded, and a new one continues from the end of the chain in the
+ * store. One thread at a time.
  */
 public final class ChainRecording {
-  /** Limits the memory for old leases. */
+  /** When more lease TTLs than this are cached, the cache is cleared to limit memory use. */
   private static final int MAX_LEASES = 20_000;
 
   private final Entry base;
@@ -52,8 +52,8 @@ public final class ChainRecording {
     private final long[] millis = new long[KEPT];
 
     /**
-     * Returns the time when a revision was first observed. That is not before the time of its
-     * predecessor, unless the clock was far ahead then.
+     * Returns the time when a revision was first observed. The result is never before the previous
+     * revision's time, unless the clock was far ahead then.
      */
     Instant of(long number, Instant observed, Instant predecessor) {
       int slot = (int) (number % KEPT);
@@ -90,7 +90,7 @@ public final class ChainRecording {
     return base;
   }
 
-  /** Returns the revision that this recording expects next. */
+  /** Returns the revision that this recording expects next from etcd. */
   long from() {
     return overlap.isEmpty() ? reach() + 1 : reach;
   }
@@ -150,12 +150,12 @@ public final class ChainRecording {
   /**
    * Adds a revision from etcd.
    *
-   * @return whether it is new, and not the overlap
+   * @return false if it is the last stored revision, which etcd sends again for comparison
    * @throws E2dException SNAPSHOT_DAMAGED when it does not continue the chain
    */
   boolean take(Revision revision, RecentTimes times) throws E2dException {
     if (overlap.isPresent()) {
-      // The time of the overlap does not matter.
+      // Compare only the number and the changes, not the time.
       Revision stored = overlap.get();
       if (revision.number() != stored.number() || !revision.changes().equals(stored.changes())) {
         diverged = contradicts(revision, stored);
@@ -206,7 +206,7 @@ public final class ChainRecording {
         "the changes after backup " + base.id() + " end with revision " + reach + ": " + what);
   }
 
-  /** Moves to the latest known position in the log that the changes cover. */
+  /** Advances the chain's raft log position to the latest known one that its changes cover. */
   private void locate(Optional<OwnMember.Position> now) {
     for (Optional<OwnMember.Position> place : List.of(candidate, now)) {
       place
@@ -258,8 +258,8 @@ public final class ChainRecording {
   }
 
   /**
-   * Returns the leases of the pending changes. Each chunk lists its own, because other nodes may
-   * have written the others.
+   * Returns the TTLs of the leases that the pending changes use. Each chunk lists its own leases,
+   * because other nodes may have written the other chunks.
    */
   private Map<Long, Long> used() {
     Map<Long, Long> used = new LinkedHashMap<>();

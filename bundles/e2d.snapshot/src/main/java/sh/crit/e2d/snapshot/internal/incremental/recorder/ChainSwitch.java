@@ -53,7 +53,7 @@ public final class ChainSwitch {
     return target;
   }
 
-  /** Whether something was copied. */
+  /** Whether copying has begun. */
   public boolean hasBegun() {
     return begun;
   }
@@ -104,11 +104,14 @@ public final class ChainSwitch {
     while (first + 1 < places.size() && places.get(first + 1).from() <= target.from()) {
       first++;
     }
-    // Later chunks were written by another node, and were not compared with this member.
+    // Skip later chunks: another node wrote them, and they were not compared with this member.
     return places.stream().skip(first).filter(p -> p.number() <= source.chunks()).toList();
   }
 
-  /** Adds the changes of a chunk, and returns the position in the log that they include. */
+  /**
+   * Adds the changes of a chunk to the new chain, and returns the raft log position that they
+   * reach.
+   */
   private Optional<OwnMember.Position> copy(Catalog catalog, Place place, long stored)
       throws E2dException {
     List<Revision> revisions = new ArrayList<>();

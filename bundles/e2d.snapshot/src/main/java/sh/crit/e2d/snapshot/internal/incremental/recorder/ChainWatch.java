@@ -26,16 +26,16 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 
 /**
- * One watch of etcd, and the chain that it fills. The watch outlasts backups: only its chain is
- * replaced. Must be closed. One thread at a time.
+ * One etcd watch, and the chain of chunks that it fills. After a new backup the watch stays open,
+ * and only its chain is replaced. Must be closed. One thread at a time.
  *
  * <p>While there is no backup to follow, the chain is <em>provisional</em>: it buffers the changes
  * for the backup that is being taken. Changes that do not fit into memory are stored under an ID
  * that no backup has, where no restore finds them.
  *
- * <p>Opening a new watch at the revision of a backup would fail after a compaction, and would delay
- * etcd's writes. Nor may a chain begin later than its backup, because earlier e2d versions would
- * consider it damaged.
+ * <p>The watch is kept because opening a new one at a backup's revision would fail after a
+ * compaction, and would delay etcd's writes. A chain cannot begin later than its backup either,
+ * because earlier e2d versions would consider it damaged.
  */
 public final class ChainWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainWatch.class);
@@ -127,7 +127,7 @@ public final class ChainWatch implements AutoCloseable {
   void collect(Duration time, LongSupplier wanted) throws E2dException {
     Instant end = clock.instant().plus(time);
     Duration left = time;
-    // The remaining time is too long if the clock was set back.
+    // Also stop if the remaining time exceeds the total, which means that the clock was set back.
     while (left.compareTo(Duration.ZERO) > 0
         && left.compareTo(time) <= 0
         && !chain.isFull()
@@ -152,8 +152,9 @@ public final class ChainWatch implements AutoCloseable {
   }
 
   /**
-   * Whether this watch has seen, or will see, all changes after a backup. A watch ends when its
-   * etcd stops, so a backup that this node has taken since the watch began has the same history.
+   * Whether this watch has seen, or will see, all changes after a backup. A watch fails when its
+   * etcd stops, so a backup that this node has taken since the watch began has the same history as
+   * the watch.
    */
   public boolean covers(Entry backup) throws E2dException {
     Origin first = chain.base().origin();

@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 /**
  * Checks whether the member has the stored history, even if clients have written past its end after
  * a rollback. The last recorded change is compared first, which works for any size and version of
- * etcd. A hash delays writes, so it is compared second. Any thread.
+ * etcd. The hash is compared second, because computing it delays writes. Any thread.
  *
  * @param database the member's database file, from which the size of a backlog is measured
  */

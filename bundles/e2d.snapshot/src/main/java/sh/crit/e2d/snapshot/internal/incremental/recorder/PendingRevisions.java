@@ -22,8 +22,9 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkWriter;
 /**
  * The consecutive revisions that wait for the next chunk. One thread at a time.
  *
- * <p>They are encoded at once, into a buffer that is reused under load. As objects they would reach
- * the old generation of the small heap, and cause a full garbage collection for almost every chunk.
+ * <p>They are encoded immediately, into a buffer that is reused under load. If kept as objects,
+ * they would reach the old generation of the small heap, and cause a full garbage collection for
+ * almost every chunk.
  */
 public final class PendingRevisions {
   /** A chunk that reaches this size is written immediately. */

@@ -62,9 +62,9 @@ public final class Recorder {
   private String watched = ""; // the URL of the member in the last turn
   private String beginning = "";
   private String lastProblem = "";
-  private boolean etcdFailed; // since the last good turn
-  private boolean etcdWasDown; // the last problem: etcd failed before a session could begin
-  private boolean takesOver; // from another node, and has stored nothing yet
+  private boolean etcdFailed; // whether etcd has failed since the last successful turn
+  private boolean etcdWasDown; // whether the last problem was etcd failing before a session
+  private boolean takesOver; // whether this node is a new recorder that has stored nothing
   private volatile boolean restart;
   private volatile Consumer<String> loss = line -> {};
   private volatile Consumer<Entry> rollback = backup -> {};
@@ -116,16 +116,16 @@ public final class Recorder {
   }
 
   /**
-   * Sets the listener that receives each backup whose writes or changes the cluster lacks. Any
-   * thread.
+   * Sets the listener that is called with a backup when the cluster lacks writes that are in that
+   * backup or its recorded changes. Any thread.
    */
   public void onRollback(Consumer<Entry> listener) {
     this.rollback = listener;
   }
 
   /**
-   * Makes a turn store nothing if the member's data was found to differ during that turn. Any
-   * thread.
+   * Sets a check for whether the member's data was found to have diverged. While it is true, a turn
+   * discards what it has collected. Any thread.
    */
   public void discardWhile(BooleanSupplier contradicted) {
     this.contradicted = contradicted;
@@ -152,7 +152,9 @@ public final class Recorder {
     choice.wantSearch();
   }
 
-  /** Stores the changes as soon as this revision is among them. Any thread. */
+  /**
+   * Makes the recorder store the pending changes as soon as they include this revision. Any thread.
+   */
   public void flush(long revision) {
     reach.want(revision);
   }
@@ -179,9 +181,9 @@ public final class Recorder {
   }
 
   /**
-   * Takes a turn of about one interval.
+   * Records changes for about one interval, which is one turn.
    *
-   * @param leads whether this node leads its cluster
+   * @param leads whether this node's member is the leader
    * @return the pause before the next turn
    */
   public Duration turn(boolean leads) {
@@ -256,8 +258,8 @@ public final class Recorder {
   }
 
   /**
-   * Reports a new session. It clears the wait for a backup or for etcd, but not a problem with the
-   * store.
+   * Reports a new session. This clears a reported wait for a backup or for etcd, but not a problem
+   * with the store.
    */
   private void announce(ChainWatch watch, Chain chain, boolean awaited) {
     if (etcdWasDown) {
@@ -327,9 +329,9 @@ public final class Recorder {
   }
 
   /**
-   * Collects changes. If a companion's etcd fails, stores the pending changes, because etcd's data
-   * may be gone and only this node has them. In other modes the next leader's node reads them from
-   * its own member.
+   * Collects changes. If etcd fails in companion mode, stores the pending changes, because etcd's
+   * data may be gone and only this node has them. In other modes the next leader's node reads them
+   * from its own member.
    */
   private void collect(ChainWatch watch) throws E2dException {
     try {
@@ -356,7 +358,7 @@ public final class Recorder {
   }
 
   /**
-   * Clears the last problem. Only a stored change does that, because a store may be readable and
+   * Clears the last problem. Only a successful write clears it, because a store may be readable and
    * still reject writes.
    */
   private void noteStored() {
@@ -406,7 +408,7 @@ public final class Recorder {
       }
       default -> {
         if (Failures.isOfEtcd(e) && (!etcdFailed || Thread.currentThread().isInterrupted())) {
-          etcdFailed = true; // etcd may only be restarting; the next turn will show
+          etcdFailed = true; // do not report it yet: etcd may only be restarting
           yield RETRY;
         }
         if (!e.getMessage().equals(lastProblem)) {
@@ -436,7 +438,7 @@ public final class Recorder {
     end();
     if (again) {
       choice.abandon(base);
-      // One request is enough, because further backups follow when changes are found to be overdue.
+      // Request the backup only once, because more are taken anyway when the changes are overdue.
       if (!lastProblem.equals(BROKEN)) {
         lastProblem = BROKEN;
         requests.giveUp(base, BROKEN);
@@ -450,7 +452,7 @@ public final class Recorder {
     session = Optional.empty();
   }
 
-  /** Stops. Pending changes are read from etcd again later. */
+  /** Stops recording. Pending changes are read from etcd again later. */
   public void end() {
     endSession();
     waiting.end();

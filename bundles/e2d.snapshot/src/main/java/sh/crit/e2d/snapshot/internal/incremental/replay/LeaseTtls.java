@@ -16,7 +16,8 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 /**
  * Asks etcd for the TTL of the leases that changes use. A client may revoke a lease and grant
  * another with the same ID, which the changes do not show. So a known lease is queried again before
- * each chunk, unless its key shows that it has stayed alive. One thread at a time.
+ * each chunk, unless the next version of the same key proves that the lease stayed alive. One
+ * thread at a time.
  */
 public final class LeaseTtls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -33,7 +34,10 @@ public final class LeaseTtls {
     this.sources = sources;
   }
 
-  /** Gives a chain the TTLs of the leases in a revision that the chain does not know yet. */
+  /**
+   * Looks up the TTL of each lease in a revision that the chain does not know yet, and adds it to
+   * the chain.
+   */
   public void take(Revision revision, ChainRecording chain) throws E2dException {
     if (lastPuts.size() > MAX_REMEMBERED) {
       lastPuts.clear();

@@ -22,7 +22,7 @@ public record Point(Chain chain, long revision, boolean exact) {
     return new Point(alone, backup.origin().revision(), false);
   }
 
-  /** Returns its permanent ID: that of the backup if nothing is replayed. */
+  /** Returns the permanent ID of this state, which is the backup's ID if nothing is replayed. */
   public String id() {
     String base = chain.base().id();
     return replays() ? new PointId(base, OptionalLong.of(revision)).toString() : base;

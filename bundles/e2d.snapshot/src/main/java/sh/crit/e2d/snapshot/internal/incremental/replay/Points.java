@@ -28,7 +28,7 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.Spans;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
-/** Finds states in backups and in the changes after them. Safe for several threads. */
+/** Finds restorable states in backups and in the changes after them. Safe for several threads. */
 public final class Points {
   private static final Logger LOG = LoggerFactory.getLogger(Points.class);
   private static final String OPERATION = "snapshot.point";
@@ -49,12 +49,12 @@ public final class Points {
     return chains.copies();
   }
 
-  /** Makes the next search read all chunks again, because one that was read before is gone. */
+  /** Clears the chunk cache. This is needed when a chunk that was read before has disappeared. */
   public void forget() {
     chains.forget();
   }
 
-  /** Returns the search for states by their time. */
+  /** Returns a finder that looks up states by time. */
   public TimedPoints byTime(Catalog catalog, Listing listing, Instant now) {
     return new TimedPoints(this, chunks, catalog, new WrongTimes(listing, now));
   }
@@ -89,8 +89,8 @@ public final class Points {
   }
 
   /**
-   * Returns all changes that follow a backup, including those that were recorded after later
-   * backups: the leader's node continues the chain of the backup that it knows.
+   * Returns all changes that follow a backup, including those in the chains of other backups. The
+   * leader's node records only into the chain of the newest backup that it knows of.
    */
   public Chain after(Catalog catalog, Listing listing, Entry base) throws E2dException {
     return joined(catalog, listing, chains.follow(catalog, base), chain -> false, true);
@@ -152,7 +152,8 @@ public final class Points {
     if (further.broken().filter(Chains::isBreak).isPresent() && further.reach() <= chain.reach()) {
       further = logBreak(chains.beyond(catalog, other, chain.reach()).orElse(further));
     }
-    // If damage hides the later changes, the result must say so.
+    // If damage hides the later changes, append the chain anyway, so that the result reports the
+    // damage.
     return further.reach() > chain.reach() || (beyond && chain.broken().isEmpty())
         ? chain.append(further)
         : chain;
@@ -203,8 +204,7 @@ public final class Points {
   /**
    * Returns the changes after a backup; empty if they were encrypted with a key that was replaced.
    *
-   * @param now whether to also omit changes that are currently unreadable, or that the store does
-   *     not list yet
+   * @param now whether to use only the changes that are currently readable and listed by the store
    */
   public Optional<Chain> readable(Catalog catalog, Listing listing, Entry base, boolean now)
       throws E2dException {

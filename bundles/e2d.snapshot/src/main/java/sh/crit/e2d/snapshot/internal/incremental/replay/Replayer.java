@@ -57,8 +57,8 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    * Applies the changes, and returns the revision that is reached.
    *
    * @param begin the revision of the target, which may be later than the backup's description says
-   * @throws E2dException SNAPSHOT_DAMAGED, naming the chunk, or the revision with a different
-   *     result
+   * @throws E2dException SNAPSHOT_DAMAGED, whose message identifies the bad chunk, or the revision
+   *     whose replay gave a different result
    */
   public long replay(Job job, EtcdChanges.Replay target, long begin) throws E2dException {
     Run run = new Run(target, begin, job);

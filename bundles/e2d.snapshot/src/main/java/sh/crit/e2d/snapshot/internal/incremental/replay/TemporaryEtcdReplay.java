@@ -31,7 +31,8 @@ public record TemporaryEtcdReplay(Replayer replayer, EtcdCluster cluster, EtcdCh
       try {
         long reached = replayer.replay(job, replay, revision(endpoint));
         T result = work.run();
-        // If a lease expired during the copy, the copy would contain more than was asked for.
+        // Check the revision again. If a lease expired while the work copied the database, the copy
+        // contains an extra revision.
         Replayer.require(job.point(), reached, revision(endpoint));
         return result;
       } catch (E2dException e) {

@@ -145,8 +145,8 @@ public final class TimedPoints {
   }
 
   /**
-   * Returns the ID of a revision, based on the last backup that precedes it. Searches the same
-   * history as for a time.
+   * Returns the ID of the state at a revision, based on the last backup before it. Searches the
+   * same backups as a search by time.
    */
   public PointId idAt(long revision, OptionalLong running) throws E2dException {
 
@@ -192,7 +192,7 @@ public final class TimedPoints {
         .or(listing::best);
   }
 
-  /** The backups of the same cluster as the newest one, without those of its clones. */
+  /** Returns the backups of the newest backup's cluster, excluding those of its clones. */
   private Stream<Entry> history(Optional<Entry> newest) {
     return newest.stream()
         .flatMap(head ->
