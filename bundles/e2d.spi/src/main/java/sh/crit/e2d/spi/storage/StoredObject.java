@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A stored object at the time of the request.
+ * The metadata of a stored object at the time of the request.
  *
- * @param name within its store
- * @param size in bytes
- * @param modified when it was completed, by the store's clock
- * @param version changes with the object; it has no other meaning
+ * @param name the name within its store
+ * @param size the size in bytes
+ * @param modified when the upload was completed, by the store's clock
+ * @param version an opaque value that changes whenever the object changes
  */
 public record StoredObject(String name, long size, Instant modified, String version) {
   public StoredObject {

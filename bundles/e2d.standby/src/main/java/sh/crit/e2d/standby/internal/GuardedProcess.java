@@ -14,12 +14,12 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 
 /**
- * The local etcd, started read-only where the role of its cluster says so.
+ * Wraps the local etcd process, and starts it read-only if the cluster's role requires that.
  *
- * <p>A primary that was switched off reads its store before it starts etcd. It waits ten seconds
- * for a store that does not answer, and a minute more if the bundle for backups fails to start.
- * cipher-suites, tls-min-version and tls-max-version apply to the read-only port as they do to
- * etcd's.
+ * <p>A primary that was switched off reads its backup store before it starts etcd. It waits ten
+ * seconds for a store that does not answer, and a minute more if the OSGi bundle for backups fails
+ * to start. cipher-suites, tls-min-version and tls-max-version apply to the read-only port as they
+ * do to etcd's.
  */
 final class GuardedProcess implements EtcdProcess {
 

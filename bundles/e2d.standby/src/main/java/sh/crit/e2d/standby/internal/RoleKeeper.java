@@ -38,8 +38,8 @@ final class RoleKeeper {
   private static final Duration BEFORE_RESTART = Duration.ofSeconds(5);
 
   /**
-   * The delay before a restart, in which the other nodes read the new role. After the restart they
-   * would have to wait for an election.
+   * The delay before etcd restarts, so that the other nodes can read the new role first. After the
+   * restart they would have to wait for a leader election.
    */
   private static final long OTHERS_READ_MILLIS = 200;
 

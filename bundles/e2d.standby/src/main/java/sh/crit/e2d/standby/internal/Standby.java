@@ -39,12 +39,15 @@ final class Standby {
   private static final Duration RETRY = Duration.ofMillis(500);
   private static final Duration WITHOUT_STORE = Duration.ofSeconds(30);
 
-  /** How long starting etcd waits for the bundle that reads stores, which starts after core. */
+  /**
+   * How long the start of etcd waits for the OSGi bundle that reads backup stores. That bundle
+   * starts after the core bundle.
+   */
   private static final Duration START_BUNDLE = Duration.ofMinutes(1);
 
   /**
-   * How long starting etcd then tries to read the store, whose plugin or network may come up later
-   * still.
+   * How long the start of etcd retries reading the backup store after {@code START_BUNDLE}. The
+   * store's plugin or the network may come up even later.
    */
   private static final Duration START_CHECK = Duration.ofSeconds(10);
 

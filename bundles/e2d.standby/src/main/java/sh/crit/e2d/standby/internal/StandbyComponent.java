@@ -18,14 +18,14 @@ import sh.crit.e2d.internal.standby.StandbyHost;
 import sh.crit.e2d.internal.standby.Standbys;
 
 /**
- * Provides {@link Standbys}. It has no configuration of its own, because core passes on the keys
- * that it needs.
+ * Provides {@link Standbys}. It has no configuration of its own, because the core bundle passes it
+ * the settings that it needs.
  */
 @Component(service = Standbys.class, immediate = true)
 public final class StandbyComponent implements Standbys {
   private final StandbyService.Services services;
 
-  /** Null until the bundle for backups has started, which is after core. */
+  /** Null until the OSGi bundle for backups has started, which is after the core bundle. */
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)

@@ -51,9 +51,9 @@ final class StandbyService implements StandbyControl {
   private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
 
   /**
-   * The services that it uses.
+   * The OSGi services that the standby code uses.
    *
-   * @param replication the current service; empty while no bundle makes backups
+   * @param replication supplies the current service; empty while no OSGi bundle provides backups
    */
   record Services(
       EtcdProcess process,

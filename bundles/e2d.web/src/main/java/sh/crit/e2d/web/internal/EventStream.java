@@ -40,7 +40,7 @@ final class EventStream {
     } else {
       try {
         exchange.getResponseHeaders().set("Content-Type", type);
-        // Otherwise nginx holds events back.
+        // Turn off proxy buffering, or nginx would delay the events.
         exchange.getResponseHeaders().set("X-Accel-Buffering", "no");
         exchange.sendResponseHeaders(WebResponse.OK, 0);
         write(exchange.getResponseBody(), viewers, names);

@@ -10,7 +10,10 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 
-/** The health problems of the cluster, and this node's measurements and healings, as metrics. */
+/**
+ * Exports the cluster's health problems, and this node's measurements and automatic repairs, as
+ * metrics.
+ */
 final class HealthProblemMetrics {
   private static final double MILLIS = 1000;
   private static final double PERCENT = 100;
@@ -46,7 +49,10 @@ final class HealthProblemMetrics {
     }
   }
 
-  /** The summary is not a label, because each change of its numbers would start a new series. */
+  /**
+   * Adds a gauge for each health problem. The summary is not a label, because each change of its
+   * numbers would start a new series.
+   */
   private void healthProblems(List<HealthProblem> healthProblems) {
     healthProblems.stream()
         .map(each -> Map.entry(each.member(), each.cause()))

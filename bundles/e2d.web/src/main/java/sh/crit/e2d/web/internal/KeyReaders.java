@@ -22,10 +22,13 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 final class KeyReaders {
   private static final Logger LOG = LoggerFactory.getLogger(KeyReaders.class);
 
-  /** How long a verdict is cached, so that a visitor cannot query etcd as often as they like. */
+  /** How long a result is cached, which limits how often a visitor can cause a query to etcd. */
   static final Duration CACHED = Duration.ofSeconds(10);
 
-  /** The timeout for etcd. An open page gives up on a node that sends nothing for twice as long. */
+  /**
+   * The timeout for queries to etcd. An open status page gives up on a node that sends nothing for
+   * twice this time.
+   */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final Sources sources;

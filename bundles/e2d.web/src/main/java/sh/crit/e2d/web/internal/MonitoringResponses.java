@@ -19,7 +19,10 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
-/** Health, readiness and metrics. Any thread; may block while etcd is asked. */
+/**
+ * Computes the responses for health, readiness and metrics. Thread-safe; may block while etcd is
+ * queried.
+ */
 final class MonitoringResponses {
   private static final String NOT_READY = "the e2d core is not active";
 
@@ -35,8 +38,8 @@ final class MonitoringResponses {
   private final Map<String, CachedResponse> byPath = new HashMap<>();
 
   /**
-   * @param cached how long all clients get the same response, so that they cannot query etcd as
-   *     often as they like
+   * @param cached how long all clients get the same response, which limits how often they can cause
+   *     a query to etcd
    */
   MonitoringResponses(Sources sources, String version, Duration cached) {
     this.sources = sources;
@@ -45,7 +48,7 @@ final class MonitoringResponses {
     paths().forEach(path -> byPath.put(path, new CachedResponse()));
   }
 
-  /** A cached response, which one request computes for all. */
+  /** A cached response. One request computes it, and the other requests share it. */
   private final class CachedResponse {
     private WebResponse last;
     private long atNanos;
@@ -83,7 +86,7 @@ final class MonitoringResponses {
     };
   }
 
-  /** The checks include a linearizable read. */
+  /** Runs the health checks, which include a linearizable read. */
   private WebResponse health() {
     Optional<NodeService> nodeService = sources.nodeService();
     if (nodeService.isEmpty()) {
@@ -133,8 +136,9 @@ final class MonitoringResponses {
   }
 
   /**
-   * Whether the node counts as serving. A changed password or an old disk degrades all nodes at
-   * once, so neither may cut the clients off from etcd.
+   * Whether the node counts as serving. A node that is degraded by a changed password or an old
+   * disk still does, because these degrade all nodes at once, and must not cut the clients off from
+   * etcd.
    */
   private static boolean serves(NodeStatusView status) {
     return status.state() == NodeStatus.RUNNING

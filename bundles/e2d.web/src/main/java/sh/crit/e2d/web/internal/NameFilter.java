@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * Hides key names from a visitor. It filters text on its way out, so it also covers what other
+ * Hides etcd key names from a visitor. It filters the outgoing text, so it also covers what other
  * nodes have reported, and what was recorded while names were shown.
  *
  * @param shown whether responses may contain key names

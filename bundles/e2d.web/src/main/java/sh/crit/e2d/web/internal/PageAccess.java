@@ -50,9 +50,9 @@ final class PageAccess {
   }
 
   /**
-   * Decides whether a response may contain key names. A token is enough, because it comes from
+   * Decides whether a response may contain etcd key names. A token is enough, because it comes from
    * somebody who runs commands on a node. A certificate alone is not, because every application has
-   * one. Health is also served to unauthenticated clients.
+   * one. Health responses need this check too, because unauthenticated clients get them.
    */
   NameFilter names(HttpExchange exchange) {
     if (exchange instanceof HttpsExchange secure) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files of the status page, which are in this bundle. */
+/** The files of the status page, which are resources of this OSGi bundle. */
 final class PageFiles {
   private static final Pattern NAME =
       Pattern.compile("/([a-z][\\w-]*(?:\\.min)?\\.(html|css|js|svg))");

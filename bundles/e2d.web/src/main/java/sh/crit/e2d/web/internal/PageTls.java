@@ -17,9 +17,10 @@ import sh.crit.e2d.transport.tls.ReloadingKeyManager;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * TLS for the page. Its files are read for each handshake, so renewals need no restart.
+ * TLS for the status page. The certificate files are read for each handshake, so renewals need no
+ * restart.
  *
- * <p>It has a port of its own, because health and metrics at {@code listen.web} stay plain.
+ * <p>TLS has a separate port, because health and metrics at {@code listen.web} use plain HTTP.
  */
 final class PageTls extends HttpsConfigurator {
   /** How long a client may resume a session, even after its CA was replaced. */

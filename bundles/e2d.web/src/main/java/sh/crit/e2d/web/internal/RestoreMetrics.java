@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 /** The metrics of restores: of one that is under way, and of one that would begin now. */
 final class RestoreMetrics {
   /**
-   * How long the outlook is cached. Each refresh costs requests to the store, and a scrape never
-   * waits for them.
+   * How long the backup outlook (restore estimate and store traffic) is cached. Each refresh sends
+   * requests to the backup store, and a scrape never waits for them.
    */
   private static final Duration AGE = Duration.ofMinutes(5);
 

@@ -14,7 +14,10 @@ import sh.crit.e2d.web.internal.monitor.Monitor;
 final class Routes {
   private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
-  /** Trusted types make the browser refuse any text that a script would turn into markup. */
+  /**
+   * The Content Security Policy. Its Trusted Types make the browser refuse any text that a script
+   * would turn into markup.
+   */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
           + " form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
@@ -34,8 +37,8 @@ final class Routes {
   }
 
   /**
-   * @param open whether health and metrics are for everybody, and not only for those who see the
-   *     page
+   * @param open whether health and metrics are served to everybody, and not only to clients that
+   *     may see the status page
    */
   void serve(HttpExchange exchange, boolean open) throws IOException {
     try (exchange) {

@@ -30,7 +30,10 @@ final class UsageAnswers {
 
   private final Sources sources;
 
-  /** Requests that wait for a count must not use up the threads of health and metrics. */
+  /**
+   * Limits the requests that wait for a count, so that they cannot use up the threads that serve
+   * health and metrics.
+   */
   private final Semaphore askers = new Semaphore(2);
 
   /** The IDs of prefixes, the least recently used first. */

@@ -18,7 +18,7 @@ import sh.crit.e2d.common.json.Gsons;
  */
 record WebResponse(int code, String type, String body) {
 
-  /** The minimum size to compress. Shorter bodies fit into one packet anyway. */
+  /** The minimum body size for compression. Shorter bodies fit into one packet anyway. */
   private static final int COMPRESSED_FROM = 1200;
 
   static final int OK = 200;

@@ -31,7 +31,10 @@ final class WebServer implements AutoCloseable {
 
   static final Duration MAX_ANSWER = Duration.ofMinutes(1);
 
-  /** The JDK's server has no timeouts by default, and checks configured timeouts every second. */
+  /**
+   * Sets timeouts for the JDK's server, which has none by default, and makes it check them less
+   * often than every second.
+   */
   private static final Map<String, Long> PROPERTIES =
       Map.of(
           "sun.net.httpserver.maxReqTime",
@@ -86,7 +89,7 @@ final class WebServer implements AutoCloseable {
   }
 
   /**
-   * Falls back to a free port. This is for an address that nobody has configured, and that another
+   * Returns an opener that falls back to a free port. This is for a default address, which another
    * node on this machine may be using.
    */
   static Opener plainOrFreePort(HostPort address) {

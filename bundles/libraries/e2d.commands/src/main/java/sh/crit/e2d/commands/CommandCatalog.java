@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * The commands of the command line, or those of the shell.
  *
  * <p>The launcher may also declare one of the node's commands, without a summary. The launcher then
- * gets the call first, and the command line also accepts the flags of that declaration.
+ * handles the call first, and the command line also accepts the flags of the launcher's
+ * declaration.
  */
 public final class CommandCatalog {
   private static final Map<String, String> ALIASES =

@@ -165,8 +165,8 @@ public final class CommandParser {
       throw usage(
           called() + " takes " + taken + ", but got " + arguments.get(wanted.size()) + " as well");
     } else if (call.argument().isBlank() && !first.equals("LINE")) {
-      // An empty argument comes from a variable that a script forgot to set, so it does not count
-      // as omitted.
+      // Reject an empty argument instead of treating it as omitted, because it comes from a
+      // variable that a script forgot to set.
       throw withUsage(": " + first + " is empty");
     } else if (call.has("--all")) {
       throw usage(called() + " takes " + first + " or --all, not both");

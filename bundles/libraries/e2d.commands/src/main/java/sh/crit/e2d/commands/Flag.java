@@ -19,8 +19,8 @@ public record Flag(String shortName, String longName, String value, String help)
           "-c, --config FILE: the node's configuration file, whose dataDir identifies the running node");
 
   /**
-   * The command line passes this flag on, so that the printed command that confirms a plan reaches
-   * the same node.
+   * The command line passes this flag to the node, so that the command that is printed to confirm a
+   * plan reaches the same node.
    */
   static final Flag PASSED_CONFIG = of("--config FILE");
 
@@ -63,13 +63,13 @@ public record Flag(String shortName, String longName, String value, String help)
     return switch (value) {
       case "N" -> text.matches("[1-9][0-9]{0,5}");
       case "SECONDS" -> text.matches(equals(TIMEOUT) ? "[1-9][0-9]{0,4}" : "[0-9]{1,5}");
-      // The command explains that an empty prefix needs --all.
+      // Accept an empty prefix here, so that the command itself can explain that it needs --all.
       case "PREFIX" -> !text.startsWith("-");
       default -> {
         if (!choices(value).isEmpty()) {
           yield choices(value).contains(text);
         }
-        // A word that looks like a flag is the next flag, and the value was forgotten. The
+        // Reject a value that looks like a flag, because the real value was then forgotten. The
         // exception is "-c -", which means standard input.
         yield !text.isBlank() && (longName.equals(CONFIG.longName) || !text.startsWith("-"));
       }

@@ -32,8 +32,9 @@ public final class Frame {
   public static final int FILE = 5;
 
   /**
-   * The node sends the words that describe a change to the configuration file. The client answers
-   * with no words if it has made the change, and otherwise with an error's code and message.
+   * A request from the node to change the configuration file, as a list of strings. The client
+   * answers with an empty list if it has made the change, and otherwise with an error code and
+   * message.
    */
   public static final int EDIT = 6;
 
@@ -82,9 +83,9 @@ public final class Frame {
   }
 
   /**
-   * The numbers in a frame of kind {@link #EXIT} or {@link #WINDOW}.
+   * Returns the integers in a frame of kind {@link #EXIT} or {@link #WINDOW}.
    *
-   * @param count the required number
+   * @param count how many integers the frame must contain
    */
   public ByteBuffer numbers(int count) throws IOException {
     if (content.length != count * Integer.BYTES) {

@@ -35,7 +35,10 @@ public final class Help {
     return String.join("", sections.values()).stripLeading();
   }
 
-  /** Names and their descriptions under a heading, after an empty line; empty without names. */
+  /**
+   * Formats an empty line, a heading, and names with their descriptions; empty if there are no
+   * rows.
+   */
   public static String section(String heading, Map<String, String> rows) {
     StringBuilder text = new StringBuilder(rows.isEmpty() ? "" : "\n" + heading + "\n");
     rows.forEach((name, description) -> row(text, name, 15, description));

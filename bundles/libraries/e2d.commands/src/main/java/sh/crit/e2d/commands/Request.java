@@ -25,7 +25,7 @@ public record Request(Mode mode, TerminalInfo terminal, boolean json, List<Strin
   public enum Mode {
     /** One of e2d's commands. */
     COMMAND("command"),
-    /** Lines for Gogo with any commands. */
+    /** Command lines for the Gogo shell, which may contain any commands. */
     LINES("gogo"),
     /** An interactive shell. */
     SHELL("shell");

@@ -5,8 +5,9 @@ import java.util.List;
 
 /**
  * e2d's record of its own cluster, which applications can watch like any other table. It is in the
- * table {@code cluster} of the passing namespace {@value #NAMESPACE}, is written while a node's
- * e2db service is in use, and is cleared after a restore, which creates another cluster.
+ * table {@code cluster} of the passing (ephemeral) namespace {@value #NAMESPACE}. It is written
+ * while a node's e2db service is in use, and is cleared after a restore, which creates another
+ * cluster.
  *
  * @param id the cluster ID, in hexadecimal
  * @param requiredClusterSize how many members the cluster should have
@@ -16,7 +17,7 @@ import java.util.List;
 @Table("cluster")
 public record ClusterRecord(
     @Id String id, int requiredClusterSize, List<Seat> members, @Required Instant since) {
-  /** For {@link E2dbConfig#withPassingNamespace}. */
+  /** The namespace of this table, for {@link E2dbConfig#withPassingNamespace}. */
   public static final String NAMESPACE = "e2d";
 
   public ClusterRecord {

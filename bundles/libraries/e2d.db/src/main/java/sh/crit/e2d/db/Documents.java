@@ -15,10 +15,10 @@ public interface Documents {
   /** Replaces an encrypted value in a document. */
   String ENCRYPTED = "(encrypted)";
 
-  /** The field of an encrypted row that has its primary key in the form stored in etcd. */
+  /** The document field that holds an encrypted row's primary key, as it is stored in etcd. */
   String KEY = "_key";
 
-  /** The field of an encrypted row that has {@link #ENCRYPTED}. */
+  /** The document field that holds {@link #ENCRYPTED} in place of an encrypted row. */
   String ROW = "_row";
 
   /** Returns the current description of the table. */

@@ -188,8 +188,8 @@ public record E2dbConfig(
   }
 
   /**
-   * Returns a copy with a passing namespace, which e2d clears after a restore. Use it for data that
-   * only describes the running cluster.
+   * Returns a copy with a passing (ephemeral) namespace, which e2d clears after a restore. Use it
+   * for data that only describes the running cluster.
    */
   public E2dbConfig withPassingNamespace(String name) {
     return with(copy -> {

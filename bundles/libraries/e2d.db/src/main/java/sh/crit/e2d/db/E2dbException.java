@@ -44,7 +44,9 @@ public final class E2dbException extends RuntimeException {
     WRONG_SECRET,
     /** etcd did not answer in time. It was a read, or a write of which nothing was applied. */
     UNAVAILABLE,
-    /** etcd did not say in time whether the transaction was applied. Check before repeating it. */
+    /**
+     * etcd did not report in time whether the transaction was applied. Check before repeating it.
+     */
     OUTCOME_UNKNOWN,
     /**
      * etcd refused the request, for example for lack of space or permission. Nothing was changed.

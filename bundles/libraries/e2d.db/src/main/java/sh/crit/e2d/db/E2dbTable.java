@@ -90,8 +90,8 @@ public interface E2dbTable<T> {
   <V> long deleteBy(Property<T, V> field, V value);
 
   /**
-   * Deletes all rows; returns their number. Outside of a transaction it uses as many transactions
-   * as it needs. {@link Increment} continues where it was.
+   * Deletes all rows, and returns their number. Outside of a transaction it uses as many
+   * transactions as it needs. The {@link Increment} counter is not reset.
    */
   long deleteAll();
 

@@ -28,7 +28,8 @@ public @interface Index {
   /** What is stored in each entry of an index. */
   enum Holds {
     /**
-     * A copy of the row: found rows are read in one request. The default, for rows below a few KB.
+     * A copy of the row, so matches are read in one request. The default; best for rows below a few
+     * KB.
      */
     ROW,
     /** The row's key: less space for large rows, but one more request for each 100 rows found. */

@@ -32,8 +32,8 @@ public interface Query<T> {
   Query<T> orderBy(String field);
 
   /**
-   * Reverses the order. With a limit or a page, etcd first counts keys to find the end of the
-   * range. Without one, or with a filter that no index covers, etcd sorts all rows again for each
+   * Reverses the order. With a limit or a page size, etcd first counts keys to find the end of the
+   * range. With neither, or with a filter that no index covers, etcd sorts all rows again for each
    * batch, as {@link #explain} reports.
    */
   Query<T> reverse();

@@ -16,7 +16,7 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 
 /** Tells the operator what a failover does, and what it may lose. */
 final class FailoverEffects {
-  /** Half of what a restore adds to the revision. */
+  /** Half of the amount by which a restore raises the revision. */
   private static final long RAISED = 500_000_000;
 
   private final StandbyParts parts;

@@ -106,8 +106,9 @@ public final class FailoverOperation {
   }
 
   /**
-   * Refuses the failover if the record shows another one. Force overrides only the pending request
-   * of another standby, which has not accepted any write yet.
+   * Refuses the failover if the succession record in the primary's store shows another failover.
+   * Force overrides only the pending request of another standby, which has not accepted any write
+   * yet.
    */
   static void requireFree(Succession found, State state, boolean force) throws E2dException {
     if (found.stage() == Stage.PRIMARY || (force && found.stage() == Stage.REQUESTED)) {

@@ -64,8 +64,9 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Tests that the cluster accepts writes, because only a write shows what the other members
-   * reject. It writes the role, which records whether the plan accepts outdated users.
+   * Tests that the cluster accepts writes, because only a write reveals whether the other members
+   * reject writes. The test writes the cluster's role, and records in it whether the plan accepts
+   * outdated users.
    */
   private void proveWritable() throws E2dException {
     FailoverOperation.requireWritable(node);
@@ -82,7 +83,10 @@ final class FailoverRun implements PreparedOperation.Action {
     }
   }
 
-  /** Writes this cluster into the primary's record, unless another cluster has claimed it. */
+  /**
+   * Records this cluster as the successor in the primary's succession record, unless another
+   * cluster has claimed the succession.
+   */
   private Succession claim(Stage stage, long revision) throws E2dException {
     proveWritable();
     StandbyStore.Read read = parts.store().read(role.source());
@@ -182,8 +186,8 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Applies one batch, and returns whether to continue. With a running primary there is a limit,
-   * because new changes would never stop arriving.
+   * Applies one batch, and returns whether to continue. If the primary is running, this stops at
+   * the revision of the plan's heartbeat, because new changes would never stop arriving.
    */
   private boolean drainSome(ChangeApplier changes) throws E2dException {
     State now = parts.state();

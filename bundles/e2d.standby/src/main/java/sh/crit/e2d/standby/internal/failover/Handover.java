@@ -62,7 +62,10 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
     }
   }
 
-  /** Waits until the nodes have decided on a request, and throws if they have withdrawn it. */
+  /**
+   * Waits until the nodes have completed the switchover request, and throws if they have withdrawn
+   * it.
+   */
   void await(long id) throws E2dException {
     long begun = parts.node().nanos();
     Duration timeout = lag.primaryMonitor().last().timeout(DECIDED);
@@ -94,7 +97,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
     }
   }
 
-  /** Explains which side keeps the changes of a running primary from arriving. */
+  /** Explains why the changes of a running primary do not arrive, and which cluster is at fault. */
   String hindrance() {
     return ownFault().orElseGet(this::whereTheChangesAre);
   }

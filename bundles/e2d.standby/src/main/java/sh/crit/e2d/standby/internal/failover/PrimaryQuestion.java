@@ -16,11 +16,11 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Asks a primary through its store whether it is alive. The standby registers again in the record,
- * and each node of the primary answers with a heartbeat.
+ * Asks a primary through its backup store whether it is alive. The standby registers again in the
+ * succession record there, and each node of the primary answers with a heartbeat.
  *
- * <p>A primary that is cut off from its store, or on which no e2d runs, counts as lost, even though
- * it may still be accepting writes.
+ * <p>A primary that is cut off from its store, or on which no e2d runs, is considered lost, even
+ * though it may still be accepting writes.
  */
 public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 
@@ -33,8 +33,8 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
   private static final Duration ANSWER = Duration.ofSeconds(20);
 
   /**
-   * The time to answer before the primary has had a standby. Only the leader's node then reads the
-   * record that often. It may be down, and the other nodes take 70 seconds.
+   * The time to answer if the primary has not had a standby yet. Only the leader's node then reads
+   * the record every 10 seconds. That node may be down, and the other nodes take 70 seconds.
    */
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(80);
 

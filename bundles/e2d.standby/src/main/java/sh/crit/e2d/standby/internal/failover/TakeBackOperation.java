@@ -59,7 +59,8 @@ public final class TakeBackOperation {
             .map(StandbyStore.Read::record)
             .orElse(Succession.NONE);
     requireFree(theirs, state);
-    // The revision after which the other cluster lacks this cluster's changes stays the same.
+    // Keep the revision at which the two clusters diverged: the other cluster still lacks this
+    // cluster's later changes.
     Optional<ClusterRole> before = ClusterRole.of(state);
     long shared =
         FollowOperation.since(record, before)
@@ -123,7 +124,8 @@ public final class TakeBackOperation {
   }
 
   /**
-   * Writes the record before it lifts the fences, or the other nodes would fence the cluster again.
+   * Writes the succession record before lifting the fences, because otherwise the other nodes would
+   * fence the cluster again.
    */
   private List<String> run(Optional<StandbyStore.Read> own, ClusterRole role, long shared)
       throws E2dException {

@@ -32,8 +32,8 @@ public final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
   /**
-   * The period over which the apply rate is measured. The faster of two periods counts, so that one
-   * slow step does not trigger a restore.
+   * The period over which the apply rate is measured. The faster of the last two periods is used,
+   * so that one slow step does not trigger a restore.
    */
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
@@ -43,10 +43,7 @@ public final class CatchUp {
    */
   private static final Duration REST = Duration.ofHours(1);
 
-  /**
-   * The time that a restore must save to be worth preparing, and to be worth carrying out once it
-   * is prepared.
-   */
+  /** The minimum time that a restore must save to be prepared, and then to be carried out. */
   private static final Duration WORTH_PREPARING = Duration.ofMinutes(2);
 
   private static final Duration WORTH_STOPPING = Duration.ofMinutes(1);
@@ -59,8 +56,8 @@ public final class CatchUp {
   private static final double REVISIONS_PER_SECOND = 25e3;
 
   /**
-   * The free space that is required, in database sizes. The old data stays on the disk, and a
-   * restore that is really needed must still fit there.
+   * The required free disk space, as a multiple of the database size. The old data stays on the
+   * disk, and there must still be space for a later restore that is unavoidable.
    */
   private static final int FREE_COPIES = 6;
 

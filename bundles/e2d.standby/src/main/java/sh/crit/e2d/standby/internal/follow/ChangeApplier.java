@@ -40,8 +40,8 @@ public final class ChangeApplier {
   private static final Duration FIRST_LIMIT = Duration.ofMinutes(2);
 
   /**
-   * The most revisions in one step. A chunk can take minutes to apply, and the node reads its
-   * primary's heartbeat only between steps.
+   * The maximum number of revisions per step. A chunk (an incremental backup) can take minutes to
+   * apply, and the node reads its primary's heartbeat only between steps.
    */
   private static final int STEP_REVISIONS = 2000;
 
@@ -185,7 +185,10 @@ public final class ChangeApplier {
     }
   }
 
-  /** Waits until no node can rely on an earlier role any more; see {@link ClientGate}. */
+  /**
+   * Waits until the role that any node has cached has expired, so that all nodes refuse clients;
+   * see {@link ClientGate}.
+   */
   private void awaitRefusal() throws E2dException {
     if (!refused) {
       parts.node().pause(ClientGate.VALIDITY.toMillis());

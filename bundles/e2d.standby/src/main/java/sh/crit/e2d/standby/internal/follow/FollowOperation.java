@@ -49,7 +49,7 @@ public record FollowOperation(StandbyParts parts) {
     Position position = position(own, role);
     String source = named.isEmpty() ? defaultSource(position, own, role) : named;
     String backup = backup(state, source);
-    // Throws if not all members can take part.
+    // Only plan the restore, which throws if any member cannot take part.
     node.restore(backup, List::of);
     boolean superseded = position == Position.SUPERSEDED;
     OptionalLong since = superseded ? since(own, role) : OptionalLong.empty();
@@ -148,8 +148,8 @@ public record FollowOperation(StandbyParts parts) {
   }
 
   /**
-   * Writes the source into the cluster's own record, and then restores. From the record all nodes,
-   * including those that start later, learn where the backup is.
+   * Writes the store to follow into the cluster's own succession record, and then restores. The
+   * record shows all nodes, including those that start later, where the backup is.
    */
   private List<String> follow(State state, String source, String backup) throws E2dException {
     StandbyStore.Read read = parts.store().read(parts.node().ownStore());

@@ -58,10 +58,10 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * Returns the store that a cluster follows if it starts now; empty if it is not a standby. The
-   * cluster's own record takes precedence over the configuration, which failover and failback do
-   * not update. A standby whose configuration has lost the follow key must not come back as a
-   * second primary.
+   * Returns the store that the cluster follows if it starts now; empty if it is not a standby. The
+   * cluster's own succession record takes precedence over the configuration, which failover and
+   * failback do not update. A standby whose configuration has lost the follow setting must not come
+   * back as a second primary.
    */
   public static Optional<String> source(StandbyParts parts) throws E2dException {
     Succession own = ownRecord(parts);
@@ -139,19 +139,20 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * Whether the primary was recovered between a standby's position and this offer, so that it may
-   * lack what the standby has. The backups in between do not matter, and may be gone.
+   * Whether the primary was recovered between the standby's position and the offered backup, so
+   * that the primary may lack data that the standby has. The backups in between do not matter, and
+   * may be gone.
    */
   static boolean hasJumped(StandbyParts parts, ClusterRole role, long position, Offer offer)
       throws E2dException {
-    // The term of an offer only ranks it, and is lowered if its data is in doubt.
+    // Do not use the offer's term: it only ranks offers, and is lowered if the data is in doubt.
     long term = parts.store().replication().term(role.source(), plain(offer.id()));
     return RestoreTime.hasJumped(role.sourceTerm(), position, term, offer.revision());
   }
 
   /**
-   * Whether a cluster with another ID writes heartbeats to the store. Waits for a heartbeat only if
-   * that is possible.
+   * Whether a cluster with another ID writes heartbeats to the store. Waits for a new heartbeat
+   * only if the last heartbeat or the succession record is from another cluster.
    */
   private static boolean isReplaced(
       StandbyParts parts, String url, Succession record, long clusterId) throws E2dException {

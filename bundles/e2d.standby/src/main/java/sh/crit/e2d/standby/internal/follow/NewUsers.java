@@ -36,9 +36,9 @@ public record NewUsers(StandbyParts parts, ClusterRole role) {
   }
 
   /**
-   * Begins the restore. The standby replaces its data only with a state that contains all of it.
+   * Begins the restore, but only from a backup that contains all of the standby's data.
    *
-   * @throws E2dException PRECONDITION_FAILED if that is not possible now
+   * @throws E2dException PRECONDITION_FAILED if the restore is not possible now
    */
   public void startOver(State state) throws E2dException {
     long position = state.position().revision();

@@ -23,7 +23,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
-/** The keys that a cluster has changed after the last revision that its successor got. */
+/**
+ * Lists the keys that a previous primary changed after the last revision that its successor
+ * received.
+ */
 record OnlyHereList(StandbyParts parts) {
 
   private static final int SHOWN = 5;

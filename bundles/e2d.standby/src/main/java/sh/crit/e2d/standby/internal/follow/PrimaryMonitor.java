@@ -25,8 +25,8 @@ public final class PrimaryMonitor {
   private static final Duration CLOSELY = Duration.ofSeconds(10);
 
   /**
-   * How long an unanswered question stays valid. An operator reads a plan before confirming it, and
-   * should not have to wait for the primary again.
+   * How long the result stays valid after the primary has failed to answer. An operator reads a
+   * plan before confirming it, and should not have to wait for the primary again.
    */
   private static final Duration QUESTION_STANDS = Duration.ofMinutes(5);
 
@@ -36,7 +36,9 @@ public final class PrimaryMonitor {
   private long changedNanos;
   private boolean blind;
 
-  /** A time after which the primary has written a heartbeat. */
+  /**
+   * The time of the last read before the heartbeat changed. The primary was alive after this time.
+   */
   private OptionalLong lastSeenNanos = OptionalLong.empty();
 
   /** The time on the primary's clock at about the moment when it was last seen. */

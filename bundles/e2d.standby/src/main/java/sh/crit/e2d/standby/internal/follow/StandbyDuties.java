@@ -25,8 +25,9 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * The work that the nodes of a standby do with its primary's store. Each node reads the record and
- * the heartbeat. The leader's node applies the changes, and the others join in when that stalls.
+ * Follows the primary's backup store on a node of a standby. Each node reads the succession record
+ * and the heartbeat. The leader's node applies the changes, and the other nodes also apply them if
+ * that stalls.
  *
  * <p>One thread at a time runs the iterations; any thread may request the view.
  */
@@ -192,8 +193,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Whether applying has stalled. A pause between two chunks of the primary is normal, unless a
-   * failover has requested the last chunk.
+   * Whether applying has stalled. A pause between two chunks (incremental backups) of the primary
+   * is normal, unless a failover has requested the last chunk.
    */
   private boolean isStalled() {
     Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
@@ -208,7 +209,8 @@ public final class StandbyDuties {
       heartbeat = parts.store().heartbeat(role.source(), role.history().clusterId());
     } catch (E2dException e) {
       lag.primaryMonitor().storeFailed();
-      // A failure of the whole store does not count against the changes.
+      // A failure of the whole store does not show that the changes are unusable, so reset the
+      // count.
       failures = 0;
       throw e;
     }
@@ -290,7 +292,8 @@ public final class StandbyDuties {
       boolean gap = e.code() == ErrorCode.COMPACTED || e.code() == ErrorCode.SNAPSHOT_DAMAGED;
       applied = gap ? applied : -1;
       failureNanos = failures == 0 ? node.nanos() : failureNanos;
-      // A copy of the primary may back up to its store for a while.
+      // Ignore a gap while this standby is up to date and its primary is alive, because a copy of
+      // the primary may back up to the same store for a while.
       boolean harmless = gap && !isBehind() && lag.primaryMonitor().silence().compareTo(GAP) < 0;
       failure = harmless ? Optional.empty() : Optional.of(e);
       failures = harmless ? 0 : failures + 1;
@@ -326,8 +329,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Reinitializes once a backup has the primary's current users. Restoring one whose users are also
-   * outdated would only block failover for a while.
+   * Reinitializes the standby as soon as a backup has the primary's current users. Restoring a
+   * backup whose users are also outdated would only block failover for a while.
    */
   private void renewUsers(State state, ClusterRole role) throws E2dException {
     if (!role.refusesClients()
@@ -373,10 +376,10 @@ public final class StandbyDuties {
   }
 
   /**
-   * Reinitializes a standby that nobody has written to, and that thus has no data of its own. It
-   * accepts only a backup that contains all of its data, so that a primary that came back empty, or
-   * from a recovery, cannot destroy the last copy. If a backup does not help, the next one is tried
-   * as soon as it exists.
+   * Reinitializes a standby that no client has written to, so that it has no data of its own. Only
+   * a backup that contains all of the standby's data is accepted, so that a primary that came back
+   * empty, or from a recovery, cannot destroy the last copy. If a backup does not help, the next
+   * backup is tried as soon as it exists.
    */
   private void startOver(State state, ClusterRole role) throws E2dException {
     boolean rested = node.isOver(restoredNanos, BETWEEN_RESTORES);

@@ -127,9 +127,7 @@ public final class StandbyLag {
     return primaryMonitor.last().revision() > position.revision();
   }
 
-  /**
-   * Whether the primary is alive, and this standby can apply the changes that it lacks in a moment.
-   */
+  /** Whether the primary is alive, and this standby has nearly caught up with it. */
   public synchronized boolean isNear() {
     Heartbeat last = primaryMonitor.last();
     boolean few = Math.abs(last.millis() - proven) <= NEAR.toMillis() + last.deltaMillis();

@@ -14,9 +14,9 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Notifies the previous primary of the failover through its store, and detects there if another
- * cluster is the valid successor instead of this one. One thread at a time; any thread may request
- * the problem.
+ * Notifies the previous primary of the failover through its backup store. Also detects from that
+ * store whether another cluster is the valid successor instead of this one. One thread at a time;
+ * any thread may request the problem.
  */
 final class PreviousPrimary {
 
@@ -31,9 +31,9 @@ final class PreviousPrimary {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * How long after a failover this cluster yields to a competing successor even though the previous
-   * primary has confirmed it, as can happen with a store that ignores conditions. Later the store
-   * may belong to an unrelated cluster.
+   * How long after a failover this cluster yields to a competing successor, even if the previous
+   * primary has confirmed the failover. Two successors are possible if a store ignores write
+   * conditions. After this time, the store may belong to an unrelated cluster.
    */
   private static final Duration RECENT = Duration.ofMinutes(10);
 

@@ -20,10 +20,10 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * The work that the nodes of a cluster other than a standby do with its own store. Each node fences
- * the cluster when the record there says so, and the leader's node writes heartbeats for standbys.
- * Each node answers a standby's question, because etcd can accept writes while e2d on the leader's
- * node is down.
+ * Watches the cluster's own backup store on a node of a cluster that is not a standby. Each node
+ * fences the cluster when the succession record there requires it, and the leader's node writes
+ * heartbeats for standbys. Each node answers when a standby asks whether the primary is alive,
+ * because etcd can accept writes while e2d on the leader's node is down.
  *
  * <p>One thread at a time runs the iterations; any thread may request the view.
  */
@@ -146,8 +146,9 @@ public final class PrimaryDuties {
   }
 
   /**
-   * Reads the record, and writes it again if the store has lost it after a take-back. If that
-   * operation was interrupted, only the record tells the previous successor to stop.
+   * Reads the record, and rewrites it if the store has lost it after this cluster took the primary
+   * role back. If that operation was interrupted, only the record makes the previous successor
+   * stop.
    */
   private StandbyStore.Read readOrRenew(Succession before) throws E2dException {
     StandbyStore.Read read = parts.store().read(node.ownStore());
@@ -204,7 +205,8 @@ public final class PrimaryDuties {
             : !record.stops(supersedes());
     if (outdated && !fenced) {
       Succession next = record.asPrimary(role.isPresent() ? cluster : "", Set.of(supersedes()));
-      // The previous primary may follow this cluster, or receive a command to take over again.
+      // Assume that there is a standby, because the previous primary may follow this cluster, or
+      // receive a command to take over again.
       next = role.isPresent() ? next.followedAt(node.now()) : next;
       parts.memory().see(parts.store().replace(read, next));
       node.wake();
@@ -216,15 +218,16 @@ public final class PrimaryDuties {
   }
 
   /**
-   * Writes a heartbeat if one is due. It reports the record's fence only if there is no other,
-   * because another fence means that the cluster already has another successor.
+   * Writes a heartbeat if one is due. The heartbeat reports the record's fence only if that is the
+   * only fence, because another fence means that the cluster already has another successor.
    */
   private void beat(State state, Succession record) throws E2dException {
     long fence = state.fences().equals(Set.of(record.id())) ? record.id() : 0;
     if (fence != reported || isAsked(record) || node.isOver(beatNanos, BEAT)) {
       long millis = node.now().toEpochMilli();
       State now = parts.state();
-      // A standby that asks may be about to take over, and should not wait for the next chunk.
+      // Flush the changes, because a standby that asks may be about to take over, and should not
+      // wait for the next incremental backup.
       if (fence != 0 || isAsked(record)) {
         parts.store().replication().flush(now.revision());
       }

@@ -7,12 +7,14 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Decides whether the clients of this node get data, so that no outdated user reads a write that
- * the primary accepted after changing its users. Thread-safe.
+ * Decides whether the clients of this standby node may read data. A client with outdated
+ * permissions must not read a write that the primary accepted after changing its users.
+ * Thread-safe.
  *
- * <p>The role marks the users as outdated {@link #VALIDITY} before such a write is applied. A
- * quorum read of the role within that time is therefore enough. Without a recent quorum read, the
- * node reads the role from its own member, which applies the role change before that write.
+ * <p>The users are marked as outdated in the cluster's role {@link #VALIDITY} before such a write
+ * is applied. A quorum read of the role within that time is therefore enough. Without a recent
+ * quorum read, the node reads the role from its own member, which applies the role change before
+ * that write.
  */
 public final class ClientGate {
   /** How long a role that was read stays valid. Each node reads it about once a second. */
@@ -43,7 +45,7 @@ public final class ClientGate {
     return role.filter(known -> !known.refusesClients()).isPresent();
   }
 
-  /** Whether a client may get what etcd has sent until now. This may ask etcd. */
+  /** Whether the data that etcd has sent so far may be passed to a client. May query etcd. */
   public boolean admitsClients() {
     StandbyMemory.Content known = parts.memory().get();
     if (!known.standby() || known.origin() != null) {

@@ -25,9 +25,7 @@ public record Heartbeat(String cluster, long revision, long millis, long deltaMi
     return millis != 0;
   }
 
-  /**
-   * Extends a timeout for the arrival of changes by the time that the primary needs to store them.
-   */
+  /** Extends a timeout for the arrival of changes by twice the primary's delta interval. */
   public Duration timeout(Duration least) {
     return least.plusMillis(2 * deltaMillis);
   }

@@ -47,7 +47,9 @@ public record Promotion(StandbyParts parts) {
     }
   }
 
-  /** Returns the ID under which the cluster's own record marks it as a standby. */
+  /**
+   * Returns the ID of the succession record that marks this cluster as a standby in its own store.
+   */
   private long ownId(ClusterRole role) {
     try {
       parts.memory().see(parts.store().within(OWN_STORE).read(parts.node().ownStore()).record());

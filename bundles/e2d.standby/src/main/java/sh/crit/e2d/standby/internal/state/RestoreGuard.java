@@ -50,8 +50,8 @@ public record RestoreGuard(StandbyParts parts) {
   }
 
   /**
-   * Records the restore in the role. A standby with a full database cannot write that, and need
-   * not, because it cannot take over either.
+   * Records the restore in the role. A standby with a full database cannot write the role, but
+   * needs no reservation, because it cannot take over either.
    */
   private boolean writeReservation(State state, ClusterRole role) throws E2dException {
     try {

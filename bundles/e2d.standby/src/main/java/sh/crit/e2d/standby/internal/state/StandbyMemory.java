@@ -49,11 +49,11 @@ public final class StandbyMemory {
   /**
    * The content of the file.
    *
-   * @param standby whether the data is that of a standby
-   * @param tookOver whether it is that of a cluster that has taken over
+   * @param standby whether the node's data belongs to a standby
+   * @param tookOver whether the data belongs to a cluster that has taken over
    * @param supersedes as in {@link ClusterRole}
    * @param origin null unless the data was restored for a standby that has no role yet
-   * @param seen the last record in the cluster's own store
+   * @param seen the last succession record that was seen in the cluster's own backup store
    */
   public record Content(
       boolean standby, boolean tookOver, long supersedes, Origin origin, Succession seen) {

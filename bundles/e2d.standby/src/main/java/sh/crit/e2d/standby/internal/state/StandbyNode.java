@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 /** The local node, as the standby code sees it. Thread-safe. */
 public interface StandbyNode {
 
-  /** The client URL of its own etcd. */
+  /** The client URL of this node's etcd. */
   String clientUrl();
 
   /** The value of {@code snapshot.file}; empty for none. */

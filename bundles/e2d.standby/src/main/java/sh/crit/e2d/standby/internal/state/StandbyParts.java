@@ -8,7 +8,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 
-/** The node, its etcd, the stores and what the node remembers of them. */
+/**
+ * The dependencies of the standby code: the node, its etcd, the backup stores and the node's saved
+ * state.
+ */
 public record StandbyParts(
     StandbyNode node,
     EtcdStandby etcd,

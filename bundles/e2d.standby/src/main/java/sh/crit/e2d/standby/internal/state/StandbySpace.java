@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
  * Keeps free space in the database of a standby. The primary's compactions are not replicated, so
- * the standby runs its own: whenever the changes have used an eighth of the free space, it drops
- * the history before the previous such point. From three quarters of the quota on, it drops all
- * history. One thread at a time.
+ * the standby runs its own. Whenever the changes have used an eighth of the free space, it compacts
+ * up to the revision at which that last happened. Once the database reaches three quarters of the
+ * quota, it drops all history. One thread at a time.
  *
  * <p>A client that reads or watches from a dropped revision gets etcd's compaction error.
  *

@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * Reads and writes the records and heartbeats in stores. Each call returns within its timeout,
- * however slow the store is. Thread-safe.
+ * Reads and writes the succession records and heartbeats in backup stores. Each call returns within
+ * its timeout, however slow the store is. Thread-safe.
  *
  * @param limit the timeout of each call
  */
@@ -24,12 +24,12 @@ public record StandbyStore(
   private static final String RECORD = "succession.json";
   private static final String HEARTBEAT = "heartbeat.json";
 
-  /** A call of a store. */
+  /** A request to a backup store. */
   public interface Call<T> {
     T run() throws E2dException;
   }
 
-  /** Limits the time of calls. */
+  /** Runs calls with a timeout. */
   public interface Timer {
     /** Runs the call, and throws UNREACHABLE on timeout. The call may still take effect. */
     public <T> T within(Duration limit, String url, Call<T> call) throws E2dException;
@@ -99,7 +99,7 @@ public record StandbyStore(
     return numbered;
   }
 
-  /** The last heartbeat, if it is of this cluster. */
+  /** Returns the last heartbeat if it is from the given cluster, and otherwise NONE. */
   public Heartbeat heartbeat(String url, long clusterId) throws E2dException {
     Heartbeat last = heartbeat(url);
     return last.isOf(clusterId) ? last : Heartbeat.NONE;

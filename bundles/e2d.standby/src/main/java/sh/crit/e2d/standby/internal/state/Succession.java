@@ -82,8 +82,8 @@ public record Succession(
   }
 
   /**
-   * Whether this record forbids the cluster to accept writes. It does not if the cluster has
-   * superseded the record by taking over since.
+   * Whether this record forbids the cluster to accept writes. The record has no effect if the
+   * cluster has since superseded it by taking over.
    */
   public boolean stops(long superseded) {
     return stage != Stage.PRIMARY && id != 0 && id != superseded;
@@ -130,8 +130,8 @@ public record Succession(
   }
 
   /**
-   * Registers a standby. The registration time is at least the serial, which holds the time of the
-   * fastest clock, so that no node considers it expired.
+   * Registers a standby. The registration time is at least the serial, which is the time of the
+   * fastest clock among the writers, so that no node considers the registration expired.
    */
   public Succession followedBy(String store, Instant now) {
     long time = Math.max(Math.max(now.toEpochMilli(), serial), followed + 1);
@@ -146,8 +146,8 @@ public record Succession(
   }
 
   /**
-   * Returns the record with the next serial, which is at least the current time, so that it grows
-   * even across a loss of the store.
+   * Returns a copy with the next serial. The serial is at least the current time, so that it grows
+   * even if the store loses the record.
    */
   public Succession numbered(Instant now) {
     long next = Math.max(serial + 1, now.toEpochMilli());

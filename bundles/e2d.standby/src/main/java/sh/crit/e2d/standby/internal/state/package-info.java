@@ -1,2 +1,2 @@
-/** The role of a cluster, as etcd, the stores and the node keep it. */
+/** The role of a cluster, as recorded in etcd, in the backup stores and on the node's disk. */
 package sh.crit.e2d.standby.internal.state;

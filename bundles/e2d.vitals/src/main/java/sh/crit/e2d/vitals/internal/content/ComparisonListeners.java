@@ -17,7 +17,7 @@ final class ComparisonListeners {
   private static final Logger LOG = LoggerFactory.getLogger(ComparisonListeners.class);
   private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(10);
 
-  /** What each listener already knows. */
+  /** The contradictions that each listener has already been notified of. */
   private final Map<Listener, List<Contradiction>> notified = new ConcurrentHashMap<>();
 
   void add(Listener listener) {
@@ -32,7 +32,10 @@ final class ComparisonListeners {
     notified.keySet().forEach(Listener::reported);
   }
 
-  /** Notifies all listeners of one member, and waits until they have marked its backups. */
+  /**
+   * Notifies all listeners that a member's data is wrong, and waits until they have marked that
+   * member's backups.
+   */
   void tellAll(Contradiction member) {
     notified.keySet().forEach(listener -> tell(listener, member));
   }

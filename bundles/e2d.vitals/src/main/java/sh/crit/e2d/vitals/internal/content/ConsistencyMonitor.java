@@ -61,7 +61,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   private volatile Confirmed confirmed = new Confirmed(Finding.NONE, 0, 0);
   private volatile Optional<Thread> thread = Optional.empty();
 
-  /** The voters of the last scan, if that had no result. */
+  /** The voters of the last scan, if that scan was inconclusive. */
   private volatile Optional<Witnesses> inconclusive = Optional.empty();
 
   /** The process ID of etcd at the last iteration; 0 if none ran, or if no peer was present. */
@@ -130,9 +130,9 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Also true if the local scan had no result, and the other nodes report that they outvote this
-   * member. Their reports stop its backups, but only this node's own finding makes it leave the
-   * cluster.
+   * Whether a majority contradicts the local member's data. This is also true if the local scan had
+   * no result, and the other nodes report that they outvote this member. Their reports stop the
+   * member's backups, but only this node's own finding makes the member leave the cluster.
    */
   @Override
   public boolean isContradicted() {
@@ -265,8 +265,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Counts the votes. A member whose database is a copy has no vote, but its backups are as
-   * doubtful as those of its source.
+   * Counts the votes. A member whose database is a copy of another member's has no vote, but its
+   * backups are as doubtful as those of that other member.
    */
   private Finding count(Finding found) {
     Finding counted = copies.leftOutOf(found, peers());
@@ -284,7 +284,10 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     return new DatabaseScan(witnesses, peers(), questions, this::updateOriginAndRecheck);
   }
 
-  /** In a dispute without a majority, the members that the operator has removed count as wrong. */
+  /**
+   * Resolves a difference without a majority: the members that the operator has removed are
+   * considered wrong.
+   */
   private void resolveDispute() {
     if (dispute.isEmpty() || parts.pid().getAsLong() == 0) {
       return;
@@ -308,7 +311,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     recheck();
   }
 
-  /** Confirms a difference again. */
+  /** Checks again whether the last difference still exists. */
   private void recheck() {
     Finding last = confirmed.finding();
     long pid = parts.pid().getAsLong();

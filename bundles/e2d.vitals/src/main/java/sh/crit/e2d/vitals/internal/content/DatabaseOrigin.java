@@ -17,23 +17,24 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Determines from the member's files whether its database may be a copy of a leader's.
+ * Determines from the member's files whether its database may be a copy of a leader's. Such a
+ * member has no vote when the members' data is compared.
  *
  * <p>When etcd receives a leader's database, it saves a Raft snapshot and then replaces its
- * database file. A snapshot of its own does only the former, and a defragmentation only the latter.
- * So a database stays trusted while the snapshot or the file is as recorded. A member that has no
- * snapshot yet has applied every write itself.
+ * database file. Taking its own snapshot does only the former, and a defragmentation only the
+ * latter. So a database stays trusted while either the snapshot or the file is unchanged. A member
+ * that has no snapshot yet has applied every write itself.
  *
- * <p>The record stores the trusted state. A record that is lost, torn or out of date thus costs the
- * member its vote until all voters agree again, and never grants one. One thread records, and any
- * thread may query.
+ * <p>A record on disk stores the trusted state. If the record is lost, torn or out of date, the
+ * member loses its vote until all voters agree again; it never gains a vote that way. One thread
+ * records, and any thread may query.
  */
 final class DatabaseOrigin {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseOrigin.class);
 
   /**
-   * The extended attribute that identifies the database file. The inode is not enough, because a
-   * later file may reuse it.
+   * The extended attribute that identifies the database file. The inode number is not enough,
+   * because a later file may reuse it.
    */
   private static final String TAG = "user:e2d.id";
 

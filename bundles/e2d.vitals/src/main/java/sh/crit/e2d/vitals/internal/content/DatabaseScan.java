@@ -33,7 +33,10 @@ import sh.crit.e2d.vitals.internal.content.SliceQuestions.Match;
 final class DatabaseScan {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseScan.class);
 
-  /** After a lost write all later records differ, so only the first ones are examined. */
+  /**
+   * The maximum number of records to examine per peer, because after a lost write all later records
+   * differ.
+   */
   private static final int MAX_EXAMINED = 8;
 
   private static final Duration RETRY = Duration.ofMillis(100);
@@ -223,9 +226,9 @@ final class DatabaseScan {
   }
 
   /**
-   * Returns a finding that sets the local member against the members whose files are valid where
-   * its file is damaged. The local etcd is not asked for the keys, because it would exit. The
-   * evidence is on this node's disk, so no message can forge it.
+   * Returns a finding in which the local member differs from the members whose files are valid
+   * where the local file is damaged. The local etcd is not asked for the keys, because reading them
+   * would make it exit. The evidence is on this node's disk, so no message can forge it.
    */
   Finding damageAt(long revision) throws E2dException {
     Position from = new Position(revision, 0);

@@ -7,9 +7,9 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 
 /**
- * The versions of the data in a difference without a majority. Each is kept until it has gained a
- * majority or was given up. They outlive the finding, because a member may stop answering long
- * before it is removed. One thread writes, and any thread may read.
+ * Tracks the competing versions of the members' data while none has a majority. Each version is
+ * kept until it gains a majority or no voter has it. The versions outlive the finding, because a
+ * member may stop answering long before it is removed. One thread writes, and any thread may read.
  *
  * <p>The versions are kept only in memory. If all nodes restart, and a member leaves before they
  * have compared it again, its backups are not marked.

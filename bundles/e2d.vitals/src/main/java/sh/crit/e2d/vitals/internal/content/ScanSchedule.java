@@ -13,8 +13,8 @@ final class ScanSchedule {
   private static final long INTERVAL = Duration.ofMinutes(6).toNanos();
 
   /**
-   * The longest time for which other nodes' questions can postpone a scan, because anybody can ask
-   * over plain gossip.
+   * The maximum time by which other nodes' scans can postpone this node's own. It is limited
+   * because anybody can send scan requests over unencrypted gossip.
    */
   private static final long MAX = Duration.ofHours(1).toNanos();
 
@@ -25,7 +25,7 @@ final class ScanSchedule {
 
   private final LongSupplier clock;
 
-  /** The scan interval, with jitter so that one of the nodes comes first. */
+  /** The scan interval, with jitter so that the nodes do not all start a scan at once. */
   private final long interval = INTERVAL + ThreadLocalRandom.current().nextLong(INTERVAL / 10);
 
   private long began;
@@ -52,8 +52,8 @@ final class ScanSchedule {
   }
 
   /**
-   * Sets whether the member may be a copy. A copy gains its vote only by its own scan, so it
-   * repeats the scan with backoff.
+   * Sets whether the member's database may be a copy of a leader's. Such a member gains its vote
+   * only through its own scan, so the scan is repeated with backoff.
    */
   synchronized void awaitsVote(boolean awaits) {
     awaitsVote = awaits;

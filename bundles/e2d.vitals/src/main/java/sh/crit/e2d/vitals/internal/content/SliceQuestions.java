@@ -20,10 +20,11 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Asks other nodes whether their files have the same slice, and answers such questions.
+ * Asks other nodes whether a slice (a range of records) is the same in their database files, and
+ * answers such questions.
  *
  * <p>The asking node sends its digest and gets a one-word answer. Nobody can request a digest,
- * because the digest of a single record would let them guess its value offline.
+ * because the digest of a single record would allow guessing its value offline.
  */
 final class SliceQuestions implements AutoCloseable {
   /** The size of a slice, which takes some dozen milliseconds to read. */
@@ -44,7 +45,7 @@ final class SliceQuestions implements AutoCloseable {
    */
   private final Semaphore readers = new Semaphore(2);
 
-  /** How a slice of another node compares. */
+  /** The result of comparing a slice with another node's. */
   enum Match {
     SAME,
     DIFFERENT,

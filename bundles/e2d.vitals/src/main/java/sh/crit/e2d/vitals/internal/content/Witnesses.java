@@ -19,12 +19,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
- * The etcd servers of the voters, which alone decide whether keys differ. A read of a key at a
- * revision has one right answer, and a member that lags or has compacted that revision refuses the
- * read. So neither lag, compaction nor a forged message can make a sound member look different.
+ * Reads keys from the voters' etcd servers, whose answers alone decide whether keys differ. A read
+ * of a key at a revision has one right answer, and a member that lags or has compacted that
+ * revision refuses the read. So neither lag, compaction nor a forged message can make a healthy
+ * member look different.
  *
- * <p>Without a caKey, nodes do not send each other key names. A member that lacks a whole key then
- * detects that itself only if its database has at most 32 MiB.
+ * <p>Without a caKey, nodes do not send each other key names. A node whose member lacks a key
+ * entirely then detects that only if its database has at most 32 MiB.
  *
  * @param own the status of this node's member
  * @param ownUrl the URL at which this node reaches its member
@@ -63,7 +64,7 @@ record Witnesses(
 
   /** Groups the members that answer by the values that they serve for the keys. */
   Finding ask(List<Member> members, Collection<KeyAt> suspects) throws E2dException {
-    // What a compaction has left of earlier revisions is served at the compacted one.
+    // A key from before the last compaction can only be read at the compacted revision.
     long oldest = Math.max(1, records.slice(Position.FIRST, Position.FIRST, 1, 1).compacted());
     List<KeyAt> keys =
         suspects.stream()
@@ -114,7 +115,10 @@ record Witnesses(
     return digests;
   }
 
-  /** Returns keys that a member has between two positions; none if that would burden it. */
+  /**
+   * Returns keys that a member changed between two positions; none if the database is too large to
+   * search.
+   */
   List<KeyAt> search(Member member, Position from, Position to) throws E2dException {
     return own.dbInUse() > MAX_SEARCHED_BYTES
         ? List.of()

@@ -25,7 +25,8 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.PlatformCheck;
 
 /**
- * Checks this running node when it is asked to, and gathers the findings of the others.
+ * Runs the doctor checks on this running node on request, and collects the findings of the other
+ * nodes.
  *
  * <p>A node that does not answer in time counts as failed. The peer and client ports of a node
  * whose etcd does not run are unchecked. An address from discovery at which no node is reachable is

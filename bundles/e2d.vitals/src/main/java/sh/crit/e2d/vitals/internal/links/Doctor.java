@@ -10,7 +10,8 @@ import sh.crit.e2d.api.service.DoctorView;
  */
 public interface Doctor {
   /**
-   * Has all nodes check themselves at the same time, which takes seconds. This node comes first.
+   * Makes all nodes check themselves concurrently, which takes seconds. This node's findings are
+   * listed first.
    */
   DoctorView examine();
 }

@@ -18,13 +18,16 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** The results of the last probes of one node, as values that rarely change. Thread-safe. */
+/**
+ * The results of the last probes of one node, smoothed so that the values rarely change.
+ * Thread-safe.
+ */
 final class LinkHistory {
   private static final int FAILURES = 3;
 
   /**
-   * How many round trips are kept: three rounds of three ports. The shortest counts, because a busy
-   * CPU only ever lengthens a round trip.
+   * How many round-trip times are kept: three rounds of three ports. The shortest is used, because
+   * a busy CPU can only lengthen a round trip.
    */
   private static final int ROUND_TRIPS = 9;
 

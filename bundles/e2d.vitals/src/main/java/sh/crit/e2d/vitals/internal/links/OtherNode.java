@@ -20,11 +20,11 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.transport.MemberUrl;
 
 /**
- * A node whose ports are probed.
+ * Another node whose ports are probed.
  *
  * <p>An unreachable member is probed for an hour. Nodes that were never reachable are probed only
- * while this node waits. Their addresses come from discovery and from the member list in this
- * node's data.
+ * while this node waits for the cluster. Their addresses come from discovery and from the member
+ * list in this node's data.
  *
  * @param name empty if only its address is known
  * @param ports the ports on which it should be listening
@@ -37,7 +37,10 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
   /** A node that has been unreachable for this long counts as gone, unless it is a member. */
   private static final Duration GONE = Duration.ofMinutes(1);
 
-  /** Discovery with a filter that is too wide must not make a node probe a whole network. */
+  /**
+   * The maximum number of never-seen nodes to probe, so that a discovery filter that is too wide
+   * cannot make a node probe a whole network.
+   */
   private static final int MAX_UNSEEN = 16;
 
   /** Returns the nodes that gossip has seen, except those that are gone or were replaced. */

@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.cluster.Measurements.Cpu;
 final class CpuMeter {
   private static final long WINDOW_MILLIS = 4_000;
 
-  /** Below this share of waiting, its cause is not worth reporting. */
+  /** Throttling is reported only if the process waits at least this percentage of the time. */
   private static final long NOTABLE_PERCENT = 25;
 
   private record Sample(long millis, CpuUse use) {}

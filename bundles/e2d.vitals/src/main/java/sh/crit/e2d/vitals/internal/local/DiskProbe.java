@@ -29,7 +29,9 @@ final class DiskProbe {
       Pattern.compile(
           "No space|[Qq]uota|Read-only|Input/output|I/O error|needs cleaning|Stale|not connected");
 
-  /** With fewer free bytes etcd is not started, although a small write still succeeds. */
+  /**
+   * The free bytes that are required to start etcd. With fewer, a small probe write still succeeds.
+   */
   private static final long MIN_TO_START = 8 << 20;
 
   private static final long NOT_WRITING = Long.MAX_VALUE;

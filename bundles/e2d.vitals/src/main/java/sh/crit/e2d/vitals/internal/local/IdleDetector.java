@@ -32,8 +32,8 @@ final class IdleDetector {
   private static final long NANOS_PER_CALL = 150_000;
 
   /**
-   * How long etcd must be busy to count as working. Clients on starved cores, or reading a page of
-   * its binary, make it look busy for some seconds.
+   * How long etcd must be busy to count as working. It can look busy for some seconds because of
+   * clients on CPU-starved cores, or because it reads a page of its binary.
    */
   private static final long LONG_WORK_MILLIS = 10_000;
 
@@ -79,10 +79,10 @@ final class IdleDetector {
   }
 
   /**
-   * Measures the work since the last call, and returns how long there has been none.
+   * Measures the work since the last call, and returns how long etcd has been idle.
    *
-   * @param asked whether a request has reached etcd. If not, idle time counts only while its log
-   *     grows, because otherwise it had nothing to do
+   * @param asked whether a request has reached etcd. If not, idle time counts only while etcd's WAL
+   *     grows, because otherwise etcd had nothing to do
    */
   long idleMillis(long now, boolean asked) {
     long logBefore = logStamp;

@@ -33,10 +33,14 @@ public final class LocalMeasurements implements AutoCloseable {
   private static final Duration SELDOM = Duration.ofSeconds(5);
   private static final Duration SIGHTING_LIFETIME = Duration.ofSeconds(30);
 
-  /** An etcd that waits this much for a CPU includes that wait in its sync times. */
+  /**
+   * From this percentage of CPU wait, etcd's sync times are ignored, because they include that
+   * wait.
+   */
   private static final long STARVED_PERCENT = 50;
 
-  // A stalled disk is a finding, not a failure of the loop that waits for it.
+  // The disk loop has no time limit, because a stalled disk is a measurement result, and not a
+  // failure of the loop.
   private final Loop diskLoop = new Loop("disk monitoring", Loop.UNLIMITED, LOG::error);
   private final Loop walLoop = new Loop("etcd sync monitoring", Loop.BRIEF, LOG::error);
   private final Loop kernelLoop = new Loop("CPU and memory monitoring", Loop.BRIEF, LOG::error);
@@ -119,7 +123,10 @@ public final class LocalMeasurements implements AutoCloseable {
     }
   }
 
-  /** Sets the listener for each measurement that finds etcd unresponsive after it has served. */
+  /**
+   * Sets the listener that runs whenever a measurement finds etcd unresponsive after it has served
+   * clients.
+   */
   public void onSilence(Runnable listener) {
     onSilence = listener;
   }

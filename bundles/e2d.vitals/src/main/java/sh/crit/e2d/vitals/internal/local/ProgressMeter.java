@@ -29,9 +29,9 @@ final class ProgressMeter {
   private static final long RESERVED_FILES = 150;
 
   /**
-   * If etcd had reached its file limit before this node connected, its unresponsiveness proves
-   * nothing. It counts as hung only if its log has grown for this long while the database was
-   * unchanged, which no election explains.
+   * How long etcd's log must grow while its database is unchanged for etcd to count as hung; no
+   * election explains that. This applies if etcd had reached its file limit before this node
+   * connected, because its unresponsiveness then proves nothing.
    */
   private static final long UNAPPLIED_MILLIS = 10_000;
 
@@ -41,7 +41,10 @@ final class ProgressMeter {
 
     Reaction reaction();
 
-    /** Checks the reaction over a persistent connection, for when etcd accepts no new one. */
+    /**
+     * Checks whether etcd responds over a persistent connection, for when it accepts no new
+     * connections.
+     */
     Reaction lastingReaction();
   }
 
@@ -113,7 +116,8 @@ final class ProgressMeter {
     if (reaction == Reaction.ANSWER) {
       return answered(RevisionLag.Behind.UNKNOWN);
     }
-    // Clients fill the backlog of a suspended process, and then no connection is made any more.
+    // Check for a suspended process, because no connection succeeds once clients have filled its
+    // listen backlog.
     boolean suspended = process.isSuspended();
     if (reaction == Reaction.UNKNOWN && !suspended) {
       return unknown();

@@ -46,9 +46,9 @@ final class RevisionLag {
 
   /**
    * Returns the revision that the member should reach. One member with damaged data must not make
-   * all others seem behind, so a revision counts only if it comes with a longer log, or if most of
-   * the others have it. Members in an earlier term do not count: they may be on the side that a
-   * recovery has given up.
+   * all others seem behind, so a peer's revision is used only if that peer has a longer Raft log,
+   * or if most peers have reached it. Members in an earlier term are ignored, because they may have
+   * a history that a recovery has discarded.
    */
   private static long goal(MemberStatus own, List<DataDescriptor> others) {
     List<DataDescriptor> peers =

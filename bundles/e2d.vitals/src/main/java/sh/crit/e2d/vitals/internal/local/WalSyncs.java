@@ -38,7 +38,7 @@ final class WalSyncs {
   }
 
   /**
-   * Reads the metrics if there is a reason.
+   * Reads the metrics if a reading is due.
    *
    * @param index the last known index of etcd's log
    */
@@ -80,7 +80,7 @@ final class WalSyncs {
     }
   }
 
-  /** Drops what was measured, and what etcd measures until the next reading. */
+  /** Discards the measurements so far, and ignores the syncs up to the next reading. */
   void forget() {
     syncs.clear();
     count = Double.NaN;

@@ -30,16 +30,19 @@ public record Alert(
   /** The topic for the headline of the status page. */
   public static final String CLUSTER = "cluster";
 
-  /** The age of the newest verified backup. */
+  /** The topic for the age of the newest verified backup. */
   public static final String BACKUP = "backup";
 
-  /** The certificates of clients that the cluster remembers. */
+  /** The topic for the client certificates that the cluster tracks. */
   public static final String CERTIFICATE = "certificate";
 
-  /** What a node has done about an unhealthy member. It is an event, which nothing resolves. */
+  /**
+   * The topic for a node's automatic repair of an unhealthy member. Such an alert is an event, and
+   * is never resolved.
+   */
   public static final String HEALING = "healing";
 
-  /** Many keys were deleted. It is an event too. */
+  /** The topic for a mass deletion of keys. Such an alert is an event, and is never resolved. */
   public static final String DELETION = "deletion";
 
   static final String TEST = "test";

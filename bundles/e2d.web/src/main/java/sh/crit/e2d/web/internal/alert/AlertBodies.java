@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.common.json.Gsons;
 
-/** An alert in the formats of receivers. */
+/** Formats an alert for each kind of receiver. */
 final class AlertBodies {
 
   /** How long Alertmanager keeps an alert that is not repeated, as when all nodes have failed. */

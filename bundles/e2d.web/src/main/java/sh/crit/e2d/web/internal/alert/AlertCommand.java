@@ -55,8 +55,8 @@ public final class AlertCommand implements Receiver {
   }
 
   /**
-   * Waits for the command. If it hangs, it is killed with its children, which killing only the
-   * shell would leave behind.
+   * Waits for the command. If it hangs, its child processes are killed too, because killing only
+   * the shell would leave them running.
    */
   private String await(Process process) throws IOException, InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();

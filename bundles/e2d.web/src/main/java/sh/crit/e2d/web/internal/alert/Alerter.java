@@ -41,16 +41,21 @@ public final class Alerter {
   /** The time that a new sender needs to learn what the previous sender has sent. */
   private static final long HANDOVER = Duration.ofSeconds(3).toNanos();
 
-  /** How long a node leaves an alert to an unauthenticated node. */
+  /**
+   * How long a node waits for an unauthenticated node to send an alert, before sending it itself.
+   */
   private static final long UNPROVEN = Duration.ofMinutes(10).toNanos();
 
-  /** How long a deputy waits for an unhealthy responsible node to send an alert that is due. */
+  /**
+   * How long this node waits for an unhealthy responsible node to send a due alert, before stepping
+   * in.
+   */
   private static final long DEPUTY = Duration.ofSeconds(30).toNanos();
 
   /** For how long further events with the same cause are not sent. */
   private static final long QUIET = Duration.ofMinutes(10).toNanos();
 
-  /** How many events wait for receivers that fail. */
+  /** The maximum number of events that are kept for retries to failing receivers. */
   private static final int MAX_EVENTS = 32;
 
   private final List<Receiver> receivers;
@@ -70,7 +75,7 @@ public final class Alerter {
   private boolean deputy;
 
   /**
-   * A state that is not sent yet.
+   * A state change for which no alert has been sent yet.
    *
    * @param step the previous and the new cause
    */
@@ -106,15 +111,17 @@ public final class Alerter {
     return !receivers.isEmpty();
   }
 
-  /** Whether a change is not sent yet, so that it matters what other nodes send. */
+  /**
+   * Whether an alert is pending, so that this node needs to know which alerts the other nodes send.
+   */
   public synchronized boolean isPending() {
     return !changes.isEmpty();
   }
 
   /**
    * Sets whether this node steps in if the responsible node sends nothing. An unhealthy node stays
-   * responsible, because nodes that disagree on which is unhealthy could otherwise all wait for
-   * each other.
+   * responsible, because nodes that disagree about which node is unhealthy could otherwise all wait
+   * for each other.
    */
   public synchronized void deputize(boolean stepsIn) {
     deputy = stepsIn;
@@ -199,8 +206,9 @@ public final class Alerter {
   }
 
   /**
-   * Whether a change has lasted long enough. The first problem counts from its beginning even if
-   * its cause keeps changing. After it was announced, each cause counts separately.
+   * Whether a change has lasted long enough for an alert. The first problem is timed from its
+   * beginning, even if its cause keeps changing. Once its alert is sent, each new cause is timed
+   * separately.
    */
   private boolean hasLasted(Alert alert, long now) {
     String announced =

@@ -24,16 +24,19 @@ public final class DeletionAlerts {
   /** How long to wait for a deletion to finish, so that the alert reports its whole extent. */
   private static final Duration GROWING = Duration.ofMinutes(1);
 
-  /** Older deletions cause no alert, for example when this alert has just been enabled. */
+  /**
+   * The maximum age of a deletion that causes an alert. Older ones are found, for example, when
+   * this alert has just been enabled.
+   */
   private static final Duration NEWS = Duration.ofMinutes(15);
 
-  /** By how much nodes may differ about the time of a deletion. */
+  /** How much the times that different nodes record for a deletion may differ. */
   private static final Duration SKEW = Duration.ofMinutes(5);
 
   /** The time to learn what other nodes have sent. */
   private static final Duration HEARING = Duration.ofSeconds(3);
 
-  /** How long each node leaves the alert to the node before it in line. */
+  /** How long each node waits for the preceding node to send the alert. */
   private static final Duration TURN = Duration.ofSeconds(45);
 
   private final Alerter alerter;
@@ -52,7 +55,9 @@ public final class DeletionAlerts {
     this.nanos = nanos;
   }
 
-  /** Whether an alert is pending, so that it matters what other nodes send. */
+  /**
+   * Whether an alert is pending, so that this node needs to know which alerts the other nodes send.
+   */
   public boolean isPending() {
     return dueSince.isPresent() || offered.isPresent();
   }

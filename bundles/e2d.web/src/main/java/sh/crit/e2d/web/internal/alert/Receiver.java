@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** A destination for alerts. Thread-safe. */
 public interface Receiver {
-  /** The key that configures it. */
+  /** Returns the configuration key of this receiver. */
   String key();
 
   /**

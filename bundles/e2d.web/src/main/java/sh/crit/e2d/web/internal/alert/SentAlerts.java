@@ -25,8 +25,8 @@ public final class SentAlerts {
   private static final Logger LOG = LoggerFactory.getLogger(SentAlerts.class);
 
   /**
-   * The highest plausible number. No cluster counts this far, and counting on from here does not
-   * overflow.
+   * The highest plausible sequence number. No cluster reaches it, and incrementing from here does
+   * not overflow.
    */
   private static final long HIGHEST = 1L << 40;
 

@@ -57,7 +57,7 @@ public final class Webhook implements Receiver {
       Reply reply = http.ask(request.build(), DEADLINE);
       return reply.ok() ? "" : url.getHost() + " returned HTTP status " + reply.status();
     } catch (E2dException e) {
-      // The message begins with the URL.
+      // Strip the URL, which is a secret, from the beginning of the message.
       int reason = e.getMessage().indexOf(url.getPath() + ": ");
       return url.getHost()
           + (reason < 0

@@ -31,7 +31,7 @@ final class JsonLines<T> {
   private final Class<T> type;
   private final long limit;
 
-  /** After a crash or on a full disk, the file may end within a line. */
+  /** Whether the file may end in the middle of a line, as after a crash or on a full disk. */
   private boolean maybeTorn = true;
 
   JsonLines(Path file, Class<T> type, long limit) {

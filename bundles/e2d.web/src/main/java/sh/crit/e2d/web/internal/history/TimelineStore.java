@@ -30,7 +30,7 @@ public final class TimelineStore {
   private final Executor writer;
 
   /**
-   * @param writer runs the writes in their order; what is added appears when they have run
+   * @param writer runs the writes in order; an added entry is visible once its write has run
    */
   public TimelineStore(Path directory, Executor writer) {
     this.writer = writer;
@@ -54,14 +54,14 @@ public final class TimelineStore {
     });
   }
 
-  /** Grows with each addition. */
+  /** Returns a counter that grows with each added entry. */
   public long changes() {
     return changes.get();
   }
 
   /**
-   * Returns the points of the last day, oldest first. After the clock was set back, the points that
-   * were written later count.
+   * Returns the points of the last day, oldest first. If the clock was set back, the points that
+   * were written later replace those that they overlap.
    */
   public List<TimelinePoint> points(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();

@@ -16,12 +16,15 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * Compares the backups in the store with what the interval promises. A cluster without writes gets
- * no new backups, so what counts is not the age of the newest backup, but how long it has been
- * missing a write. Polled by one thread; the store is read on another.
+ * Checks whether the backups in the store are as recent as the backup interval promises. A cluster
+ * without writes gets no new backups, so the measure is not the age of the newest backup, but how
+ * long it has been missing a write. Polled by one thread; the store is read on another.
  */
 final class BackupMonitor {
-  /** The promise, in intervals: one backup may fail, and the next one takes time. */
+  /**
+   * How many intervals may pass before a backup is late: one backup may fail, and the next one
+   * takes time.
+   */
   private static final int INTERVALS = 3;
 
   private static final Duration MIN_PROMISE = Duration.ofMinutes(1);
@@ -107,9 +110,11 @@ final class BackupMonitor {
     Instant now = clock.instant();
     noticeHang(now);
     Snapshots.State state = snapshots.state();
-    // Other nodes may each have a folder of their own, which gets fewer backups.
+    // Only the responsible node judges the backups, because the other nodes may each have their own
+    // folder, which gets fewer backups.
     boolean inCharge = cluster.serves() && cluster.isInCharge(NodeCard::isVoter);
-    // Read the time first. It is set after the backups, so they are never older than it says.
+    // Read the time before the list of backups. It is set after the list, so the list is never
+    // older than this time.
     Optional<Instant> answer = answered;
     boolean covered = follow(cluster, BackupProblems.isDiverged(state.problem()), now);
     if (auto) {
@@ -178,9 +183,9 @@ final class BackupMonitor {
   }
 
   /**
-   * Counts the stored changes, which the node compares with its member at each interval. A node
-   * that has just taken charge has not compared them yet, and the age of the full backup says
-   * nothing about them.
+   * Advances the time up to which the backups are complete, based on the incremental backups, which
+   * the node compares with its member at each interval. A node that has just become responsible has
+   * not compared them yet, and the age of the full backup says nothing about them.
    */
   private void countChanges(Snapshots.State state, boolean inCharge, Instant now) {
     if (!inCharge) {

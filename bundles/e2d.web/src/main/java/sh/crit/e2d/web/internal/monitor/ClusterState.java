@@ -40,8 +40,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
       List<Peer> peers,
       Function<String, Optional<MemberStatus>> etcds) {
     Map<String, MemberStatus> answers = answers(sample, peers, etcds);
-    // The answers differ in age. The latest term counts, and a leader counts only while it answers
-    // itself.
+    // The answers differ in age, so use the one with the latest term. Accept its leader only if
+    // that member also answers.
     Optional<MemberStatus> latest =
         answers.values().stream()
             .max(
@@ -110,7 +110,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return member.role() == MemberView.Role.LEARNER ? NodeCard.LEARNER : NodeCard.VOTER;
   }
 
-  /** The lag comes from the sample, which queried all members at the same time. */
+  /**
+   * Returns the values of a member. The lag comes from the sample, which queried all members at the
+   * same time.
+   */
   private static NodeCard.Figures figures(
       MemberStatus answer, MemberView member, Sample sample, String leader) {
     Long behind =
@@ -233,8 +236,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Builds the state without any name or text from a peer, for alerts over plain gossip, where
-   * anybody can be a peer. Nodes that etcd does not list under their name are left out.
+   * Builds the state without any name or text from a peer, for alerts over unencrypted gossip,
+   * where anybody can pose as a peer. Nodes that etcd does not list under their name are left out.
    */
   static ClusterState withoutWordsOfPeers(
       Sample sample,
@@ -339,9 +342,9 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Whether this node is responsible, among those that qualify. That is the leader's node, or else
-   * the first by name, because the lack of a leader is the most important thing to report. Among
-   * companions it is the one that records, or all if none does.
+   * Whether this node is the responsible one among the qualifying nodes. That is the leader's node,
+   * or else the first by name, because a missing leader is the most important thing to report.
+   * Among companions, the one that takes the backups is responsible, or all are if none does.
    */
   boolean isInCharge(Predicate<NodeCard> qualifies) {
     if (isCompanion()) {

@@ -154,7 +154,10 @@ final class Diagnosis {
     return cluster.leader().orElseThrow().name();
   }
 
-  /** Returns the first alarm. Its text says what is wrong, and after a colon what helps. */
+  /**
+   * Returns the headline for the first etcd alarm. An alarm's text is the problem, a colon and the
+   * remedy.
+   */
   private Optional<Headline> alarm() {
     return status.alarms().stream()
         .findFirst()

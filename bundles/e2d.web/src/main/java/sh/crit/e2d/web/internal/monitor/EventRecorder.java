@@ -20,7 +20,10 @@ final class EventRecorder {
   /** How many decisions are read: more than a node makes between two polls. */
   private static final int DECISIONS = 50;
 
-  /** A healing up to this long before the start may have been missed by the previous monitor. */
+  /**
+   * How long before this monitor's start an automatic repair still counts as new, because the
+   * previous monitor may have missed it.
+   */
   private static final long OVERLAP_MILLIS = 10_000;
 
   private final TimelineStore timeline;
@@ -31,7 +34,7 @@ final class EventRecorder {
   private List<String> leadership = List.of();
   private List<String> ailing = List.of();
 
-  /** Healings before this time are not new. This applies only to the first poll. */
+  /** Automatic repairs before this time are not reported. This applies only to the first poll. */
   private long reportedUntil;
 
   /**
@@ -43,7 +46,10 @@ final class EventRecorder {
     this.shared = shared;
   }
 
-  /** Returns the steps of healings that this node has completed since the last call. */
+  /**
+   * Records new events, and returns the automatic repair steps that this node has completed since
+   * the last call.
+   */
   List<ExplanationView> record(
       NodeService nodeService, ClusterState cluster, Headline headline, long now) {
     String node = cluster.status().node();

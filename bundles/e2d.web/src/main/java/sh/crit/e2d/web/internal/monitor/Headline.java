@@ -65,9 +65,9 @@ record Headline(
   }
 
   /**
-   * Returns a copy that begins with the assessment's condition, unless clients can write. If they
-   * can, the headline is kept, because the page knows the problems of more nodes than the
-   * assessment does.
+   * Returns a copy that begins with the assessment's condition if clients cannot write. Otherwise
+   * returns this headline, because the page knows the problems of more nodes than the assessment
+   * does.
    */
   Headline announcedAs(Assessment assessment) {
     boolean writable = List.of(Triage.HEALTHY, Triage.DEGRADED).contains(assessment.condition());

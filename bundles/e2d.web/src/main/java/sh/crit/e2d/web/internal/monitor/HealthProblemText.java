@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.HealingCause;
 
 /**
- * Texts for health problems and healings that depend neither on measured values nor on what peers
- * report.
+ * Texts for health problems and automatic repairs. They depend neither on measured values nor on
+ * what peers report.
  */
 final class HealthProblemText {
   /** The causes whose messages do not compare this node with other nodes. */
@@ -87,10 +87,10 @@ final class HealthProblemText {
   }
 
   /**
-   * Describes a healing that a node has performed automatically.
+   * Describes a repair that a node has performed automatically.
    *
-   * @param reason the reason of its decision; empty if it may contain text from an unauthenticated
-   *     peer
+   * @param reason the reason for the node's decision; empty if it may contain text from an
+   *     unauthenticated peer
    */
   static Headline of(HealingCause healing, String node, Optional<String> reason) {
     String action =

@@ -1,11 +1,11 @@
 package sh.crit.e2d.web.internal.monitor;
 
 /**
- * 99th percentiles of an etcd, in milliseconds; null where it has measured nothing.
+ * The 99th percentile latencies of an etcd, in milliseconds; null if nothing was measured.
  *
- * @param fsync to sync its log, which every write waits for
- * @param commit to commit to its database
- * @param network of a round trip to the other members
+ * @param fsync the time to sync its log, which every write waits for
+ * @param commit the time to commit to its database
+ * @param network the round-trip time to the other members
  */
 record Latency(Double fsync, Double commit, Double network) {
   static final Latency UNKNOWN = new Latency(null, null, null);

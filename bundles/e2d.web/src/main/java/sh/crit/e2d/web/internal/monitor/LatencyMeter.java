@@ -25,7 +25,7 @@ final class LatencyMeter {
 
   private Map<String, NavigableMap<Double, Double>> before = Map.of();
 
-  /** Takes the lines of {@link #METRICS}. */
+  /** Computes the latencies from the lines of {@link #METRICS}. */
   Latency next(List<String> lines) {
     Map<String, NavigableMap<Double, Double>> now = new HashMap<>();
     for (String line : lines) {

@@ -12,7 +12,10 @@ import sh.crit.e2d.web.internal.history.ClientLoad;
  * <p>In a cluster without writes, a burst of reads may appear on the page up to 10 minutes later.
  */
 final class LoadMeter {
-  /** etcd_mvcc_range_total would also count each comparison of a transaction. */
+  /**
+   * The metric for reads. etcd_mvcc_range_total is unsuitable, because it also counts each
+   * comparison of a transaction.
+   */
   private static final String READS = "grpc_server_started_total{grpc_method=\"Range";
 
   private static final String SLOW = "etcd_server_slow_apply_total ";
@@ -25,7 +28,8 @@ final class LoadMeter {
   private long beforePid;
 
   /**
-   * Takes the lines of {@link #METRICS}. Rates are those since the last call for the same process.
+   * Computes the load from the lines of {@link #METRICS}. Rates cover the time since the last call
+   * for the same process.
    */
   ClientLoad next(List<String> lines, long pid, long nanos) {
     Map<String, Double> now = new HashMap<>();

@@ -170,8 +170,8 @@ public final class Monitor implements AutoCloseable {
   }
 
   /**
-   * Starts monitoring after a short delay, which a starting node needs for its etcd, or at once if
-   * a page is opened.
+   * Starts monitoring after a short delay, in which a starting node can start its etcd. Opening a
+   * status page ends the delay.
    */
   public void start() {
     thread.start();
@@ -202,7 +202,8 @@ public final class Monitor implements AutoCloseable {
     boolean watched = viewers.any();
     Optional<NodeService> nodeService = sources.nodeService();
     Optional<Overview.Details> details = nodeService.flatMap(core -> assess(core, watched));
-    // The first sample takes a moment, which is no reason to call the node starting.
+    // Publish nothing while the first sample is pending, or the page would wrongly show the node as
+    // starting.
     if (watched && (details.isPresent() || nodeService.isEmpty())) {
       if (details.isEmpty()) {
         follow(Headline.STARTING, List.of());
@@ -245,7 +246,8 @@ public final class Monitor implements AutoCloseable {
     sampled =
         sampler.poll(
             nodeService, news(nodeService, healthProblems, others), isUnsettled(), loop::wake);
-    // A sample may be a minute old, and the next one may be held up by whatever is unhealthy.
+    // Add the current health problems, because a sample may be a minute old, and such a problem may
+    // delay the next one.
     Optional<Sample> sample = sampler.last().map(last -> last.with(healthProblems));
     if (sample.isEmpty()) {
       return Optional.empty();
@@ -288,7 +290,10 @@ public final class Monitor implements AutoCloseable {
     alerter.sendDue(alerts, cluster.isInCharge(node -> node.report().alerting()), proven);
   }
 
-  /** A standby only repeats the deletions of its primary, which has sent their alerts. */
+  /**
+   * Sends the alerts about mass deletions. A standby sends none, because it only replicates the
+   * deletions of its primary, which has sent the alerts.
+   */
   private void sendDeletions(DeletionAlerts alerts, ClusterState cluster, boolean proven) {
     boolean standby =
         cluster
@@ -376,7 +381,8 @@ public final class Monitor implements AutoCloseable {
         since.toEpochMilli(),
         sampler.latency(),
         sampler.load(),
-        // The report keeps only the first few certificates, which must not hide a problem.
+        // Sort healthy client certificates last, because the report keeps only the first few, and
+        // must not omit a problem.
         sample.status().certificates().stream()
             .sorted(Comparator.comparing(each -> each.isForClient() && each.problem().isEmpty()))
             .toList(),
@@ -384,8 +390,8 @@ public final class Monitor implements AutoCloseable {
         summary.map(BackupMonitor.Summary::late).orElse(""),
         summary.map(BackupMonitor.Summary::proven).orElse(false),
         alerter.hasReceivers(),
-        // An alert may contain key names. On plain gossip anybody can ask for the report, and no
-        // node trusts it.
+        // Share alerts only over secured gossip, because they may contain key names. On unencrypted
+        // gossip anybody can ask for the report, and no node trusts it.
         arePeersProven() ? sent.all() : List.of(),
         summary.map(BackupMonitor.Summary::reach).orElse(""),
         sources.nodeService().map(NodeService::restores).orElse(List.of()).stream()

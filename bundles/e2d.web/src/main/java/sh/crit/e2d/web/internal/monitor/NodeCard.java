@@ -51,7 +51,7 @@ record NodeCard(
     return etcd != null;
   }
 
-  /** Whether it is a member that a companion has no way to ask. */
+  /** Whether this is a member that a companion cannot query. */
   boolean isUnchecked() {
     return heard && state == null && etcd == null;
   }

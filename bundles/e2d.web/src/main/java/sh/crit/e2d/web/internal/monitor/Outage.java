@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.Notice;
 
-/** Says why a cluster does not serve. */
+/** Explains why a cluster does not serve clients. */
 final class Outage {
   static final String NOT_MANAGED =
       "e2d does not run this etcd, so check its log and the tool that manages it.";
@@ -81,7 +81,8 @@ final class Outage {
   }
 
   private Headline withoutQuorum(List<NodeCard> lost) {
-    // A local etcd that runs and gives no answer may be refusing this node; core knows why.
+    // A local etcd that runs but does not answer may be rejecting this node, so show the reason
+    // from the node's status.
     if (lost.isEmpty()
         || (status.etcdPid() > 0
             && status.state() != NodeStatus.RUNNING

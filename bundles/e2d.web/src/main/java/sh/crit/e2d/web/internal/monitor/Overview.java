@@ -139,8 +139,9 @@ record Overview(
     }
 
     /**
-     * Returns the upgrade to advise. A sound 3.5, like the one that comes with e2d, needs a later
-     * patch only on the way to 3.6, and the plan of that upgrade says so.
+     * Returns the upgrade to recommend. An etcd 3.5 without known problems, like the one that comes
+     * with e2d, needs a later patch release only before an upgrade to 3.6, and the plan of that
+     * upgrade says so.
      */
     static String dueUpgrade(List<String> versions) {
       boolean onlyBeforeNextMinor =

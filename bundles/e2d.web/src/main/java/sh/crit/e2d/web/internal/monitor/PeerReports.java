@@ -33,7 +33,7 @@ final class PeerReports implements AutoCloseable {
   private static final String TOPIC = "report";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** The time for which core still counts an unreachable node as present. */
+  /** How long the core bundle still counts an unreachable node as present. */
   private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
 
   /** How long a node may leave a request unanswered before it counts as unreachable. */

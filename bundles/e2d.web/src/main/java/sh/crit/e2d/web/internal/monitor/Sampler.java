@@ -44,11 +44,15 @@ final class Sampler {
   private static final long METRICS_AT_REST = Duration.ofMinutes(10).toNanos();
 
   /**
-   * Above this many reads per second clients are reading, because the nodes themselves cause fewer.
+   * Above this many reads per second, clients must be reading, because e2d's own requests cause
+   * fewer.
    */
   private static final double READING = 5;
 
-  /** A busy or restarting etcd may miss a request for its metrics. */
+  /**
+   * How many requests for etcd's metrics must fail before a warning. A busy or restarting etcd may
+   * miss one.
+   */
   private static final int FAILURES_BEFORE_WARNING = 3;
 
   private static final List<String> METRICS =
@@ -122,8 +126,8 @@ final class Sampler {
   }
 
   /**
-   * Returns the last status that this node's etcd gave any caller; core requests it every few
-   * seconds.
+   * Returns the last status that this node's etcd gave any caller. The core bundle requests it
+   * every few seconds.
    */
   private Optional<MemberStatus> own() {
     return last.flatMap(

@@ -35,7 +35,7 @@ public interface Sources {
     return deletions().map(MassDeletions::recent).orElse(List.of());
   }
 
-  /** Returns the client certificates that the cluster remembers. */
+  /** Returns the client certificates that the cluster tracks. */
   List<ClientCertificateView> clientCertificates();
 
   Optional<Gossip> gossip();

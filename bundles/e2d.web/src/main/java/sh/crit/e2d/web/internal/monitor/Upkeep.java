@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /** Finds what a serving cluster needs from its operator: space, backups and certificates. */
 final class Upkeep {
-  /** The share of its quota from which a database is nearly full; the same as in core. */
+  /** The fraction of the quota from which a database is nearly full, as in the core bundle. */
   private static final double NEARLY_FULL = 0.8;
 
   private final ClusterState cluster;

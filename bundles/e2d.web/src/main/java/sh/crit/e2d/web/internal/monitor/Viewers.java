@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A node serves up to 64 pages.
  */
 public final class Viewers {
-  /** The most open pages. Each occupies a thread of the server. */
+  /** The maximum number of open pages. Each occupies a server thread. */
   public static final int MAX = 64;
 
   private final Runnable onFirst;

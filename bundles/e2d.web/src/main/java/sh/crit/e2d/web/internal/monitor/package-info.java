@@ -1,2 +1,2 @@
-/** Follows the cluster, for the status page and alerts. Changes nothing in it. */
+/** Monitors the cluster for the status page and alerts, without changing it. */
 package sh.crit.e2d.web.internal.monitor;

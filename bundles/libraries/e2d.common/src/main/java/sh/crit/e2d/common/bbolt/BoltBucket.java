@@ -147,7 +147,7 @@ public final class BoltBucket {
         : Optional.empty();
   }
 
-  /** Deletions may leave empty leaves, which are skipped. */
+  /** Returns the highest key below a page. Skips empty leaves, which deletions may leave behind. */
   private Optional<byte[]> lastKey(BoltPage page, Budget budget, int depth)
       throws IOException, CorruptDataException {
     spend(budget, depth);

@@ -18,14 +18,16 @@ import java.util.List;
  * value, which is durable once the caller syncs the file.
  */
 public final class BoltEditor {
-  /** Makes bbolt scan for the free pages, as it always does for etcd. */
+  /**
+   * The value for no stored free list. bbolt then scans for free pages, as it always does for etcd.
+   */
   private static final long NO_FREE_LIST = -1;
 
   private final BoltFile file;
   private final FileChannel out;
   private long pages;
 
-  /** Values can be large, so they are read one at a time. */
+  /** A lazily read value. Values can be large, so they are read one at a time. */
   private interface Value {
     byte[] read() throws IOException, CorruptDataException;
   }
@@ -58,7 +60,10 @@ public final class BoltEditor {
     }
   }
 
-  /** Returns the element by which a branch refers to the new copy of the page. */
+  /**
+   * Writes a copy of the page that includes the entry, and returns the branch element for that
+   * copy.
+   */
   private Element put(BoltPage page, Element entry) throws IOException, CorruptDataException {
     List<Element> elements = elements(page);
     int at = page.floor(entry.key());

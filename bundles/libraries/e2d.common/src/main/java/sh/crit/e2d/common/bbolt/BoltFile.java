@@ -102,7 +102,10 @@ public final class BoltFile implements AutoCloseable {
     return offset + Meta.BYTES > size ? Optional.empty() : Meta.parse(read(offset, Meta.BYTES));
   }
 
-  /** bbolt grows the file before it uses a page, so a shorter file was truncated. */
+  /**
+   * Checks that the file has all used pages. bbolt grows the file before it uses a page, so a
+   * shorter file was truncated.
+   */
   private void checkLength() throws CorruptDataException {
     if (meta.pages() < 0 || meta.pages() > size / meta.pageSize()) {
       throw corrupt(

@@ -21,17 +21,20 @@ final class BoltPage {
   static final int BUCKET_VALUE = 1;
   static final int BUCKET_HEADER = 16;
 
-  /** bbolt's own limit. */
+  /** The maximum key length, which is bbolt's own limit. */
   private static final int MAX_KEY_LENGTH = 32768;
 
-  /** Far more than the values that are read here need; protects the heap from damaged lengths. */
+  /**
+   * The maximum length of a small value. It is far more than these values need, and protects the
+   * heap from a damaged length field.
+   */
   private static final int MAX_VALUE_LENGTH = 1 << 20;
 
   /**
-   * The largest value that is passed on. Copying a database holds an entry in a few buffers at
-   * once. This limit fits the default heap, and covers the 10 MiB above which etcd warns about its
-   * request size limit. It must not depend on the heap size, because initial members that apply
-   * changes in different ways may keep different leases.
+   * The largest value that is passed to an EntrySink. Copying a database holds an entry in a few
+   * buffers at once. This limit fits the default heap, and covers the 10 MiB above which etcd warns
+   * about its request size limit. It must not depend on the heap size, or the initial members of a
+   * restored cluster could apply changes in different ways, and keep different leases.
    */
   private static final long MAX_PASSED = 11 << 20;
 

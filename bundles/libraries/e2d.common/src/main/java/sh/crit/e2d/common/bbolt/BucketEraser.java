@@ -16,7 +16,7 @@ public final class BucketEraser {
   private BucketEraser() {}
 
   /**
-   * Empties a bucket. Pages below its root page would be lost to the database.
+   * Empties a bucket. Pages below its root page, if it had any, would be leaked.
    *
    * @return whether it had any content
    */

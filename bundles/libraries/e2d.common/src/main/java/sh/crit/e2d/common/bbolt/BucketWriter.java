@@ -18,7 +18,10 @@ public final class BucketWriter implements EntrySink {
   /** bbolt never splits a node with at most this many elements. */
   private static final int NEVER_SPLIT = 4;
 
-  /** bbolt panics when it rebalances the only child of a branch. */
+  /**
+   * The minimum number of children of a branch, because bbolt panics when it rebalances an only
+   * child.
+   */
   private static final int MIN_CHILDREN = 2;
 
   /**

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Reads the cluster version from etcd's database. It is the version of the oldest member. */
 public final class ClusterVersion {
-  /** Every etcd stores this version until all initial members have been reached. */
+  /** The version that etcd stores until it has reached all initial members. */
   public static final String UNDECIDED = "3.0.0";
 
   private ClusterVersion() {}

@@ -2,7 +2,10 @@ package sh.crit.e2d.common.bbolt;
 
 import java.nio.file.Path;
 
-/** Member data on which etcd would refuse to start. The message is one line and names the file. */
+/**
+ * Signals member data on which etcd would refuse to start. The message is one line, and contains
+ * the file's path.
+ */
 public final class CorruptDataException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Selects which of the {@link BundledEtcds} new clusters get. A later one runs only after an
- * upgrade, or on data of its version.
+ * Selects which of the {@link BundledEtcds} new clusters use. A newer binary runs only after an
+ * upgrade, or on data of its own version.
  */
 public final class DefaultEtcd {
   private static final Path FILE = Path.of("3.6", "etcd");

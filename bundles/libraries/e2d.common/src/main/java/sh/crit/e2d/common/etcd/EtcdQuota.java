@@ -33,7 +33,7 @@ public final class EtcdQuota {
     return of(value);
   }
 
-  /** Go also reads hexadecimal and octal numbers, and underscores between digits. */
+  /** Parses a number as Go does, including hexadecimal, octal and underscores between digits. */
   private static long number(String value) {
     try {
       return Long.decode(value.replaceAll("(?<=[\\dA-Fa-f])_(?=[\\dA-Fa-f])", ""));

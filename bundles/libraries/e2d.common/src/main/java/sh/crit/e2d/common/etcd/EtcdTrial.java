@@ -27,7 +27,10 @@ public final class EtcdTrial {
   private static final int QUOTED = 300;
   private static final String LOCAL = "://127.0.0.1:";
 
-  /** etcd 3.7 logs that it serves clients just before it checks its cipher suites. */
+  /**
+   * How long to keep reading after etcd logs that it serves clients. etcd 3.7 logs that just before
+   * it checks its cipher suites.
+   */
   private static final Duration GRACE = Duration.ofMillis(500);
 
   /**
@@ -56,7 +59,10 @@ public final class EtcdTrial {
   /** An etcd that logs this error for its own first request neither serves nor exits. */
   private static final String TOO_LARGE = "etcdserver: request is too large";
 
-  /** etcd starts with this flag, but then refuses the lock that the next change of flags needs. */
+  /**
+   * Matches a --max-txn-ops that is too small. etcd starts with it, but then rejects the lock that
+   * e2d needs for the next change of flags.
+   */
   private static final Pattern FEW_OPERATIONS = Pattern.compile("--max-txn-ops=0*[0-3]");
 
   /** These errors are caused by the machine, not by the flags. */
@@ -107,7 +113,7 @@ public final class EtcdTrial {
     this.peer = peer;
   }
 
-  /** Makes trials for a node of which only the flags are known. */
+  /** Creates a trial for a node whose flags are known, but not its directory or certificates. */
   public static EtcdTrial fitting(List<String> flags) {
     boolean tls = flags.stream().anyMatch(flag -> flag.matches("--listen-.*s://.*"));
     return new EtcdTrial(
@@ -150,8 +156,8 @@ public final class EtcdTrial {
   }
 
   /**
-   * Repeats the trial without the certificates. e2d reads more certificate formats than etcd, and
-   * gives the real etcd copies.
+   * Repeats the trial without the certificates, whose format etcd may not support. e2d reads more
+   * formats than etcd, and gives the real etcd copies.
    */
   private Optional<String> withoutCertificates(Path binary, List<String> flags)
       throws IOException, InterruptedException {
@@ -179,8 +185,8 @@ public final class EtcdTrial {
     if (flags.stream().anyMatch(flag -> flag.matches("--listen-metrics-urls=.*s://.*"))) {
       some.add("--listen-metrics-urls=https" + LOCAL + 0);
     }
-    // The first start has checked the user's values for these flags. With these values, etcd serves
-    // at once and logs it.
+    // The first start has checked the user's values for these flags. Override them, so that etcd
+    // serves at once and logs that it does.
     some.addAll(List.of("--log-level=info", "--heartbeat-interval=5", "--election-timeout=25"));
     Path place = Files.createTempDirectory(temporary, "e2d-trial");
     try {

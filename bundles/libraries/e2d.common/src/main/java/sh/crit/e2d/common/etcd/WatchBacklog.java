@@ -12,26 +12,28 @@ public record WatchBacklog(long revisions, long dbInUse) {
   public static final long MAX_REVISIONS = 100_000;
   public static final long MAX_BYTES = 256 << 20;
 
-  /** More than etcd accepts in one request by default. */
+  /** An upper bound for one revision: more than etcd accepts in one request by default. */
   private static final long LARGE_REVISION = 2 << 20;
 
   /** The bytes that etcd stores with each change in addition to its key and value. */
   private static final long RECORD_BYTES = 128;
 
-  /** The mean size of fewer revisions says little about later ones. */
+  /**
+   * The minimum sample size, because the mean size of fewer revisions says little about later ones.
+   */
   private static final long SAMPLE = 1000;
 
   /**
    * Estimates whether the changes exceed {@link #MAX_BYTES}; only etcd's file has the exact size. A
-   * burst shows in the growth of the database. Compaction hides the growth from steady writes, but
-   * those are as large as the earlier ones.
+   * burst of writes is estimated from the growth of the database. Compaction hides the growth from
+   * steady writes, so these are estimated from the size of earlier revisions.
    *
    * @param backupBytes the size of the database in the last backup
    * @param knownRevisions the number of revisions between that backup and the backlog
-   * @param knownBytes their size
+   * @param knownBytes the total size of those revisions
    */
   public boolean seemsTooLarge(long backupBytes, long knownRevisions, long knownBytes) {
-    // Pages may be half empty.
+    // Count the known bytes twice, because database pages may be half empty.
     long growth = dbInUse - backupBytes - 2 * knownBytes - RECORD_BYTES * knownRevisions;
     long asBefore = revisions * (knownBytes / Math.max(SAMPLE, knownRevisions));
     long most = Math.min(dbInUse, revisions * LARGE_REVISION);

@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * Measures the {@link DiskSpace} of a directory, and keeps temporary files and exports out of the
- * reserve.
+ * Measures the {@link DiskSpace} of a directory, and keeps temporary files and exports from using
+ * the space that is reserved for etcd and the kubelet.
  *
- * <p>These files never push a disk past the kubelet's eviction threshold. If other files already
- * have, only etcd's share is reserved, so that an operator can still export or undelete. A repair
- * leaves only enough for etcd's log. Inodes are not counted.
+ * <p>These files never push a disk past the kubelet's eviction threshold. If other files have
+ * already done so, only etcd's share is reserved, so that an operator can still export or undelete.
+ * A repair reserves only the space for etcd's log. Inodes are not counted.
  *
  * @param directory need not exist
  * @param database the size of etcd's database, or 0 if it is unknown
@@ -40,7 +40,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   /** How much a guarded stream writes between two checks. */
   private static final long STEP = 1 << 20;
 
-  /** File systems that share their space with others of another device number. */
+  /** File system types that may share their space with a file system of another device number. */
   private static final Set<String> POOLED = Set.of("btrfs", "overlay", "zfs");
 
   private static final Pattern REMOTE = Pattern.compile("nfs.*|cifs|smb.*|ceph|fuse\\..*");
@@ -65,8 +65,8 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /**
-   * The bytes that e2d may still write there, never negative. Ask once for each file, and {@link
-   * #guard} it.
+   * Returns the bytes that e2d may still write in a directory, never negative. Call this once for
+   * each file, and {@link #guard} the file.
    */
   public static long spare(Path dir, long databaseBytes) {
     return Math.max(0, of(dir, databaseBytes).balance(0));
@@ -170,7 +170,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
       return !REMOTE.matcher(type(existing(directory))).matches()
           || mayShare(directory, Path.of("/"));
     } catch (IOException e) {
-      // A container may hide its mounts.
+      // Assume that etcd uses the disk, because a container may hide its mounts.
       return true;
     }
   }
@@ -180,7 +180,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     try {
       return shareSpace(existing(one), existing(other));
     } catch (IOException e) {
-      // A container may hide its mounts.
+      // Assume that the space is shared, because a container may hide its mounts.
       return true;
     }
   }
@@ -189,7 +189,8 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     if (Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"))) {
       return true;
     }
-    // Each dataset of a ZFS pool has a size of its own.
+    // Datasets of one ZFS pool report different sizes, so ZFS counts as shared even if the sizes
+    // differ.
     return one.toFile().getTotalSpace() == other.toFile().getTotalSpace()
         ? POOLED.contains(type(one)) || POOLED.contains(type(other))
         : type(one).equals("zfs") && type(other).equals("zfs");

@@ -22,12 +22,13 @@ public record DiskSpace(long free, long log, long copy, long threshold, boolean 
    * @param held the bytes that the caller's own files take on the disk
    */
   public static DiskSpace of(long size, long free, long held, long database, long threshold) {
-    // A database that is larger than all other files here is on another disk.
+    // If the database is larger than all files on this disk, it is on another disk, so cap its
+    // size.
     long copy = Math.min(database, Math.max(0, size - free - held));
     return new DiskSpace(free, Math.min(GROWN_LOG, size / 4), copy, threshold, true);
   }
 
-  /** The same disk, if only the kubelet uses it. */
+  /** Returns the space of the same disk, assuming that etcd does not use it. */
   public DiskSpace withoutEtcd() {
     return new DiskSpace(free, log, 0, threshold, false);
   }
@@ -48,9 +49,9 @@ public record DiskSpace(long free, long log, long copy, long threshold, boolean 
   }
 
   /**
-   * The fewest bytes that are worth freeing, or 0 if the reserve is complete. They meet the
-   * smallest unmet need: etcd's next log file, its whole log, a second database, the end of
-   * evictions, or all of these together.
+   * Returns the fewest bytes that are worth freeing, or 0 if the whole reserve is free. That amount
+   * meets the smallest unmet need: etcd's next log file, its whole log, a second database, the
+   * kubelet's eviction threshold, or all of these together.
    */
   public long shortfall() {
     LongStream ofEtcd =

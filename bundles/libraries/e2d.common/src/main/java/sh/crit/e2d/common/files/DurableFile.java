@@ -40,7 +40,10 @@ public final class DurableFile {
     }
   }
 
-  /** Unlike a {@code FileChannel}, this channel stays open when the thread is interrupted. */
+  /**
+   * Syncs through an asynchronous channel, which, unlike a {@code FileChannel}, stays open when the
+   * thread is interrupted.
+   */
   private static void force(Path path) throws IOException {
     try (var channel = AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);

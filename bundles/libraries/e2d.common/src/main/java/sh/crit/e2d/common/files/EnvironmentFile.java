@@ -32,7 +32,7 @@ public final class EnvironmentFile {
     return variables;
   }
 
-  /** A file that is missing or that this user cannot read has no variables. */
+  /** Reads the variables of a file; none if it is missing, or if this user cannot read it. */
   public static Map<String, String> read(Path file) {
     try {
       return parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));

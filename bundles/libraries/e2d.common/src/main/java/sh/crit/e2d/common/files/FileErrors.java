@@ -15,7 +15,9 @@ import java.util.Map;
  */
 public final class FileErrors {
 
-  /** Java drops the system's error message where it has an exception class for the error. */
+  /**
+   * The system's error messages that Java omits because it has an exception class for the error.
+   */
   private static final Map<Class<?>, String> REASONS =
       Map.of(
           NoSuchFileException.class, "No such file or directory",

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 /** The free space of a file system. */
 public interface FreeSpace {
   /**
-   * More than any disk has, so that an unknown size prevents nothing; writing then shows whether
-   * there is enough.
+   * The value for unknown free space. It is more than any disk has, so it prevents no write; the
+   * write then shows whether there is enough space.
    */
   long UNKNOWN = Long.MAX_VALUE / 2;
 

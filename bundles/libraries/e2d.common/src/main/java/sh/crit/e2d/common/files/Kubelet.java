@@ -55,7 +55,7 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
     return search.found();
   }
 
-  /** A machine may run several kubelets, for example in containers. */
+  /** Finds all kubelets. A machine may run several, for example in containers. */
   static List<Kubelet> find(Path proc, boolean inPod) {
     List<Kubelet> visible =
         Stream.ofNullable(proc.toFile().list())
@@ -67,8 +67,8 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   }
 
   /**
-   * A pod cannot see its kubelet. But its root is on the image disk, and its hosts file is on the
-   * kubelet's disk.
+   * Returns the kubelet of this pod, which cannot see the kubelet's process. The pod's root is on
+   * the image disk, and its hosts file is on the kubelet's disk.
    */
   private static Kubelet ofPod(Path proc) {
     return new Kubelet(
@@ -136,8 +136,9 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   }
 
   /**
-   * The threshold in bytes on a disk of this size. A flag overrides the configuration file. A list
-   * of thresholds disables those that it lacks, unless the kubelet merges it with its defaults.
+   * Returns the eviction threshold in bytes on a disk of this size. A flag overrides the
+   * configuration file. If thresholds are listed, the omitted ones are disabled, unless the kubelet
+   * merges the list with its defaults.
    */
   long threshold(long size) {
     String list = HARD.matcher(settings).results().findFirst().map(MatchResult::group).orElse("");

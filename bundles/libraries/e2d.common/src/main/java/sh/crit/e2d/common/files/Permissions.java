@@ -22,9 +22,9 @@ public final class Permissions {
   private Permissions() {}
 
   /**
-   * Whether users other than the owner can access a directory. Its group does not count if the
-   * directory has the setgid bit: Kubernetes sets both for a pod's {@code fsGroup}, at every start
-   * of the pod.
+   * Whether users other than the owner can access a directory. Group access is ignored if the
+   * directory has the setgid bit, because Kubernetes sets that bit and the group access for a pod's
+   * {@code fsGroup} at every start of the pod.
    */
   public static boolean isOpen(Path directory) throws IOException {
     int mode = (Integer) Files.getAttribute(directory, "unix:mode");

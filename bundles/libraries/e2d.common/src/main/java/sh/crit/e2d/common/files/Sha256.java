@@ -32,7 +32,7 @@ public final class Sha256 {
     }
   }
 
-  /** In hexadecimal digits. */
+  /** Formats a digest as hexadecimal digits. */
   public static String hex(byte[] digest) {
     return HexFormat.of().formatHex(digest);
   }

@@ -16,7 +16,10 @@ import java.util.Optional;
  * interrupted, operations fail with an exception. One thread at a time may use it.
  */
 public final class TemporaryFile extends OutputStream {
-  /** After this many bytes, the free space is checked, and a file in gentle mode is synced. */
+  /**
+   * The interval in bytes at which free space is checked and, if {@code Disk.gentle} is set, the
+   * file is synced.
+   */
   private static final long STEP = 16 << 20;
 
   private final Disk disk;
@@ -81,7 +84,7 @@ public final class TemporaryFile extends OutputStream {
     return size;
   }
 
-  /** Returns how long this file has waited for the syncs of gentle mode. */
+  /** Returns how long this file has waited for the syncs that {@code Disk.gentle} causes. */
   public long waitedNanos() {
     return waitedNanos;
   }

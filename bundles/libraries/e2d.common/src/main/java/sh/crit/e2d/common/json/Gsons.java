@@ -3,7 +3,7 @@ package sh.crit.e2d.common.json;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 
-/** The ways in which JSON is written. Each reads what the others write. */
+/** The shared Gson instances. Each can read what the others write. */
 public final class Gsons {
   public static final Gson COMPACT = new Gson();
 

@@ -110,7 +110,8 @@ public final class ControlGroups {
   private static Optional<MemoryLimit> limitOf(Path group) {
     KernelFile stat = KernelFile.read(group.resolve("memory.stat"));
     boolean first = stat.number("total_rss").isPresent();
-    // Above memory.high a process is not killed, but slowed down until it is useless.
+    // Treat memory.high as a limit too: above it a process is not killed, but slowed until it is
+    // useless.
     OptionalLong limit =
         first
             ? stat.number("hierarchical_memory_limit")

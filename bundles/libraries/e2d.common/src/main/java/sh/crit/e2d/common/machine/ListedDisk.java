@@ -92,7 +92,10 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     return options.contains("bind") || options.contains("rbind") ? path(source) : Optional.empty();
   }
 
-  /** Whether it may be a part of the same file system that it is mounted on. */
+  /**
+   * Whether this disk may be part of the file system that it is mounted on, as a bind mount or a
+   * subvolume may.
+   */
   boolean mayShowItsOwnPlace() {
     return boundFrom().isPresent() || options.stream().anyMatch(o -> o.startsWith("subvol"));
   }

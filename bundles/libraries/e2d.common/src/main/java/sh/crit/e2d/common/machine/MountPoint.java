@@ -43,8 +43,8 @@ record MountPoint(
   }
 
   /**
-   * Whether the mount shows the same directory that would be there without it. systemd mounts a
-   * service's writable directories on themselves, whether their disks are there or not.
+   * Whether the mount shows the same directory that would be there without it. systemd bind-mounts
+   * a service's writable directories onto themselves, even if their disks are not mounted.
    */
   boolean showsItsOwnPlace(List<MountPoint> all) {
     return all.stream()

@@ -30,7 +30,7 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
 
   private static final Path ROOT = Path.of("/");
 
-  /** As many links as the kernel follows. */
+  /** The maximum number of symbolic links to follow, as in the kernel. */
   private static final int MAX_LINKS = 40;
 
   /** Returns a disk along the path that should be mounted and is not. */

@@ -61,8 +61,8 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
   }
 
   /**
-   * The last {@code snapshot.file} with its settings. A clone must not write to its original's
-   * store, so another machine does not recall it.
+   * The last {@code snapshot.file} with its settings. It is ignored on another machine, because a
+   * cloned node must not write to the original's backup store.
    */
   public Fact store() {
     return ofData("store", true);
@@ -73,7 +73,10 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return outside("certificates-" + digest(dataDir), false);
   }
 
-  /** Present while the node should have member data. A machine image does not pass it on. */
+  /**
+   * Present while the node should have member data. It is ignored on another machine, such as one
+   * that was created from an image of this one.
+   */
   public Fact data() {
     return outside("data-" + digest(dataDir), true);
   }
@@ -83,12 +86,15 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return outside("disks-" + digest(dataDir), false);
   }
 
-  /** The mount point of a directory store, in the form of fstab. */
+  /** The mount point of a backup store in a local directory, in the form of fstab. */
   public Fact storeDisk(Path store) {
     return ofData("store-disk-" + digest(store), false);
   }
 
-  /** The data directory of the last start of a node, which its configuration identifies. */
+  /**
+   * The data directory that a node used at its last start. The node is identified by its
+   * configuration.
+   */
   public Fact lastDataDir(String node) {
     return outside("data-dir-" + digest(node), false);
   }
@@ -143,7 +149,7 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
       return Stream.concat(inside.stream(), outside.stream()).filter(Files::isReadable).toList();
     }
 
-    /** Empty if no copy can be read. */
+    /** Returns the stored value; empty if no copy can be read. */
     public Optional<String> recall() {
       return copies().stream().flatMap(copy -> read(copy).stream()).findFirst();
     }
@@ -175,7 +181,8 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
       boolean keptOutside = false;
       for (Path place : outside) {
         if (keptOutside) {
-          // An earlier copy in another place must not outlive this one.
+          // Delete any older copy in another directory, so that it cannot outlive the copy that was
+          // just written.
           place.toFile().delete();
         } else {
           keptOutside = write(place, text, failures);

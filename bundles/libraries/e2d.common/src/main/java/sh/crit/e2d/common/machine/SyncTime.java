@@ -31,7 +31,7 @@ public final class SyncTime {
   /** Measures a write at the current position of an open file. */
   public static Duration measure(FileChannel channel) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    // Some file systems skip a block of zeros, or one that has not changed.
+    // Write a random value, because some file systems skip a block of zeros, or an unchanged block.
     block.putLong(0, ThreadLocalRandom.current().nextLong());
 
     long start = System.nanoTime();

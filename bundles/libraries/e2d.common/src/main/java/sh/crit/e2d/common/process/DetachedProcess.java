@@ -20,8 +20,8 @@ public final class DetachedProcess {
   private DetachedProcess() {}
 
   /**
-   * Returns when the process has exited, or when setsid has executed the binary. Without a setsid,
-   * Ctrl-C stops that process too.
+   * Starts the process, and returns when it has exited, or when setsid has executed the binary. If
+   * setsid is not installed, Ctrl-C stops the new process too.
    *
    * @param commandLine the binary and at least one argument
    * @param directory its working directory

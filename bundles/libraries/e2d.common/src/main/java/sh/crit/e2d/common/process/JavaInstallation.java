@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class JavaInstallation {
   private JavaInstallation() {}
 
-  /** The cause and the remedy in one line; empty while Java is in place. */
+  /** Returns the cause and the remedy in one line; empty if the Java installation is unchanged. */
   public static Optional<String> warning() {
     Path home = Path.of(System.getProperty("java.home"));
     return isReplaced(home)
@@ -25,7 +25,8 @@ public final class JavaInstallation {
   }
 
   /**
-   * Describes an unexpected failure, which is attributed to a replaced Java if that can cause it.
+   * Describes an unexpected failure. If the Java installation was replaced and that can cause the
+   * failure, returns the warning instead.
    */
   public static String describe(Throwable failure) {
     return explain(failure).orElseGet(failure::toString);

@@ -91,7 +91,7 @@ public final class ProcessInfo {
     return ofThreads("comm").anyMatch(text -> text.strip().equals(name));
   }
 
-  /** Whether one of its threads waits for a disk. A long sync shows in no counter. */
+  /** Whether one of its threads waits for a disk. No I/O counter shows a long sync. */
   public boolean waitsForDisk() {
     return ofThreads("stat").anyMatch(text -> text.contains(") D "));
   }
@@ -119,7 +119,10 @@ public final class ProcessInfo {
     return counted("io", CALLS);
   }
 
-  /** Returns its limit of open files, if it can open at most the given number of further files. */
+  /**
+   * Returns the process's open file limit if at most {@code reserve} descriptors are left;
+   * otherwise empty.
+   */
   public OptionalLong reachedFileLimit(long reserve) {
     long limit = counted("limits", "Max open files");
     // Check the size of the descriptor table first, which is cheaper than counting the open files.
@@ -229,8 +232,8 @@ public final class ProcessInfo {
   }
 
   /**
-   * Whether it has a file of this name open, but only in another directory. The record of a process
-   * may be stored in a copy of its directory.
+   * Whether the process has a file of this name open, but only in another directory. That happens
+   * if the process's record was read from a copy of its directory.
    */
   public boolean holdsOnlyAnother(Path file) {
     List<Path> same =

@@ -70,7 +70,7 @@ public final class HumanText {
   /** Formats the time with its age. Do not use this in a text that is hashed or compared. */
   public static String time(Instant time, Instant now) {
     long age = now.getEpochSecond() - time.getEpochSecond();
-    // A time that was read just after now is not in the future.
+    // Tolerate one second, because the time may have been read just after the value of now.
     return time(time)
         + (age < -1 ? " (in " + seconds(-age) + ")" : " (" + seconds(Math.max(0, age)) + " ago)");
   }

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The time between two recorded changes. etcd keeps no timestamps, so a change gets the time at
- * which a recorder receives it. In the store, a recorder that was down looks like a cluster without
- * writes.
+ * The gap between two changes in the incremental backups. etcd keeps no timestamps, so a change
+ * gets the time at which the recording node receives it. In the backup store, downtime of that node
+ * looks like a period without writes.
  */
 public record RecordingPause(Instant last, Instant next) {
-  /** The writes of this last period may be missing from any state in the store. */
+  /** The usual backup delay: any state in the store may lack the writes of this last period. */
   private static final Duration USUAL = Duration.ofSeconds(10);
 
   /**

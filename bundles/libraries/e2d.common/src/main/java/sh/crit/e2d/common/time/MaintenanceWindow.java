@@ -82,7 +82,7 @@ public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration le
   }
 
   private boolean containsFrom(LocalDate day, Instant time) {
-    // The zone moves a time that daylight saving skips to after the gap.
+    // atZone moves a time that daylight saving skips to after the gap.
     LocalDateTime opens = day.atStartOfDay().plus(start).atZone(zone).toLocalDateTime();
     return !time.isBefore(opens.atZone(zone).toInstant())
         && time.isBefore(opens.plus(length).atZone(zone).toInstant());

@@ -2,7 +2,7 @@ package sh.crit.e2d.common.waiting;
 
 import java.util.function.BiFunction;
 
-/** What a node waits for, and what ends the wait. Only a {@link WaitingState} makes one. */
+/** What a node waits for, and what ends the wait. Only a {@link WaitingState} creates instances. */
 public final class Awaited {
   private final String code;
   private final String what;
@@ -32,7 +32,10 @@ public final class Awaited {
     return new Awaited(code, what, ending + remedy);
   }
 
-  /** The two parts are joined by a semicolon, unless the first ends with a colon or a comma. */
+  /**
+   * Returns what is awaited and what ends the wait, joined by a semicolon unless the first part
+   * ends with a colon or a comma.
+   */
   public String line() {
     return what + (what.endsWith(":") || what.endsWith(",") ? " " : "; ") + ending;
   }

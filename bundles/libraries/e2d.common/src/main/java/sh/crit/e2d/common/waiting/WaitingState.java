@@ -182,7 +182,7 @@ public enum WaitingState {
     this.ending = ending;
   }
 
-  /** The stable name that is printed beside the message. */
+  /** Returns the stable code that is printed with the message. */
   public String code() {
     return code;
   }

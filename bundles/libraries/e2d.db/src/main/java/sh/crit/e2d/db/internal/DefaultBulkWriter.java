@@ -20,8 +20,8 @@ import sh.crit.e2d.db.internal.txn.Scope;
 /** Writes rows in transactions that are as large as possible. */
 final class DefaultBulkWriter<T> implements BulkWriter<T> {
   /**
-   * The operations that a transaction needs for the token, the description, the sequence and the
-   * deletion marker.
+   * The number of etcd operations that each transaction needs besides its rows: for the token, the
+   * table's description, the sequence and the deletion marker.
    */
   private static final int OVERHEAD = 4;
 
@@ -141,13 +141,14 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
         written += scope.write(attempt -> together(attempt, some));
       } catch (E2dbException e) {
         if (e.reason() == Reason.OUTCOME_UNKNOWN) {
-          // If close() wrote them again, rows with generated numbers would exist twice.
+          // Discard the pending rows: if close() wrote them again, rows with generated numbers
+          // could exist twice.
           waiting.clear();
         }
         if (e.reason() != Reason.TOO_LARGE || size == 1) {
           throw e;
         }
-        // The rows have more or larger index entries than usual.
+        // Halve the batch, because the rows have more or larger index entries than usual.
         size = Math.max(1, size / 2);
         continue;
       }

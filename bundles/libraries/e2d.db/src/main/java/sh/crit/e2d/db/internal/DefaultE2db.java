@@ -258,7 +258,7 @@ public final class DefaultE2db implements E2db {
     @Override
     public <R> R write(Function<Attempt, R> work) {
       SharedTransaction around = running.now();
-      // The function of an update may also use the database.
+      // Begin a transaction, because the function of an update may also use the database.
       return around == null
           ? calls.write(Kind.WRITE, attempt -> begin(attempt, tx -> work.apply(attempt)))
           : around.write(work);

@@ -140,7 +140,10 @@ final class Expiry {
     }
   }
 
-  /** Deletes the rows whose time has passed, except between a clock's reading and its horizon. */
+  /**
+   * Deletes the expired rows, except those whose time is between a writer's clock reading and that
+   * clock's horizon (the latest expiry time that it covers).
+   */
   private void clean(Expiring table) {
     List<Published> refreshed = table.clocks().refresh(table.table());
     List<Published> clocks =
@@ -216,8 +219,8 @@ final class Expiry {
   }
 
   /**
-   * Whether a writer of the attempt's rows may have published its clock after the given clocks were
-   * read.
+   * Whether a client that wrote the attempt's rows may have published its clock after the given
+   * clocks were read.
    */
   private static boolean hasNewClock(Attempt attempt, Expiring table, List<Published> clocks) {
     List<Long> known = clocks.stream().map(Published::lease).toList();

@@ -5,7 +5,7 @@ import sh.crit.e2d.db.internal.schema.TableMaintenance;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Scope;
 
-/** The work on a table that takes several transactions. */
+/** The table operations that need several transactions. */
 record TableAdmin(TableMaintenance maintenance, CurrentTransaction running, int operationLimit) {
   <T> BulkWriter<T> bulk(OpenTable table, Scope home) {
     return new DefaultBulkWriter<>(table, home, running, operationLimit);

@@ -45,16 +45,20 @@ final class WriterClocks {
   private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
   /**
-   * A clock is replaced at this age, which limits how far it falls behind in an election that no
-   * client sees.
+   * A published clock is replaced at this age. That limits how far it can fall behind through an
+   * election that no client notices.
    */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
-  /** A horizon is at least this far after an expiry time, so that few writes must extend it. */
+  /**
+   * The minimum time by which a clock's horizon (the latest expiry time that it covers) exceeds a
+   * written expiry time, so that few writes must extend it.
+   */
   private static final Duration MARGIN = Duration.ofMinutes(5);
 
   /**
-   * A clock that no client agrees with expires after this time, because it may be the wrong one.
+   * The maximum lease of a published clock. If no client agrees with the clock, it expires after
+   * this time, because it may be wrong.
    */
   private static final Duration MAX_LEASE = Duration.ofDays(7);
 
@@ -70,8 +74,8 @@ final class WriterClocks {
   private volatile Own own = new Own(Set.of(), Instant.MIN, Instant.EPOCH, 0, 0);
 
   /**
-   * A clock in etcd. Rows with an expiry time between its reading and its horizon must not be
-   * deleted yet.
+   * A writer's clock as published in etcd. Rows with an expiry time between its reading and its
+   * horizon must not be deleted yet.
    *
    * @param reading a lower bound for the time that it showed when it was read
    * @param horizon an upper bound for the expiry times that its clients have written

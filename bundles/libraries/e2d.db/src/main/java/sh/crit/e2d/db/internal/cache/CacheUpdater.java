@@ -22,7 +22,8 @@ final class CacheUpdater implements AutoCloseable {
   private static final long PAUSE_MILLIS = 1000;
 
   /**
-   * How long etcd may send nothing before that is a problem. A member answers every five seconds.
+   * How long etcd may send nothing before the cache reports a problem. A member normally answers
+   * every five seconds.
    */
   private static final Duration SILENCE = Duration.ofSeconds(12);
 

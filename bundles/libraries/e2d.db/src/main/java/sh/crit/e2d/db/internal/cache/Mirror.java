@@ -30,7 +30,8 @@ final class Mirror implements Reader {
   private final OpenTable table;
 
   /**
-   * The table state. Unique indexes with duplicates count as building, so that queries avoid them.
+   * The table state. A unique index with duplicates is marked as still building, so that queries
+   * avoid it.
    */
   private TableState state;
 

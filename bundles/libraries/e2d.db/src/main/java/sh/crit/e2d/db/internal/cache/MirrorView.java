@@ -13,7 +13,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Scope;
 
-/** Reads a mirror through the interface for reads from etcd. */
+/** Adapts an in-memory mirror of a table to the interface through which queries read from etcd. */
 record MirrorView<T>(OpenTable table, Mirror mirror) implements View<T>, Scope {
   @Override
   public long revision() {

@@ -27,7 +27,7 @@ import sh.crit.e2d.db.internal.txn.RowChecksum;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 
-/** A mirror of a table. */
+/** A cache that keeps a table's rows in memory and up to date. */
 public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
   private static final int PAGE_BYTES = 2 << 20;
   private static final int MIN_ROWS = 16;

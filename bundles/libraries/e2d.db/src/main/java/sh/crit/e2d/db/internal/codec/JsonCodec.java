@@ -24,7 +24,7 @@ import sh.crit.e2d.db.codec.DocumentCodec;
 
 /** Writes and parses JSON with Jackson's streaming API, without its object mapper. */
 public final class JsonCodec implements DocumentCodec {
-  /** Only caches buffers, so sharing it is safe. */
+  /** The shared instance. It only caches buffers, so sharing it is safe. */
   public static final JsonCodec INSTANCE = new JsonCodec();
 
   /**
@@ -33,13 +33,16 @@ public final class JsonCodec implements DocumentCodec {
    */
   private static final int MAX_TOGETHER = 4 << 20;
 
-  /** Any escape of JSON. The group has the digits of a surrogate. */
+  /** Matches any JSON escape. The group captures the digits of a surrogate. */
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|.)");
 
   /** Initialized on first use, so that {@code connect} can report a Jackson that is too old. */
   private static final class LazyFactory {
-    /** Names, texts and numbers may be as long as a value in etcd. */
+    /**
+     * The JSON factory, without length limits: names, strings and numbers may be as long as a value
+     * in etcd.
+     */
     static final JsonFactory JSON =
         new JsonFactoryBuilder()
             .streamReadConstraints(

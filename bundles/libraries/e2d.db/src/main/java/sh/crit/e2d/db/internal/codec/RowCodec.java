@@ -26,8 +26,8 @@ public final class RowCodec {
   public static final String VERSION = "_v";
 
   /**
-   * The place for encrypting page tokens. It belongs to no table, so that no row can be used as a
-   * page token.
+   * The context (table, field and key) for encrypting page tokens. It belongs to no table, so that
+   * no encrypted row can be used as a page token.
    */
   private static final Place PLACE = new Place("", "", ByteString.EMPTY);
 
@@ -233,14 +233,14 @@ public final class RowCodec {
         : text.hashCode();
   }
 
-  /** Returns the part of a field for an index; for an encrypted field it is a hash. */
+  /** Returns a field's part of an index key; for an encrypted field, a hash of that part. */
   public ByteString hide(String secret, FieldPath field, ByteString part) {
     return field.encrypted() && !part.equals(Parts.NULL)
         ? sealer.hide(secret, model.name(), field.name(), part)
         : part;
   }
 
-  /** Decodes a row. The place is only for error messages, and is empty if it is unknown. */
+  /** Decodes a row. The place is the row's key, for error messages; it is empty if unknown. */
   private Map<String, Object> read(ByteString place, ByteString bytes) {
     byte[] stored = bytes.toByteArray();
     try {

@@ -43,7 +43,10 @@ final class Seal {
     }
   }
 
-  /** Decrypts a value; empty if it was not encrypted for this place, or has been changed. */
+  /**
+   * Decrypts a value; empty if it was changed, or was encrypted for another place (table, field and
+   * row).
+   */
   Optional<byte[]> open(byte[] place, byte[] sealed) {
     if (sealed.length < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
       return Optional.empty();
@@ -60,8 +63,8 @@ final class Seal {
   }
 
   /**
-   * Derives a key for each place, so that random nonces stay safe however long a table is written
-   * to. The place is also authenticated.
+   * Derives a key for each place (table, field and row), so that random nonces stay safe however
+   * long a table is written to. The place is also authenticated.
    */
   private Cipher cipher(int mode, byte[] place, byte[] nonce) throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance(CIPHER);

@@ -17,9 +17,9 @@ import sh.crit.e2d.db.Secret;
 import sh.crit.e2d.db.internal.key.Parts;
 
 /**
- * Encrypts values with one of the secrets with which a table was opened. The place of a value is
- * authenticated with it, so that it cannot be decrypted in another place. Used by several threads
- * at once. {@code docs/reference/e2db-format.md} describes the format.
+ * Encrypts values with one of the secrets with which a table was opened. A value's place (table,
+ * field and row key) is authenticated with it, so that it cannot be decrypted elsewhere.
+ * Thread-safe. {@code docs/reference/e2db-format.md} describes the format.
  */
 public final class Sealer {
   /** The first byte of an encrypted row; no document begins with it. */
@@ -165,7 +165,7 @@ public final class Sealer {
     throw damaged(new Place(table, "", ByteString.EMPTY));
   }
 
-  /** Returns the hash of a part for an index. Equal parts have equal hashes. */
+  /** Returns the keyed hash of a part of an index key. Equal parts have equal hashes. */
   ByteString hide(String secret, String table, String field, ByteString part) {
     byte[] hash = seal(table, secret).hash(join(table, field, part));
     return Parts.ascii(

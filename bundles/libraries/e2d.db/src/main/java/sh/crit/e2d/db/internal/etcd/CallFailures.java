@@ -15,8 +15,8 @@ import sh.crit.e2d.db.E2dbException.Reason;
 /** Determines whether a failed call was refused, may have been applied, or was never sent. */
 final class CallFailures {
   /**
-   * etcd's error for a refused write, but also for the write that used the last space and was
-   * applied.
+   * etcd's error for a write that was refused for lack of space. etcd also returns it for a write
+   * that used the last space and was applied.
    */
   private static final String NO_SPACE = "database space exceeded";
 
@@ -47,8 +47,8 @@ final class CallFailures {
           Reason.REFUSED);
 
   /**
-   * The exceptions that prevent a connection from being made. Once it is made, the network reports
-   * other ones.
+   * The exceptions that mean that no connection was made. An established connection fails with
+   * other exceptions.
    */
   private static final List<Class<? extends IOException>> UNCONNECTED =
       List.of(ConnectException.class, NoRouteToHostException.class, UnknownHostException.class);

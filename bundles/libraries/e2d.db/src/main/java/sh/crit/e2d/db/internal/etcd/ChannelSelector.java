@@ -89,8 +89,8 @@ final class ChannelSelector implements AutoCloseable {
   }
 
   /**
-   * Whether a URL may be used that was learned from etcd, and is not configured. Without TLS
-   * anybody may answer there, and would get passwords, or data that is otherwise encrypted in
+   * Whether a URL that was learned from etcd, and is not configured, may be used. Without TLS
+   * anybody may answer at that URL, and would get passwords, or data that is otherwise encrypted in
    * transit.
    */
   private boolean isTrusted(MemberUrl url) {

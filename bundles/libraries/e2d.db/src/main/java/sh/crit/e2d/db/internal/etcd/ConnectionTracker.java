@@ -17,7 +17,10 @@ import java.util.function.Supplier;
  * header reveals a restore.
  */
 final class ConnectionTracker {
-  /** Less than any restore takes. */
+  /**
+   * The time without a response after which a restore may have happened. Every restore takes
+   * longer.
+   */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final SecureRandom random = new SecureRandom();
