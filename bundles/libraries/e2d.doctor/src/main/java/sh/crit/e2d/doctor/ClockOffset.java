@@ -22,7 +22,7 @@ public record ClockOffset(long least, long most) {
     return least > 0 ? least : Math.min(most, 0);
   }
 
-  /** The largest difference that the clocks may have, without a sign. */
+  /** The largest possible absolute difference between the clocks. */
   long possible() {
     return Math.max(Math.abs(least), Math.abs(most));
   }

@@ -46,7 +46,10 @@ public final class DiskCheck {
   private final Timers timers;
   private FutureTask<Finding> last;
 
-  /** If the directory does not exist yet, its nearest existing ancestor is measured. */
+  /**
+   * Creates the check. If the directory does not exist yet, its nearest existing ancestor is
+   * measured.
+   */
   public DiskCheck(Path directory, Timers timers) {
     this.directory = directory;
     this.timers = timers;
@@ -127,7 +130,7 @@ public final class DiskCheck {
 
   private static List<Duration> syncs(Path place) throws IOException {
     List<Duration> times = new ArrayList<>();
-    // Java unlinks the file as it opens it, so nothing stays if the process is killed later.
+    // Java unlinks the file as it opens it, so nothing is left behind if the process is killed.
     try (FileChannel file =
         FileChannel.open(
             place.resolve(".e2d-doctor-" + UUID.randomUUID()),

@@ -36,7 +36,7 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
 public record LinkChecks(String node, Timers timers, String other, Map<Port, HostPort> ports) {
   private static final int SAMPLES = 5;
 
-  /** etcd warns of clocks that differ by more. */
+  /** etcd logs a warning if clocks differ by more than this. */
   private static final long SKEW_MILLIS = 1_000;
 
   /** etcd's tuning guide recommends an election timeout of this many round trips. */

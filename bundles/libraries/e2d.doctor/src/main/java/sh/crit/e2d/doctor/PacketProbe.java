@@ -18,7 +18,7 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * versions of gossip discard these bytes without a warning.
  */
 final class PacketProbe {
-  /** More than a jumbo frame, and less than any receive window. */
+  /** The probe's size: larger than a jumbo frame, and smaller than any receive window. */
   private static final int BYTES = 10_000;
 
   private static final int SEND_BUFFER = 2_048;
@@ -31,7 +31,7 @@ final class PacketProbe {
 
   private PacketProbe() {}
 
-  /** Fails only if the packets are lost twice. */
+  /** Probes an address. The probe fails only if the packets are lost in two attempts. */
   static Result of(HostPort address) {
     Result first = attempt(address);
     return first == Result.PASSED ? first : attempt(address);

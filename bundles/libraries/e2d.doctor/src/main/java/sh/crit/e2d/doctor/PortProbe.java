@@ -34,7 +34,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
   /** Allows for one retransmission: Linux resends a lost first packet after one second. */
   static final int TIMEOUT_MILLIS = 2_000;
 
-  /** How an attempt has ended. */
+  /** The result of an attempt. */
   public enum Outcome {
     OPEN("open", ""),
     REFUSED(
@@ -85,7 +85,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
   }
 
   private static boolean delaysAcknowledgements(Socket socket) throws IOException {
-    // Where the option has an effect, a new socket has it switched on.
+    // On systems where TCP_QUICKACK has an effect, it is enabled on a new socket.
     boolean works =
         socket.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK)
             && socket.getOption(ExtendedSocketOptions.TCP_QUICKACK);

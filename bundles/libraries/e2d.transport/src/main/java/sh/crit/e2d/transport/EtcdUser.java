@@ -37,13 +37,13 @@ public final class EtcdUser implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** etcd's answers to a token that it does not know any more. */
+  /** etcd's error messages for a token that has become invalid. */
   private static final List<String> OUTDATED =
       List.of("invalid auth token", "revision of auth store is old");
 
   /**
-   * etcd's responses to a call without a token, in which case the client certificate may have
-   * specified a user.
+   * etcd's error messages for a call without a token. etcd may then have taken a user name from the
+   * client certificate.
    */
   private static final List<String> NO_TOKEN_ERRORS =
       List.of("user name is empty", "user name not found", "permission denied");
@@ -57,8 +57,8 @@ public final class EtcdUser implements ClientInterceptor {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * On a busy CPU, etcd may never check a password within the time of a call, and each attempt
-   * makes it busier. So after this many timeouts in a row, a login may outlast its call.
+   * The number of consecutive login timeouts after which a login may exceed its call's deadline. On
+   * a busy CPU, etcd may never check a password within that deadline, and each attempt adds load.
    */
   private static final int HASTY_LOGINS = 3;
 
@@ -107,7 +107,8 @@ public final class EtcdUser implements ClientInterceptor {
    * Creates a user whose password may change. While etcd refuses the new password, the old one is
    * used.
    *
-   * @param patient whether a login may outlast its call after several logins have timed out
+   * @param patient whether a login may exceed its call's deadline after several logins have timed
+   *     out
    */
   public EtcdUser(String name, Supplier<String> password, boolean patient) {
     this.patient = patient;
@@ -133,7 +134,7 @@ public final class EtcdUser implements ClientInterceptor {
     return token;
   }
 
-  /** Whether a refused call can succeed after a login, whatever it does. */
+  /** Whether a refused call can succeed after a login, regardless of the kind of call. */
   private boolean needsLogin(StatusRuntimeException failure, String used) {
     String text = String.valueOf(failure.getStatus().getDescription());
     List<String> reasons = used.isEmpty() ? NO_TOKEN_ERRORS : OUTDATED;
@@ -238,7 +239,7 @@ public final class EtcdUser implements ClientInterceptor {
     // Allow only one long login. The member may be hung rather than busy, and the next calls must
     // then reach other members in time.
     timeouts.set(0);
-    // Keep a token that is so hard to get, even if the next call is slow.
+    // A token is hard to get at the moment, so keep it even if the next call times out.
     forgottenNanos = System.nanoTime() + PATIENT_NANOS;
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
@@ -290,7 +291,7 @@ public final class EtcdUser implements ClientInterceptor {
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     String now = token;
     ClientCall<Q, R> call = next.newCall(method, options);
-    // etcd 3.4 refuses even a login that carries an outdated token.
+    // Send no token with a login, because etcd 3.4 refuses a login that carries an outdated token.
     boolean login =
         method.getFullMethodName().equals(AuthGrpc.getAuthenticateMethod().getFullMethodName());
     return now.isEmpty() || login

@@ -43,7 +43,7 @@ public final class MemberChannels {
         .eventLoopGroup(eventLoop)
         .channelType(NioSocketChannel.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        // The members of a cluster are never behind the proxy in the environment variables.
+        // Ignore the proxy from the environment variables: cluster members are never behind it.
         .proxyDetector(address -> null)
         .disableServiceConfigLookUp()
         .disableRetry();

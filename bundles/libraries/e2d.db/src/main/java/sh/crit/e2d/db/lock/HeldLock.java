@@ -18,7 +18,9 @@ public interface HeldLock extends AutoCloseable {
    */
   long token();
 
-  /** Whether the lock is certainly held, by this machine's clock and etcd's last answer. */
+  /**
+   * Whether the lock is certainly held, according to this machine's clock and etcd's last response.
+   */
   boolean isHeld();
 
   /**

@@ -1,8 +1,8 @@
 package sh.crit.e2d.db.watch;
 
 /**
- * A change of one row from the view of a query: a row that begins to match is inserted, and one
- * that no longer matches is deleted.
+ * A change of one row as a query sees it: a row that starts to match counts as inserted, and a row
+ * that stops matching counts as deleted.
  *
  * @param <T> the row
  */

@@ -6,12 +6,13 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * Returns the changes of a query's rows, from {@link sh.crit.e2d.db.Query#watch()}: each
- * transaction complete, once, and in order. For one thread; any thread may call {@link #close}.
+ * Returns the changes of a query's rows, from {@link sh.crit.e2d.db.Query#watch()}. Each
+ * transaction is delivered completely, once, and in order. Not thread-safe, except for {@link
+ * #close}.
  *
- * <p>After a broken connection it continues where it was. If etcd has compacted the missed changes,
- * the next ones are a {@link Changes#reset}. At most one answer of etcd is read ahead, so a slow
- * reader needs no more memory.
+ * <p>After a broken connection the watch resumes where it stopped. If etcd has compacted the missed
+ * changes, the next result is a {@link Changes#reset}. At most one response from etcd is read
+ * ahead, so a slow reader needs no extra memory.
  *
  * @param <T> the row
  */

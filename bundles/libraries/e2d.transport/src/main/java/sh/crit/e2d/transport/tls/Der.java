@@ -3,7 +3,7 @@ package sh.crit.e2d.transport.tls;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/** Reads the parts of DER that private keys and a certificate need. */
+/** Reads and writes the subset of DER that private keys and certificates need. */
 public final class Der {
   public static final int INTEGER = 0x02;
   public static final int BIT_STRING = 0x03;

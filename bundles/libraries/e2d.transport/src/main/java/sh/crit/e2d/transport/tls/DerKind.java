@@ -7,14 +7,16 @@ final class DerKind {
   static final String CERTIFICATE = "CERTIFICATE";
   static final String PKCS7 = "PKCS7";
 
-  /** Stands for any key store, in PKCS12 or JKS format. PEM has no label for those. */
+  /** The label for any key store, in PKCS12 or JKS format. PEM defines no label for key stores. */
   static final String PKCS12 = "PKCS12";
 
   private static final int JAVA_KEY_STORE = 0xfeedfeed;
 
   private DerKind() {}
 
-  /** The label that the content would have in PEM; empty if it is something else. */
+  /**
+   * Returns the label that the content would have in PEM; empty if the content is not recognized.
+   */
   static String of(byte[] bytes) {
     ByteBuffer all = ByteBuffer.wrap(bytes);
     if (bytes.length >= Integer.BYTES && all.getInt(0) == JAVA_KEY_STORE) {

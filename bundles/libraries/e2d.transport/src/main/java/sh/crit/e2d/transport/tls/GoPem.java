@@ -17,7 +17,7 @@ final class GoPem {
 
   private GoPem() {}
 
-  /** Whether Go finds the same blocks. */
+  /** Whether Go's parser finds exactly the given blocks in the content. */
   static boolean reads(byte[] content, List<Block> blocks) {
     String text = new String(content, StandardCharsets.ISO_8859_1);
     List<String> found = BLOCK.matcher(text).results().map(block -> block.group(1)).toList();

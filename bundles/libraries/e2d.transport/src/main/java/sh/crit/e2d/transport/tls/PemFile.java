@@ -51,9 +51,9 @@ public final class PemFile {
   }
 
   /**
-   * Parses what was read elsewhere.
+   * Parses content that was already read.
    *
-   * @param file its name in messages
+   * @param file the file's name, for messages
    * @throws GeneralSecurityException as {@link #read}
    */
   public static PemFile of(Path file, byte[] content) throws GeneralSecurityException {
@@ -145,7 +145,7 @@ public final class PemFile {
     return PrivateKeys.decode(file, pkcs8Keys(1).get(0));
   }
 
-  /** All private keys, with the failures of {@link #privateKey}. */
+  /** Returns all private keys. Fails in the same cases as {@link #privateKey}. */
   public List<PrivateKey> privateKeys() throws GeneralSecurityException {
     List<PrivateKey> keys = new ArrayList<>();
     for (byte[] each : pkcs8Keys(blocks.size())) {
@@ -155,7 +155,8 @@ public final class PemFile {
   }
 
   /**
-   * The first private keys, at least one, each as PKCS#8 in DER, whatever its format in the file.
+   * Returns between one and {@code most} private keys, each as PKCS#8 in DER, whatever its format
+   * in the file.
    *
    * @throws GeneralSecurityException as {@link #privateKey}
    */
@@ -176,7 +177,7 @@ public final class PemFile {
     return keys;
   }
 
-  /** What the file contains instead, and what to do. */
+  /** Returns the end of an error message: what the file contains instead, and the remedy. */
   private String instead() {
     return blocks.isEmpty()
         ? "; use a PEM file that does"

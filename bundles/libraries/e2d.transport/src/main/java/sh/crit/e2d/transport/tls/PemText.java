@@ -68,7 +68,7 @@ final class PemText {
       return Base64.getMimeDecoder().decode(HEADER.matcher(text).replaceAll(""));
     }
 
-    /** Omits the text, which may be a key. */
+    /** Omits the text, which may be a private key. */
     @Override
     public String toString() {
       return label;
@@ -121,7 +121,7 @@ final class PemText {
     return List.copyOf(blocks);
   }
 
-  /** Text around the blocks may be in any encoding. */
+  /** Decodes a file leniently, because the text around the blocks may be in any encoding. */
   private static String text(byte[] bytes) {
     String text;
     try {

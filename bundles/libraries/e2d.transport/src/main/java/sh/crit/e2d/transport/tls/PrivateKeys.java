@@ -42,9 +42,7 @@ public final class PrivateKeys {
 
   private PrivateKeys() {}
 
-  /**
-   * Whether a private key belongs to a certificate: the certificate must verify what the key signs.
-   */
+  /** Whether a private key belongs to a certificate, tested by verifying one of its signatures. */
   public static boolean match(PrivateKey key, PublicKey certified) {
     String algorithm = SIGNATURES.get(key.getAlgorithm());
     byte[] probe = {'e', '2', 'd'};

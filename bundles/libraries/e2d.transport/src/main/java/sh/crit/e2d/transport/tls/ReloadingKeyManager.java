@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate and key of a client or server. They are read from their files for each
+ * Provides the certificate and key of a client or server. They are read from their files for each
  * connection, so a renewed certificate is used without a restart. While the files are unusable, for
  * example half written, the last usable pair is kept.
  *
- * <p>Java's own key managers take keys from a key store, which encrypts them first. That would add
- * a good part of a second to the start of a node. Safe for use by several threads.
+ * <p>Java's own key managers take keys from a key store, which encrypts them first. That would
+ * delay the start of a node by a large fraction of a second. Safe for use by several threads.
  */
 public final class ReloadingKeyManager extends X509ExtendedKeyManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingKeyManager.class);
@@ -66,7 +66,10 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
     return choose(keyTypes);
   }
 
-  /** Ignores the issuers, because the other side checks the certificate anyway. */
+  /**
+   * Reloads the files and chooses the alias. The requested issuers are ignored, because the peer
+   * checks the certificate anyway.
+   */
   private String choose(String... keyTypes) {
     try {
       current = read();

@@ -47,10 +47,7 @@ public final class Etcd implements AutoCloseable {
   private static final long PAUSE_MILLIS = 25;
   private static final long MAX_PAUSE_MILLIS = 400;
 
-  /**
-   * With this header a member without a leader answers with an error. Without it, it would not
-   * answer at all.
-   */
+  /** Makes a member without a leader answer with an error, instead of not answering at all. */
   static final ClientInterceptor REQUIRE_LEADER = requireLeader();
 
   private final EtcdUser user;
@@ -101,8 +98,8 @@ public final class Etcd implements AutoCloseable {
     if (channels.get(at).equals(failed)) {
       current.compareAndSet(at, at + 1);
     }
-    // A cluster has only a few members, all nearby, so gRPC's backoff after a refused connection is
-    // too long.
+    // Reconnect at once. gRPC's backoff after a refused connection is too long for a cluster with
+    // only a few members, all nearby.
     failed.resetConnectBackoff();
   }
 
@@ -138,7 +135,8 @@ public final class Etcd implements AutoCloseable {
   public boolean answers(ByteString key) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(key).setCountOnly(true).setSerializable(true).build();
-    // etcd's gRPC proxy would answer a plain range request from its cache.
+    // Use a transaction, because etcd's gRPC proxy would answer a plain range request from its
+    // cache.
     TxnRequest txn = TxnRequest.newBuilder().addSuccess(Requests.range(request)).build();
     try {
       return read(PROBE, (channel, millis) -> kv(channel, millis).txn(txn)).hasHeader();
@@ -203,14 +201,18 @@ public final class Etcd implements AutoCloseable {
     }
   }
 
-  /** An HTTP/2 proxy keeps the connection open during a restore, which invalidates logins. */
+  /**
+   * Whether a restore may have invalidated the login unnoticed, which is possible because an HTTP/2
+   * proxy keeps the connection open during a restore.
+   */
   private boolean mayHaveStaleLogin() {
     return proxied && user.isNamed() && connection.isIdle();
   }
 
   private TxnResponse txn(ManagedChannel channel, long millis, TxnRequest request) {
     Supplier<TxnResponse> call = () -> kv(channel, millis).txn(request);
-    // A member answers a transaction without operations from its own data, which may be stale.
+    // Do not track the response to a transaction without operations, because a member answers it
+    // from its own data, which may be stale.
     return request.getSuccessCount() == 0
         ? call.get()
         : connection.track(call, TxnResponse::getHeader);
@@ -281,7 +283,8 @@ public final class Etcd implements AutoCloseable {
       } catch (StatusRuntimeException e) {
         switchAwayFrom(channel);
         throwIfFinal(e);
-        // A proxy can keep the connection open while etcd is down.
+        // Treat the failure as a reconnect, because a proxy can keep the connection open while etcd
+        // is down.
         connection.renew();
         reconnectIfStalled(channel, e);
         attempts.next(e);

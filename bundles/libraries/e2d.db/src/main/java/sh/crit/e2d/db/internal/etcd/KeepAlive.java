@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Renews leases without retrying, so that the holder notices in time that no member answers. */
+/**
+ * Renews leases without retrying, so that a lease's holder notices in time that no member answers.
+ */
 public final class KeepAlive {
   private static final String DONE = "answered";
 

@@ -56,7 +56,7 @@ public final class LibraryCheck {
     warnOfMixedGrpc();
   }
 
-  /** Explains an error that no probe has predicted. */
+  /** Returns the exception for a linkage error that none of the probes has predicted. */
   public static E2dbException incompatible(LinkageError error) {
     return new E2dbException(
         Reason.BAD_CONFIGURATION,
@@ -93,7 +93,9 @@ public final class LibraryCheck {
         () -> JsonFactory.class);
   }
 
-  /** Older versions cannot serialize etcd's messages, and gRPC then waits forever. */
+  /**
+   * Probes protobuf. Older versions cannot serialize etcd's messages, and gRPC then waits forever.
+   */
   private static Optional<String> protobuf() {
     return probe(
         "protobuf (com.google.protobuf:protobuf-java) 3.21.7",
@@ -117,7 +119,7 @@ public final class LibraryCheck {
         && Boolean.parseBoolean(System.getProperty("io.grpc.netty.useCustomAllocator", "true"));
   }
 
-  /** gRPC validates the name of a header with Guava. */
+  /** Probes Guava by creating a header key, because gRPC validates header names with Guava. */
   private static Optional<String> guava() {
     return failureOf(() -> Metadata.Key.of("probe", Metadata.ASCII_STRING_MARSHALLER))
         .filter(failure -> failure.toString().contains("Preconditions"))

@@ -14,7 +14,9 @@ import io.etcd.jetcd.api.TxnRequest;
 public final class Requests {
   private Requests() {}
 
-  /** Compares: the key was last changed at that revision; 0 if it does not exist. */
+  /**
+   * Builds the condition that the key has this mod revision, which is 0 if the key does not exist.
+   */
   public static Compare changedAt(ByteString key, long revision) {
     return Compare.newBuilder()
         .setKey(key)
@@ -24,7 +26,7 @@ public final class Requests {
         .build();
   }
 
-  /** Compares: nothing in the range was changed after that revision. */
+  /** Builds the condition that no key in the range was modified after the revision. */
   public static Compare unchangedSince(ByteString from, ByteString to, long revision) {
     return Compare.newBuilder()
         .setKey(from)
@@ -35,7 +37,7 @@ public final class Requests {
         .build();
   }
 
-  /** Compares: the key was not changed after that revision, or does not exist. */
+  /** Builds the condition that the key was not modified after the revision, or does not exist. */
   public static Compare unchangedSince(ByteString key, long revision) {
     return Compare.newBuilder()
         .setKey(key)
@@ -45,7 +47,7 @@ public final class Requests {
         .build();
   }
 
-  /** Compares: the key exists, and was created at that revision. */
+  /** Builds the condition that the key exists and was created at the revision. */
   public static Compare createdAt(ByteString key, long revision) {
     return Compare.newBuilder()
         .setKey(key)
@@ -55,7 +57,7 @@ public final class Requests {
         .build();
   }
 
-  /** Compares: the key has that value. */
+  /** Builds the condition that the key has the value. */
   public static Compare is(ByteString key, ByteString value) {
     return Compare.newBuilder()
         .setKey(key)

@@ -4,15 +4,18 @@ import io.etcd.jetcd.api.ResponseHeader;
 
 /** Recognizes a restore in the headers of etcd's responses. */
 public final class Revisions {
-  /** e2d raises the revision by a million for each second since the previous restore. */
+  /**
+   * The smallest jump in revision that is taken as a restore. When e2d restores a cluster, it
+   * raises the revision by a million for each second since the previous restore.
+   */
   private static final long RESTORE_JUMP = 10_000_000;
 
   private Revisions() {}
 
   /**
    * Whether one revision can follow another without a restore. etcdutl and e2d recover can keep the
-   * cluster ID, so only the jump in revision reveals the restore. A table that was idle for that
-   * many real revisions is reopened unnecessarily.
+   * cluster ID, so only the jump in revision reveals the restore. If the revision really grows that
+   * much while a table is idle, the table is reopened unnecessarily.
    */
   public static boolean isContinuous(long earlier, long later) {
     return later >= earlier && later - earlier < RESTORE_JUMP;

@@ -23,8 +23,8 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /**
- * A watch of a range at one member, until the connection breaks. One thread reads; any thread may
- * close it. Unread answers stay at the member, because gRPC requests one at a time.
+ * Watches a range at one member until the connection breaks. One thread reads; any thread may close
+ * the stream. Unread responses stay at the member, because gRPC requests one at a time.
  */
 public final class WatchStream implements AutoCloseable {
   /**
@@ -202,7 +202,7 @@ public final class WatchStream implements AutoCloseable {
     return !other;
   }
 
-  /** Whether the next answer may continue the last revision. */
+  /** Whether a response is a fragment, so that the next one may continue its last revision. */
   public static boolean isFragment(WatchResponse answer) {
     return answer.getUnknownFields().hasField(IS_FRAGMENT);
   }
@@ -212,7 +212,7 @@ public final class WatchStream implements AutoCloseable {
     try {
       call.cancel("no longer needed", null);
     } catch (RejectedExecutionException e) {
-      // The connection was closed before, and the watch with it.
+      // The connection is already closed, which has also closed the watch.
       LOGGER.debug("a watch ended with its connection", e);
     }
   }

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
 
-/** Joins parts into keys, and computes the ends of ranges. */
+/** Joins parts (encoded field values) into keys, and computes the ends of ranges. */
 public final class KeyBytes {
-  /** Separates the parts of a key; lower than every byte in a part. */
+  /** Separates the parts of a key. It sorts before every byte that can occur in a part. */
   public static final char SEPARATOR = '+';
 
   /** etcd's order of keys. */
@@ -15,7 +15,7 @@ public final class KeyBytes {
   private static final ByteString SEPARATOR_BYTES = ByteString.copyFromUtf8("+");
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** The first byte of every part that is not null. */
+  /** The lowest possible first byte of a part that is not null. */
   private static final ByteString LOWEST_VALUE = ByteString.copyFromUtf8(",");
 
   private KeyBytes() {}

@@ -28,42 +28,42 @@ public record Layout(String root) {
     return key(VOLATILE_ROOT + "mark/" + session + "/");
   }
 
-  /** The descriptions of all tables. */
+  /** Returns the prefix of the descriptions of all tables. */
   public ByteString tables() {
     return key(root + "/table/");
   }
 
-  /** The description of a table. */
+  /** Returns the key of a table's description. */
   public ByteString table(String table) {
     return key(root + "/table/" + table);
   }
 
-  /** Everything of a table except its description. */
+  /** Returns the prefix of all keys of a table except its description. */
   public ByteString data(String table) {
     return key(root + "/data/" + table + "/");
   }
 
-  /** The rows of a table. */
+  /** Returns the prefix of a table's rows. */
   public ByteString rows(String table) {
     return key(root + "/data/" + table + "/row/");
   }
 
-  /** The entries of an index. */
+  /** Returns the prefix of an index's entries. */
   public ByteString index(String table, String index) {
     return key(root + "/data/" + table + "/index/" + index + "/");
   }
 
-  /** The entries of a unique constraint. */
+  /** Returns the prefix of a unique constraint's entries. */
   public ByteString unique(String table, String unique) {
     return key(root + "/data/" + table + "/unique/" + unique + "/");
   }
 
-  /** The entries of an index whose values are hashed with one secret. */
+  /** Returns the prefix of the index entries whose values are hashed with the given secret. */
   public static ByteString ofSecret(ByteString index, String secret) {
     return index.concat(key("@" + secret + "/"));
   }
 
-  /** The last sequence number that was assigned to a row. */
+  /** Returns the key that holds the last sequence number that was assigned to a row. */
   public ByteString sequence(String table) {
     return key(root + "/data/" + table + "/sequence");
   }
@@ -76,17 +76,17 @@ public record Layout(String root) {
     return key(root + "/data/" + table + "/removals");
   }
 
-  /** The clocks of the clients that have written expiry times. */
+  /** Returns the prefix for the clocks of the clients that have written expiry times. */
   public ByteString clocks(String table) {
     return key(root + "/data/" + table + "/clock/");
   }
 
-  /** The queues of locks. */
+  /** Returns the prefix of the lock queues. */
   public ByteString locks() {
     return key(root + "/lock/");
   }
 
-  /** The queues of elections. */
+  /** Returns the prefix of the election queues. */
   public ByteString elections() {
     return key(root + "/election/");
   }

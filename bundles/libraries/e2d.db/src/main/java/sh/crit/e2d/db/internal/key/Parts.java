@@ -27,7 +27,7 @@ import java.util.Optional;
  * unreadable.
  */
 public final class Parts {
-  /** The part of a null, which sorts before every value. */
+  /** The encoding of null, which sorts before every value. */
   public static final ByteString NULL = ByteString.EMPTY;
 
   private static final char ESCAPE = ',';
@@ -68,8 +68,8 @@ public final class Parts {
   }
 
   /**
-   * Encodes a text, sorted by code points. Bytes up to the escape character become a comma and two
-   * hex digits.
+   * Encodes a text so that it sorts by code points. The escape character (a comma) and all lower
+   * bytes are written as a comma and two hex digits.
    */
   public static ByteString text(String value) {
     return value.isEmpty() ? EMPTY_TEXT : escaped(value);

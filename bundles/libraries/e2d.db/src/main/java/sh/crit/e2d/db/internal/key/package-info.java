@@ -1,2 +1,2 @@
-/** Keys whose order in etcd is the order of the values, and the layout of a namespace. */
+/** Encodes values as keys that sort like the values, and defines the key layout of a namespace. */
 package sh.crit.e2d.db.internal.key;

@@ -7,7 +7,7 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.lock.Leadership;
 
-/** The first ticket of a queue, which is a held lock or a leadership. */
+/** A held lock or leadership, represented by the ticket that is first in its queue. */
 public final class HeldTicket implements Leadership {
   private final String name;
   private final LockTicket ticket;

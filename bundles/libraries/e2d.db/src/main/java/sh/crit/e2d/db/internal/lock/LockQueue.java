@@ -18,7 +18,10 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.watch.Feed;
 
-/** The queue for one name, in the order of arrival. */
+/**
+ * The queue for one lock or election. Each client adds a ticket, which is a key with a lease, and
+ * the oldest ticket holds the lock.
+ */
 final class LockQueue {
   private final Etcd etcd;
   private final ByteString prefix;
@@ -74,7 +77,10 @@ final class LockQueue {
     return false;
   }
 
-  /** Watches only the ticket in front, so that a release wakes one waiter. */
+  /**
+   * Waits until the preceding ticket is deleted. Only that ticket is watched, so that a release
+   * wakes only one waiter.
+   */
   private boolean awaitGone(KeyValue before, long revision, LockTicket ticket, long end) {
     try (Feed feed = new Feed(etcd, KeyRange.of(before.getKey()), revision)) {
       long left = end - System.nanoTime();

@@ -20,7 +20,10 @@ final class LockRenewer {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Short enough to try another member in time, and long enough for a busy one. */
+  /**
+   * The timeout of one renewal: short enough to try another member in time, and long enough for a
+   * busy member.
+   */
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final String name;
@@ -30,7 +33,7 @@ final class LockRenewer {
   private final Consumer<String> onLoss;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
-  /** Until this time, by {@link System#nanoTime}, the lease is valid. */
+  /** The {@link System#nanoTime} until which the lease is valid. */
   private volatile long expiry;
 
   /** The first unexpected failure since the last renewal; null if there is none. */

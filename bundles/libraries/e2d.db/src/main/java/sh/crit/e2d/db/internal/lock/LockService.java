@@ -25,8 +25,8 @@ import sh.crit.e2d.db.lock.Locks;
 /** The locks of a database, which are released when it is closed. */
 public final class LockService implements AutoCloseable {
   /**
-   * The shortest time to live. etcd grants no lease shorter than its longest election, rounded up
-   * to whole seconds.
+   * The shortest time to live. etcd grants no lease shorter than its longest election timeout,
+   * rounded up to whole seconds.
    */
   private static final Duration MIN = Duration.ofSeconds(2);
 

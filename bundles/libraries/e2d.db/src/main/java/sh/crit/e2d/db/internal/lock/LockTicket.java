@@ -20,7 +20,7 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.etcd.StreamBrokenException;
 
 /**
- * A place in the queue for a name: a key bound to a lease of its own, which a thread renews. The
+ * A place in the queue of a lock or election: a key with its own lease, which a thread renews. The
  * ticket whose key was created first holds the lock. Safe for use by several threads.
  */
 final class LockTicket implements AutoCloseable {
@@ -76,9 +76,7 @@ final class LockTicket implements AutoCloseable {
     return key;
   }
 
-  /**
-   * Returns the revision at which the key was created; greater than those of all earlier tickets.
-   */
+  /** Returns the create revision of the key, which is greater than that of any earlier ticket. */
   long token() {
     return token;
   }
@@ -148,7 +146,7 @@ final class LockTicket implements AutoCloseable {
     try {
       notice.accept(cause);
     } catch (Throwable e) {
-      // Kotlin and Lombok also let a callback throw checked exceptions.
+      // Catch Throwable, because Kotlin and Lombok let a callback throw checked exceptions.
       LOGGER.warn("a callback for the loss of {} failed", key.toStringUtf8(), e);
     }
   }

@@ -22,19 +22,22 @@ sealed interface ContainerType extends ValueType {
   /** Returns the type of the contained values. */
   ValueType held();
 
-  /** Whether the objects of a type are in a map. */
+  /** Whether a type is a map, or a container that holds a map at any depth. */
   static boolean hasMap(ValueType type) {
     return type instanceof OfMap || (type instanceof ContainerType holder && hasMap(holder.held()));
   }
 
-  /** Whether the objects of a type are in a collection or a map. */
+  /** Whether a type is a collection or a map, possibly inside an Optional. */
   static boolean hasMany(ValueType type) {
     return type instanceof OfOptional optional
         ? hasMany(optional.held())
         : type instanceof ContainerType;
   }
 
-  /** The classes of unmodifiable collections, also of copies that a record's constructor makes. */
+  /**
+   * The classes of unmodifiable collections, including the copies that a record's constructor
+   * makes.
+   */
   Set<Class<?>> UNMODIFIABLE =
       Stream.of(
               Collections.unmodifiableList(new ArrayList<>()),
@@ -123,9 +126,9 @@ sealed interface ContainerType extends ValueType {
     }
 
     /**
-     * Carries the unknown fields over to the new elements. Only unchanged elements can be matched.
-     * Several may look the same without their unknown fields: a list matches them by their order,
-     * and a set keeps all of them.
+     * Copies the fields that the model lacks from the old elements to the new ones. Only unchanged
+     * elements can be matched. If several elements differ only in such fields, a list matches them
+     * by their order, and a set keeps all of them.
      */
     @Override
     public Object complete(Object before, Object after, String place, Set<String> others) {

@@ -26,7 +26,8 @@ public record FieldPath(
     boolean nullable,
     boolean encrypted) {
   /**
-   * The key part for any value of an unordered type. Such a value can only be compared with null.
+   * The key part that stands for every value of a type without an order. Such values can only be
+   * compared with null.
    */
   private static final ByteString SOMETHING = Parts.text("");
 
@@ -95,7 +96,8 @@ public record FieldPath(
   }
 
   /**
-   * Returns the key part for the field's value as a reader sees it, or {@link Parts#NULL} for null.
+   * Returns the key part for the field's value, or {@link Parts#NULL} for null. A missing primitive
+   * field counts as zero, as it does when the row is read.
    */
   public ByteString part(Map<?, ?> document) {
     ByteString part = storedPart(document);

@@ -126,7 +126,8 @@ public final class IgnoredAnnotations {
   }
 
   /**
-   * Finds indexes on the types of elements and of single values, and on interfaces.
+   * Finds indexes that have no effect, because they are declared on the type of a collection's
+   * elements, on a scalar type, or on an interface.
    *
    * @param inMany whether the value is in a collection or map
    */

@@ -28,7 +28,7 @@ import sh.crit.e2d.db.Version;
  * Reads the model of a table from its class, and refuses invalid models before anything is stored.
  */
 public final class ModelReader {
-  /** These have no effect in embedded objects. */
+  /** The annotations that have no effect in embedded objects. */
   private static final List<Class<? extends Annotation>> ROW_ANNOTATIONS =
       List.of(Increment.class, Version.class, Expires.class);
 
@@ -327,8 +327,8 @@ public final class ModelReader {
   }
 
   /**
-   * Marks an indexed field as encrypted if whole rows are, so that the index does not reveal their
-   * content. Primary key fields are visible anyway.
+   * Marks an indexed field as encrypted if whole rows are encrypted, so that the index does not
+   * reveal their content. Primary key fields are left unmarked, because they are visible anyway.
    */
   private FieldPath hiddenIfRowsEncrypted(FieldPath path) {
     boolean inKey =

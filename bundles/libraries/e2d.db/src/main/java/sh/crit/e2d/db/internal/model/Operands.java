@@ -9,15 +9,15 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.key.Parts;
 
-/** Converts the values with which callers compare fields. */
+/** Converts the values that callers compare fields with to the encoding used in keys. */
 public final class Operands {
   private Operands() {}
 
   /**
-   * Converts a value to the part of a key for the comparison with a field.
+   * Converts a value to a key part, so that it can be compared with a field.
    *
-   * @param value an int is accepted for a long, an optional stands for its content, null for no
-   *     value
+   * @param value the value, or null for no value; an int is accepted for a long, and an Optional is
+   *     unwrapped
    * @throws E2dbException BAD_QUERY if the field cannot be compared, or not with this value
    */
   public static ByteString part(TableModel table, FieldPath field, Object value) {

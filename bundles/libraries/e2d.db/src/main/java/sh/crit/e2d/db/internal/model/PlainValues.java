@@ -128,7 +128,7 @@ public final class PlainValues {
         : scalar((Scalar) type, value);
   }
 
-  /** Whether a value is zero. An absent value cannot be distinguished from zero. */
+  /** Whether a value is Go's zero value, which cannot be distinguished from an absent value. */
   private static boolean isZero(Object value) {
     return List.of(false, 0L, 0.0, "", List.of()).contains(value);
   }
@@ -187,8 +187,8 @@ public final class PlainValues {
   }
 
   /**
-   * Reads Go's time: a version, seconds since the year 1, nanoseconds, and the offset in minutes,
-   * -1 for UTC.
+   * Decodes Go's binary time format: a version, seconds since the year 1, nanoseconds, and the
+   * offset in minutes, which is -1 for UTC.
    */
   public static OffsetDateTime time(byte[] bytes) {
     ByteBuffer written = ByteBuffer.wrap(bytes);

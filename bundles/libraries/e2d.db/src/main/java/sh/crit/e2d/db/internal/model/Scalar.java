@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.function.Function;
 
 /**
- * A single value that has an order.
+ * The type of a single, sortable value.
  *
- * @param name its name for messages, which distinguishes an application's own type from its stored
- *     form
+ * @param name the type's name for messages, which distinguishes an application's own type from its
+ *     stored form
  * @param java the class of the values
  * @param order converts the stored form to the part of a key
  * @param missing zero for primitive types, else null
@@ -32,7 +32,10 @@ public record Scalar(
     return reader.apply(stored);
   }
 
-  /** An application's own type may be mutable. */
+  /**
+   * True only for built-in types other than byte[], because an application's own type may be
+   * mutable.
+   */
   @Override
   public boolean isImmutable(Object value) {
     return java != byte[].class && Scalars.of(java).isPresent();

@@ -135,8 +135,8 @@ final class Scalars {
   }
 
   /**
-   * Returns the scalar for a field of the primary key. Addresses keep their interface there,
-   * because existing rows have such keys.
+   * Returns the type to use for a primary key field. In a primary key, an IP address keeps its
+   * network interface, because existing rows have such keys.
    */
   static ValueType inKey(ValueType type) {
     return type.equals(BY_CLASS.get(InetAddress.class))
@@ -175,7 +175,7 @@ final class Scalars {
     ofText("time", LocalTime.class, LocalTime::parse, Parts::time);
     ofTime("datetime", LocalDateTime.class, LocalDateTime::parse, Parts::dateTime);
     ofText("duration", Duration.class, Duration::parse, Parts::duration);
-    // Sorted by the instant first; the same instant in two zones is not the same value.
+    // These sort by the instant first. The same instant in two zones is two different values.
     ofTime(
         "offset-datetime",
         OffsetDateTime.class,
@@ -208,7 +208,10 @@ final class Scalars {
     return value;
   }
 
-  /** JSON has no numbers for infinity and NaN. */
+  /**
+   * Returns the stored form of a double. JSON has no numbers for infinity and NaN, so infinity is
+   * stored as a string, and NaN is refused.
+   */
   private static Object real(double value) {
     if (Double.isNaN(value)) {
       throw new IllegalArgumentException("NaN has no order; use an optional field");

@@ -15,7 +15,7 @@ import sh.crit.e2d.db.Id;
 /**
  * A record or class with its fields.
  *
- * @param maker for a record its canonical constructor, for a class the one without parameters
+ * @param maker the canonical constructor of a record, or the no-argument constructor of a class
  */
 public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> fields)
     implements ValueType {
@@ -166,8 +166,7 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
   }
 
   /**
-   * Returns the object with another value in one field: a new object for a record, else the same
-   * one.
+   * Sets one field of an object. Returns a new object for a record, and otherwise the same object.
    */
   public Object with(Object object, FieldModel changed, Object value) {
     if (!java.isRecord()) {

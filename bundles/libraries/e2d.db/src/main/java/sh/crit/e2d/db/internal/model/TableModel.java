@@ -76,8 +76,8 @@ public record TableModel(
    * @throws E2dbException BAD_QUERY if their number or types are wrong
    */
   public ByteString keyOf(Object... values) {
-    // Check everything at once, because building the error messages costs more than building the
-    // key.
+    // Use one cheap check for all errors, because building the error messages costs more than
+    // building the key.
     if (values == null || values.length != key.size() || Arrays.asList(values).contains(null)) {
       throw badKey(values);
     }
@@ -136,9 +136,9 @@ public record TableModel(
   }
 
   /**
-   * Stores zero in the indexed primitive fields that a row lacks because it is older than they are,
-   * so that the row is sorted correctly in those indexes. Fields of a unique constraint are
-   * skipped, because it only applies to stored values.
+   * Stores zero in the indexed primitive fields that a row lacks because it was written before they
+   * were added, so that the row is sorted correctly in those indexes. Fields of a unique constraint
+   * are skipped, because a constraint only applies to stored values.
    *
    * @return whether the row lacked any such field
    */

@@ -17,8 +17,7 @@ public sealed interface ValueType permits Scalar, ContainerType, Struct {
   }
 
   /**
-   * Returns the type of the embedded objects, also of those in a collection; empty if there are
-   * none.
+   * Returns the type of the embedded objects, even inside a collection; empty if there are none.
    */
   default Optional<Struct> objects() {
     return Optional.empty();
@@ -49,8 +48,8 @@ public sealed interface ValueType permits Scalar, ContainerType, Struct {
   boolean isImmutable(Object value);
 
   /**
-   * Returns the value of a field that is not in the document: null, zero for a primitive type, an
-   * empty optional.
+   * Returns the value of a field that the document lacks: zero for a primitive type, an empty
+   * Optional for an Optional, and otherwise null.
    */
   Object missing();
 }

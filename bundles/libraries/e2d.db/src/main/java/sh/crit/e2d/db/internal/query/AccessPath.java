@@ -15,7 +15,8 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
  *
  * @param index empty if the rows are read directly
  * @param ranges ascending, without overlap
- * @param gaps must have no rows, or the index cannot be used
+ * @param gaps the check for rows that the index misplaces or omits; if there are any, the index
+ *     cannot be used
  */
 record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps gaps) {
 

@@ -9,7 +9,10 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Parts;
 import sh.crit.e2d.db.internal.model.FieldPath;
 
-/** A filter that is bound to a table: fields resolved, values as parts of keys. */
+/**
+ * A filter that is bound to a table: its fields are resolved, and its values are encoded as key
+ * parts.
+ */
 public sealed interface BoundFilter {
   /** Whether a row matches. */
   boolean matches(Map<String, Object> document);

@@ -32,7 +32,7 @@ final class Candidate {
   /**
    * Rates an index.
    *
-   * @param secret the secret for which the encrypted indexes are complete
+   * @param secret the secret under which the encrypted indexes have an entry for every row
    */
   Candidate(OpenTable table, String secret, Optional<IndexModel> index, List<BoundFilter> terms) {
     this.table = table;
@@ -183,7 +183,8 @@ final class Candidate {
     if (nulls.isEmpty() || !index.get().unique()) {
       return nulls.isEmpty() ? IndexGaps.NONE : new IndexGaps(nulls, List.of());
     }
-    // Rows with a null in another field have no entry either.
+    // Skip the gap check for a constraint on several fields, because rows with a null in another
+    // field have no entry either.
     return fields.size() > 1
         ? IndexGaps.NONE
         : new IndexGaps(

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
  * @param description the revision of the table's description, because after a change the same query
  *     may use another index
  * @param query a fingerprint that distinguishes the query from others
- * @param rows the rows up to this position
+ * @param rows the count and hash of the rows up to this position
  * @param connections the IDs of the connections that have read or verified these rows
  * @param place the position of the last row
  */
@@ -34,7 +34,7 @@ record Cursor(
    */
   private static final byte FORM = 3;
 
-  /** Limits a token's length. A connection that was left out verifies the rows again. */
+  /** Limits a token's length. A connection whose ID does not fit has to verify the rows again. */
   private static final int MAX_CONNECTIONS = 255;
 
   private static final int HEAD = 2 + 4 * Long.BYTES + Integer.BYTES;

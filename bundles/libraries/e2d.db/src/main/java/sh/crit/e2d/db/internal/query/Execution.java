@@ -81,10 +81,10 @@ public final class Execution {
   }
 
   /**
-   * Returns the rows after a position, without skip and limit.
+   * Returns the rows after a position, ignoring skip and limit.
    *
-   * @param after null for all
-   * @param wanted how many will be read at most
+   * @param after the position, or null for all rows
+   * @param wanted the maximum number of rows that will be read
    */
   Stream<Placed> placed(ByteString after, long wanted) {
     if (after != null) {
@@ -93,7 +93,9 @@ public final class Execution {
     return execute(after, wanted);
   }
 
-  /** Returns the rows of the earlier pages, in the same order that led to their last position. */
+  /**
+   * Returns the rows of the earlier pages again, in the order in which those pages returned them.
+   */
   Stream<Placed> upTo(ByteString place, long count) {
     resume(place);
     return execute(null, count).limit(count);
@@ -111,8 +113,8 @@ public final class Execution {
 
   private Stream<Placed> withoutIndexes(ByteString after, long wanted) {
     Planner.Plan rows = planner.withoutIndexes(condition);
-    // A later page only checks for gaps if it continues an in-memory sort, so keep sorting in
-    // memory.
+    // When resuming, keep sorting in memory, because a later page checks for index gaps only if it
+    // continues an in-memory sort.
     plan = resumed ? rows.sorted() : rows;
     return execute(after, wanted);
   }

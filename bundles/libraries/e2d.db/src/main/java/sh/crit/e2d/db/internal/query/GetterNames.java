@@ -85,7 +85,7 @@ public final class GetterNames {
    * captures it, and the same lambda class may capture other references.
    */
   private static String ofKotlin(Object reference) throws ReflectiveOperationException {
-    // A property reference has this method, unlike other objects that have a name.
+    // Throws unless the object is a property reference. Other objects with a name lack this method.
     reference.getClass().getMethod("getSignature");
     return (String) reference.getClass().getMethod("getName").invoke(reference);
   }

@@ -19,7 +19,7 @@ import sh.crit.e2d.db.internal.txn.Reader;
 record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
   static final IndexGaps NONE = new IndexGaps(List.of(), List.of());
 
-  /** Returns the requests that find out whether there are such rows. */
+  /** Returns the requests that check whether the index misplaces or omits any row. */
   List<RangeRequest.Builder> requests() {
     List<RangeRequest.Builder> questions = new ArrayList<>();
     for (KeyRange range : nulls) {
@@ -35,8 +35,8 @@ record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
   }
 
   /**
-   * Whether there are such rows. If there are none, a transaction's commit depends on their
-   * absence.
+   * Whether the index misplaces or omits any row. If not, a transaction can commit only as long as
+   * that stays true.
    *
    * @param requests must end with the requests for the gaps, in the same order as the answers
    */

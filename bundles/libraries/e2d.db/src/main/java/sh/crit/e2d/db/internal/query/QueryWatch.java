@@ -108,7 +108,9 @@ public final class QueryWatch<T> implements Watch<T> {
     return loaded ? source.apply(at).checksum() == checksum : lastChange.isLastAt(at);
   }
 
-  /** Returns a hash of a row that can be added to those of others; 0 for null. */
+  /**
+   * Returns the hash of a row, or 0 for null. The hashes of several rows are summed to a checksum.
+   */
   static long checksumOf(Map<String, Object> document) {
     if (document == null) {
       return 0;
@@ -126,8 +128,8 @@ public final class QueryWatch<T> implements Watch<T> {
       if (next.isEmpty()) {
         return Optional.empty();
       }
-      // The flag is cleared only after all changes are decoded, so that an unreadable row is not
-      // skipped.
+      // Keep this flag set until all changes are decoded, so that an unreadable row causes a reload
+      // instead of being skipped.
       lost = true;
       List<Change<T>> changes = new ArrayList<>();
       for (Event event : next.get().events()) {

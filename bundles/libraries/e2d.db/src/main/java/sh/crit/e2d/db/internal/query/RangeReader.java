@@ -31,7 +31,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private static final int MAX_RANGES = 128;
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** How many surplus rows the tail of a range may have before a shorter tail is remembered. */
+  /** The number of surplus rows in the tail of a range above which a shorter tail is cached. */
   private static final int MAX_UNWANTED = 32;
 
   private final OpenTable table;
@@ -43,7 +43,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   /** The range of which only the last rows are wanted; null for other queries. */
   private final KeyRange ending;
 
-  /** The part of that range before its tail, kept until it is needed; otherwise null. */
+  /** The part of {@code ending} before its tail, kept until it is needed; otherwise null. */
   private KeyRange rest;
 
   private boolean hasGaps;
@@ -52,8 +52,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   /**
    * A part of a range.
    *
-   * @param rows maximum number of its rows, as far as known
-   * @param answer null if it has not been read
+   * @param rows the maximum number of rows in this part, if known
+   * @param answer null if the part has not been read
    */
   private record SubRange(
       KeyRange range, long rows, RangeRequest.Builder request, RangeResponse answer) {
@@ -106,8 +106,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   }
 
   /**
-   * Whether the index has gaps and so cannot be used. The check is part of the first request. Call
-   * this only once.
+   * Whether the index misplaces or omits rows, and so cannot be used. The check is part of the
+   * first request. Call this only once.
    */
   boolean hasGaps() {
     if (!gaps.equals(IndexGaps.NONE)) {
@@ -181,7 +181,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     long room = Math.max(MIN_ROWS, Math.min(MAX_ROWS, PAGE_BYTES / table.rowBytes()));
     long share = Math.max(1, room / Math.max(1, unread.size()));
     if (wanted < room) {
-      // The first ranges may contain all rows, or none.
+      // Read only about as many rows as are wanted. The first ranges may contain all of them, or
+      // none.
       room = Math.max(MIN_ROWS, wanted);
     }
     List<SubRange> asked = new ArrayList<>();

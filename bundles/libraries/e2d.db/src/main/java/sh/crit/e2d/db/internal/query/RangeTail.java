@@ -13,9 +13,9 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Finds where the last keys of a range begin. To return them, etcd would load and sort all rows of
- * the range, whereas to count keys it only needs its in-memory index. So the range is split into
- * pieces, their keys are counted, and the piece in which the last keys begin is split again.
+ * Finds where the last keys of a range begin. To return those keys, etcd would load and sort all
+ * rows of the range, whereas to count keys it only needs its in-memory index. So the range is split
+ * into pieces, their keys are counted, and the piece in which the last keys begin is split again.
  */
 final class RangeTail {
   /** The number of rows that etcd can sort in the time that a few requests take. */
@@ -65,7 +65,10 @@ final class RangeTail {
         .mapToObj(length -> KeyBytes.endOf(first.substring(0, length)));
   }
 
-  /** Returns cut points that split such a group by the first byte in which its keys differ. */
+  /**
+   * Returns cut points that split a group of keys with a common prefix by the first byte in which
+   * they differ.
+   */
   private Stream<ByteString> cutsByLastByte() {
     ByteString same = piece.from().substring(0, piece.from().size() - 1);
     return IntStream.rangeClosed(KeyBytes.SEPARATOR, LAST_ASCII)

@@ -37,7 +37,7 @@ final class Scan implements Iterator<Row> {
     this.ahead = new RangeReader(table, reader, access, reverse, wanted);
   }
 
-  /** Whether the index cannot be used. */
+  /** Whether the index misplaces or omits rows, and so cannot be used. */
   boolean hasGaps() {
     return ahead.hasGaps();
   }

@@ -225,9 +225,9 @@ public final class TableQuery<T> implements Query<T> {
   }
 
   /**
-   * Returns the same query for another view.
+   * Returns the same query for another view of the table.
    *
-   * @throws E2dbException BAD_QUERY if it belongs to another table
+   * @throws E2dbException BAD_QUERY if the query belongs to another table
    */
   public TableQuery<T> on(OpenTable other, Scope there) {
     if (!table.model().name().equals(other.model().name())) {

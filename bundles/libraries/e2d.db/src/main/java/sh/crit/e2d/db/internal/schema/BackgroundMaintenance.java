@@ -79,7 +79,7 @@ public final class BackgroundMaintenance {
           e + (e.getSuppressed().length == 0 ? "" : " " + e.getSuppressed()[0].getMessage()));
       end.completeExceptionally(e);
     } finally {
-      // Only has an effect if an Error terminated the thread. It keeps callers from waiting
+      // This only has an effect if an Error terminated the thread. It keeps callers from waiting
       // forever.
       end.completeExceptionally(
           new IllegalStateException("the maintenance ended early; see the log"));

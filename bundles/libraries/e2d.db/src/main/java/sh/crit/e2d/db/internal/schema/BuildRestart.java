@@ -15,13 +15,13 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
  * Restarts the build of a unique constraint when an application that does not declare the
  * constraint adds a duplicate, because a running build may already be past that row.
  *
- * <p>The writer adds a marker with a revision to the description's list of incomplete indexes. No
- * version of e2db completes a build if that list has changed, and every version removes the marker
- * together with the index.
+ * <p>That application adds a marker with a revision to the list of incomplete indexes in the
+ * table's description. No version of e2db completes a build if that list has changed, and every
+ * version removes the marker together with the index.
  *
  * <p>Changing the description makes all concurrent calls retry, so further duplicates do not change
- * it again until a build begins. A build announces itself by replacing the marker. Builds of 1.0.0
- * only record their progress after their first page of rows.
+ * it again until a build begins. A build announces itself by replacing the marker. A build by e2db
+ * 1.0.0 records its progress only after its first page of rows.
  */
 public final class BuildRestart {
   private static final String DUPLICATE = " has a duplicate after revision ";
@@ -48,7 +48,7 @@ public final class BuildRestart {
         : Optional.of(marked(now, indexes, DUPLICATE + stored.getModRevision()).encode());
   }
 
-  /** Whether a full page of rows has sorted before this row ever since the given revision. */
+  /** Whether at least a full page of rows before this row has existed since the given revision. */
   private static boolean isAfterFirstPage(
       Attempt attempt, OpenTable table, ByteString row, long since) {
     RangeRequest.Builder before =
@@ -94,7 +94,9 @@ public final class BuildRestart {
     return name.contains(" ");
   }
 
-  /** Returns the index of a marker, or else the name itself. */
+  /**
+   * Returns the name of the index that a marker refers to. Any other name is returned unchanged.
+   */
   static String indexOf(String name) {
     return name.split(" ", 2)[0];
   }

@@ -90,7 +90,7 @@ record Description(
       String name = prefix + field.name();
       fields.put(name, field.type().describe());
       field.type().objects().ifPresent(embedded -> flatten(name + ".", embedded, fields, required));
-      // A primitive field always has a value.
+      // Primitive fields are not listed as required, because they always have a value.
       if (field.required() && !field.field().getType().isPrimitive()) {
         required.add(name);
       }
@@ -143,8 +143,8 @@ record Description(
   }
 
   /**
-   * Returns this description with the progress of a pass over the rows. Empty if the description
-   * has changed since the pass began, and so requires more work on the remaining rows.
+   * Returns this description with the progress of a pass over the rows. Returns empty if the
+   * description has changed since the pass began, so that the rows require other work.
    */
   Optional<Description> reached(Description begun, String key) {
     return migrating.isPresent() && requiresSameWork(begun)
@@ -157,7 +157,7 @@ record Description(
     return with(building, dropping, other.migrating).equals(other);
   }
 
-  /** Whether work has begun and is not complete. */
+  /** Whether an index build, a deletion of index entries or a migration is unfinished. */
   boolean unfinished() {
     return !building.isEmpty() || !dropping.isEmpty() || migrating.isPresent();
   }
@@ -249,7 +249,7 @@ record Description(
     return new TableInfo(table, version, codec, key, fields, encrypted, indexes, incomplete());
   }
 
-  /** Returns the name of an index's key in {@link #dropping}. */
+  /** Returns the name under which {@link #dropping} lists an index. */
   static String place(IndexModel index) {
     return (index.unique() ? "unique/" : "index/") + index.name();
   }
@@ -314,7 +314,10 @@ record Description(
     return ((List<?>) json).stream().map(String.class::cast).toList();
   }
 
-  /** Older descriptions lack the fields of objects in collections. */
+  /**
+   * Parses the field types. Older descriptions do not list the fields of objects in collections
+   * separately, but in braces within the type, which are replaced by "object".
+   */
   private static Map<String, String> types(Object json) {
     Map<String, String> types = pairs(json);
     types.replaceAll((name, type) -> type.replaceFirst("\\{.*}", "object"));

@@ -6,13 +6,13 @@ import java.util.TreeMap;
 
 /** Tracks which rows have a value in one field. Not thread-safe. */
 final class FieldUsage {
-  /** This many consecutive inserts may omit a field by chance. */
+  /** The number of consecutive new rows that may lack a field by chance. */
   private static final int CHANCE = 2;
 
   private final SortedMap<Long, Boolean> byCreateRevision = new TreeMap<>();
   private boolean missing;
 
-  /** Adds a row, with one element for each of its objects that can hold the field. */
+  /** Adds a row. The list has one element for each object in the row that can hold the field. */
   void add(long createRevision, List<Boolean> present) {
     present.forEach(one -> byCreateRevision.merge(createRevision, one, Boolean::logicalOr));
     missing |= present.contains(false);

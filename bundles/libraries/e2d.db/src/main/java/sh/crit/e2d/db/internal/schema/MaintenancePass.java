@@ -7,8 +7,8 @@ import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.txn.Conflict;
 
 /**
- * One pass over a table. It must record no progress after a reconnect, because a restore may have
- * undone its earlier steps.
+ * One maintenance pass over a table. The pass must not record progress after a reconnect, because a
+ * restore may have undone its earlier steps.
  */
 record MaintenancePass(Etcd etcd, int connection) {
   private static final int ATTEMPTS = 100;

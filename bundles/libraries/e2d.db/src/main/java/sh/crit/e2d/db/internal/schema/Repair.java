@@ -65,10 +65,11 @@ final class Repair {
   /**
    * The correct state of a row.
    *
-   * @param found its current state
-   * @param bytes its correct content, the same object as {@code found}'s if that is correct
-   * @param entries the correct content of its index entries, by their keys
-   * @param former its entries that are no longer correct
+   * @param found the row's current state
+   * @param bytes the row's correct content; the same object as the value of {@code found} if that
+   *     is correct
+   * @param entries the correct content of the row's index entries, by their keys
+   * @param former the row's entries that are obsolete
    */
   private record TargetRow(
       ByteString key,
@@ -146,7 +147,7 @@ final class Repair {
   }
 
   /**
-   * Claims an entry for a row.
+   * Reserves an entry of a unique constraint for a row.
    *
    * @return false if the row has a duplicate in a new constraint that this model lacks
    * @throws E2dbException NOT_UNIQUE for a duplicate in any other constraint
@@ -230,8 +231,9 @@ final class Repair {
   }
 
   /**
-   * Whether a row still needs an entry. An overflow entry is needed until the row owns the regular
-   * entry for its value, or has another value.
+   * Whether a row still needs an entry. An overflow entry, which is a unique constraint's regular
+   * key followed by the row's key, is needed until the row owns the regular entry for its value, or
+   * has another value.
    */
   private static boolean isNeeded(
       Attempt attempt, OpenTable table, KeyValue row, ByteString entry) {

@@ -25,7 +25,9 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.key.Layout;
 import sh.crit.e2d.db.internal.model.TableModel;
 
-/** The descriptions of tables in etcd. Safe for use by several threads. */
+/**
+ * Reads and writes the descriptions (schemas) of tables in etcd. Safe for use by several threads.
+ */
 public final class Schemas {
   private final Etcd etcd;
   private final Layout layout;
@@ -79,8 +81,8 @@ public final class Schemas {
   }
 
   /**
-   * Deletes a description unless it has changed meanwhile. The removals key remains as a tombstone,
-   * which distinguishes a dropped table from one that was lost in a restore.
+   * Deletes a description unless it has changed meanwhile. The table's removals key remains as a
+   * tombstone, which distinguishes a dropped table from one that was lost in a restore.
    *
    * @throws E2dbException CONFLICT if the same table still exists
    */
@@ -146,10 +148,10 @@ public final class Schemas {
   }
 
   /**
-   * Creates a table, or updates its description to the model.
+   * Creates a table, or updates its description to match the model.
    *
-   * @param before checks the next state of an existing table
-   * @return its state; work may remain, see {@link #unfinished}
+   * @param before checks the next state of an existing table before it is written
+   * @return the table's state; work may remain, see {@link #unfinished}
    * @throws E2dbException SCHEMA_DIFFERS, WRONG_SECRET
    */
   public TableState open(
@@ -217,7 +219,7 @@ public final class Schemas {
     building.retainAll(wanted.indexes().keySet());
     Set<String> dropping = new LinkedHashSet<>(stored.dropping());
     dropping.addAll(differences.oldIndexes());
-    // Remove the wanted indexes from that list. Another process may still be deleting their
+    // Do not drop an index that the model declares. Another process may still be deleting its old
     // entries, and must not delete the new ones.
     wanted.indexes().forEach((name, of) -> dropping.remove(Description.place(name, of)));
     return wanted
@@ -269,10 +271,10 @@ public final class Schemas {
   }
 
   /**
-   * Checks a table that has changed.
+   * Reads the state of a table whose description has changed.
    *
-   * @throws E2dbException SCHEMA_DIFFERS if it no longer matches the model, WRONG_SECRET if it uses
-   *     a secret that is unknown here
+   * @throws E2dbException SCHEMA_DIFFERS if the table does not match the model any more,
+   *     WRONG_SECRET if it uses a secret that is unknown here
    */
   public TableState refresh(TableModel model, RowCodec codec) {
     Stored found = check(model, codec);
@@ -319,7 +321,7 @@ public final class Schemas {
     return found.map(then -> then.description().state(then.revision(), model));
   }
 
-  /** Whether work on a table has begun and is not complete. */
+  /** Whether a table has an unfinished migration, index build or deletion of index entries. */
   public boolean unfinished(String table) {
     return read(table).filter(stored -> stored.description().unfinished()).isPresent();
   }

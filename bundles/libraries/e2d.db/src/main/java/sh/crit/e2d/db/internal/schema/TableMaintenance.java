@@ -99,7 +99,10 @@ public final class TableMaintenance {
     }
   }
 
-  /** Reads the description, and makes sure that the next duplicate changes it. */
+  /**
+   * Reads the description and records in it that an index build has begun, so that a writer that
+   * adds a duplicate value changes the description again.
+   */
   private Schemas.Stored announce(OpenTable table) {
     Optional<Schemas.Stored> announced = Optional.empty();
     while (announced.isEmpty()) {
@@ -141,8 +144,8 @@ public final class TableMaintenance {
     List<String> others = begun.leftToOthers(table.model());
     Description finished =
         begun.with(others, List.of(), others.isEmpty() ? Optional.empty() : begun.migrating());
-    // The last step of a rotation: the new secret's entries are complete, and the old secret's
-    // entries are scheduled for deletion.
+    // Finish a secret rotation: the new secret's index entries are complete, so schedule the old
+    // secret's entries for deletion.
     return begun.secrets().size() > 1
         ? finished.rotated(
             table.indexes(table.state()).stream().filter(IndexModel::encrypted).toList())
@@ -162,8 +165,8 @@ public final class TableMaintenance {
   private void recordProgress(
       OpenTable table, MaintenancePass pass, LastSeen since, Description begun, ByteString key) {
     if (!begun.leftToOthers(table.model()).isEmpty()) {
-      // Record no progress, because the applications that declare those indexes still have to check
-      // these rows for duplicates.
+      // Record no progress while indexes that this model lacks are incomplete. The applications
+      // that declare them still have to check these rows for duplicates.
       return;
     }
     unlessRestored(table, since)
@@ -174,10 +177,9 @@ public final class TableMaintenance {
   }
 
   /**
-   * Replaces the secret in use with the first of the secrets with which the table was opened. From
-   * the start of the rotation, rows are written with the new secret and have index entries for
-   * both. Queries and unique constraints use the old secret's entries until the new entries are
-   * complete.
+   * Rotates a table to the first of the secrets with which it was opened. From the start of the
+   * rotation, rows are written with the new secret and have index entries for both secrets. Queries
+   * and unique constraints use the old secret's entries until the new entries are complete.
    *
    * @return false if the new secret was already in use
    */

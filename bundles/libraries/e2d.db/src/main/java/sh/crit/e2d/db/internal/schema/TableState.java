@@ -58,12 +58,12 @@ public record TableState(long revision, Set<String> building, List<String> secre
     return others.indexes().stream().filter(index -> building.contains(index.name())).toList();
   }
 
-  /** Returns the secret whose entries are complete. */
+  /** Returns the ID of the secret for reading indexes, which is the one with complete entries. */
   public String reading() {
     return secrets.isEmpty() ? "" : secrets.get(0);
   }
 
-  /** Returns the secret for writing rows. */
+  /** Returns the ID of the secret for writing rows. */
   public String writing() {
     return secrets.isEmpty() ? "" : secrets.get(secrets.size() - 1);
   }

@@ -21,13 +21,13 @@ import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.WriteSet.Change;
 
 /**
- * One attempt of a transaction: what it has read, all at one revision, and what it will write. For
- * one thread.
+ * One attempt of a transaction: the reads, all at one revision, and the pending writes. Not
+ * thread-safe.
  */
 public final class Attempt implements Reader {
   /**
-   * A count also lists up to this many keys, so that the commit needs no extra request for the
-   * newest key.
+   * A count request also returns up to this many keys, so that the commit needs no extra request to
+   * find the most recently modified key.
    */
   private static final int LISTED_BY_COUNT = 100;
 
@@ -109,7 +109,9 @@ public final class Attempt implements Reader {
     }
   }
 
-  /** Whether another model of the same table was used, and one of the two states is outdated. */
+  /**
+   * Whether two objects represent the same table, but with different revisions of its description.
+   */
   private boolean differs(OpenTable table, OpenTable other) {
     return table.rows().equals(other.rows()) && state(table).revision() != state(other).revision();
   }
@@ -137,8 +139,8 @@ public final class Attempt implements Reader {
   }
 
   /**
-   * Returns the range that was really read: a page ends with its last key, or in reverse order with
-   * its first.
+   * Returns the part of a range that a response covers. If the response is truncated, that part
+   * ends at the last key returned, or begins there in reverse order.
    */
   private static KeyRange reached(
       KeyRange range, RangeRequest.Builder request, RangeResponse response) {

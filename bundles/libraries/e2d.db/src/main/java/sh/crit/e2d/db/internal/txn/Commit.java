@@ -22,7 +22,7 @@ final class Commit {
   private final Attempt attempt;
   private final Limits limits;
 
-  /** A set, because a table may be in use with several models. */
+  /** The compares. A set avoids duplicates when a table is in use with several models. */
   private final Set<Compare> compares = new LinkedHashSet<>();
 
   private final List<RequestOp> success = new ArrayList<>();
@@ -33,7 +33,7 @@ final class Commit {
 
   private boolean changed;
 
-  /** Whether a row already has a number that was about to be assigned. */
+  /** Whether an auto-increment number that was about to be assigned already belongs to a row. */
   private boolean numberTaken;
 
   /** The limits of one transaction. */
@@ -84,24 +84,24 @@ final class Commit {
   }
 
   /**
-   * Returns the sequence to continue with. If a number was taken although the sequence is
-   * unchanged, some rows are older than the sequence.
+   * Returns the sequence for the next attempt. If a number was taken although the sequence is
+   * unchanged, some rows predate the sequence, so it continues after their greatest number.
    */
   private Sequence next(OpenTable table, Sequence used, Sequence found) {
     if (found.revision() != used.revision()) {
       return found;
     }
-    // The cached number may be higher than the sequence in etcd, so that the rows need not be
-    // searched for it twice.
+    // The cached number may be higher than the sequence in etcd. This avoids searching the rows for
+    // the greatest number twice.
     return numberTaken
         ? new Sequence(Math.max(used.last(), attempt.greatestNumber(table)), used.revision())
         : used;
   }
 
   /**
-   * Handles a key that the commit required to be absent. An existing key is reported to the caller
-   * only if everything else that the transaction has read is current. Otherwise the transaction
-   * might not have written the row, so it is retried.
+   * Checks a key that the commit required to be absent. An existing key is reported to the caller
+   * only if all other reads of the transaction are current. Otherwise the transaction is retried,
+   * because with current data it might not write the row.
    */
   private void requireAbsent(
       OpenTable table, WriteSet writes, ByteString key, RangeResponse found) {
@@ -209,10 +209,10 @@ final class Commit {
   }
 
   /**
-   * Explains why the commit was refused.
+   * Finds out why the commit was refused.
    *
-   * @throws E2dbException DUPLICATE_KEY or NOT_UNIQUE if that is the reason; otherwise returns, and
-   *     the work is repeated
+   * @throws E2dbException DUPLICATE_KEY or NOT_UNIQUE if that is the reason; otherwise the method
+   *     returns, and the transaction is retried
    */
   void refused(TxnResponse response) {
     List<ResponseOp> answers = response.getResponsesList();

@@ -13,8 +13,8 @@ import sh.crit.e2d.db.internal.model.FieldModel;
 import sh.crit.e2d.db.internal.txn.OpenTable.Sequence;
 
 /**
- * The numbers that a transaction puts into rows: those of {@link sh.crit.e2d.db.Increment} and of
- * {@link sh.crit.e2d.db.Version}.
+ * Assigns the values of {@link sh.crit.e2d.db.Increment} and {@link sh.crit.e2d.db.Version} fields
+ * during a transaction.
  */
 final class FieldNumbers {
   private final Etcd etcd;
@@ -29,7 +29,7 @@ final class FieldNumbers {
     undo.forEach(Runnable::run);
   }
 
-  /** Whether a row is to get the next number of the table. */
+  /** Whether a row needs an auto-increment number, because that field is null or 0. */
   static boolean wanted(OpenTable table, Object row) {
     return table.model().increment().map(field -> number(field, row) == 0).orElse(false);
   }
@@ -61,7 +61,8 @@ final class FieldNumbers {
     return type == int.class || type == Integer.class;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Detects that the row was modified in place.
+  @SuppressWarnings("ReferenceEquality") // The identity check detects a row that was modified in
+  // place.
   private Object numbered(OpenTable table, Object row, FieldModel field, long number) {
     Object before = field.get(row);
     Object value = isInt(field) ? (Object) (int) number : (Object) number;
@@ -97,7 +98,7 @@ final class FieldNumbers {
     if (known == null) {
       known = sequenceOf(etcd.range(RangeRequest.newBuilder().setKey(table.sequenceKey()).build()));
       if (known.revision() == 0) {
-        // Rows may exist from before the field was numbered.
+        // The table may have rows from before the field became auto-increment.
         known = new Sequence(RowNumbers.greatest(etcd, table), 0);
       }
       table.sequence(known);

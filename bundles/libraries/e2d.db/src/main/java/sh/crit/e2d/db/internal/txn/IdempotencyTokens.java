@@ -34,7 +34,10 @@ import sh.crit.e2d.db.internal.key.Layout;
 final class IdempotencyTokens implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(IdempotencyTokens.class);
 
-  /** Tokens are used for at most half of this time, so that the lease need not be renewed. */
+  /**
+   * The time to live of the tokens' lease. Tokens are used for at most half of this time, so that
+   * the lease need not be renewed.
+   */
   private static final Duration LEASE = Duration.ofHours(2);
 
   private static final ByteString FENCE = ByteString.copyFromUtf8("-");
@@ -68,9 +71,9 @@ final class IdempotencyTokens implements AutoCloseable {
   }
 
   /**
-   * The lease of tokens.
+   * A lease to which tokens are bound.
    *
-   * @param end until when, by {@link System#nanoTime}, it may be used for tokens
+   * @param end the {@link System#nanoTime} until which the lease may be used for tokens
    */
   private record Lease(long id, long end) {
     boolean isGood() {
@@ -137,7 +140,8 @@ final class IdempotencyTokens implements AutoCloseable {
       }
       return e.getMessage().contains("permission denied")
           ? make(formerPrefix, known)
-          // A cluster that was restored from a backup does not know the lease.
+          // Retry with a new lease, because a cluster that was restored from a backup does not know
+          // the old one.
           : make(prefix, lease(known));
     }
   }
@@ -215,8 +219,8 @@ final class IdempotencyTokens implements AutoCloseable {
    */
   long resolve(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     try {
-      // A transaction that got a response has finished, so a read is enough. etcd may also have no
-      // space left to write a fence.
+      // If etcd responded, the transaction has finished, so reading the token is enough. etcd may
+      // also have no space left for overwriting the token.
       return doubt.refusal().isPresent()
           ? readOutcome(mark, transaction, doubt)
           : fence(mark, transaction, doubt);
@@ -241,7 +245,7 @@ final class IdempotencyTokens implements AutoCloseable {
 
   /**
    * Overwrites the token unless it contains the transaction's ID. The token is not reused, because
-   * the fence may have been sent several times, and a delayed copy would overwrite a later ID.
+   * this request may have been sent several times, and a delayed copy would overwrite a later ID.
    */
   private long fence(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     TxnRequest.Builder fence =

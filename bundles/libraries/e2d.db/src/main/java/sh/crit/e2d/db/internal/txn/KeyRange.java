@@ -12,29 +12,29 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import sh.crit.e2d.db.internal.key.KeyBytes;
 
-/** The keys from the first up to, but not including, the second. */
+/** A range of keys, including {@code from} and excluding {@code to}. */
 public record KeyRange(ByteString from, ByteString to) {
   /** Returns the range of one key. */
   public static KeyRange of(ByteString key) {
     return new KeyRange(key, KeyBytes.after(key));
   }
 
-  /** Whether it contains exactly one key. */
+  /** Whether the range contains exactly one key. */
   public boolean isSingle() {
     return to.size() == from.size() + 1 && to.equals(KeyBytes.after(from));
   }
 
-  /** Whether no key is in it. */
+  /** Whether the range contains no key. */
   public boolean isEmpty() {
     return KeyBytes.ORDER.compare(from, to) >= 0;
   }
 
-  /** Whether a key is in it. */
+  /** Whether the range contains the key. */
   public boolean holds(ByteString key) {
     return KeyBytes.ORDER.compare(from, key) <= 0 && KeyBytes.ORDER.compare(key, to) < 0;
   }
 
-  /** Builds the request for the number of its keys. */
+  /** Builds a request that counts the keys in the range. */
   public RangeRequest.Builder counted() {
     return RangeRequest.newBuilder().setKey(from).setRangeEnd(to).setCountOnly(true);
   }

@@ -48,7 +48,7 @@ public final class OpenTable {
   private volatile int connection;
   private volatile Consumer<Instant> expiryListener = time -> {};
 
-  /** Null until needed. */
+  /** The cached values of the rows for incomplete unique constraints; null until needed. */
   private final AtomicReference<FutureTask<UniqueValues>> uniqueValues = new AtomicReference<>();
 
   private final RangeEnds ends = new RangeEnds();
@@ -92,7 +92,8 @@ public final class OpenTable {
   }
 
   /**
-   * Records where the table was last seen, unless another thread has detected a restore meanwhile.
+   * Records the cluster and revision at which the table was last seen, unless another thread has
+   * detected a restore meanwhile.
    */
   public void seen(LastSeen now) {
     seen.updateAndGet(last -> last.restores() == now.restores() ? now : last);
@@ -104,9 +105,9 @@ public final class OpenTable {
   }
 
   /**
-   * Records where the table was seen after a restore, and discards the cached values that the
-   * restore may have invalidated. If several threads detect a restore, only the first one counts
-   * it.
+   * Records the cluster and revision at which the table was seen after a restore, and discards the
+   * cached values that the restore may have invalidated. If several threads detect a restore, only
+   * the first one counts it.
    */
   public void restored(LastSeen now) {
     sequence = null;
@@ -114,7 +115,7 @@ public final class OpenTable {
     seen.updateAndGet(last -> last.restores() == now.restores() ? now.restored() : last);
   }
 
-  /** Returns the {@linkplain Etcd#connection connection} on which its description was last read. */
+  /** Returns the {@linkplain Etcd#connection connection} on which the description was last read. */
   public int connection() {
     return connection;
   }
@@ -134,7 +135,7 @@ public final class OpenTable {
     return ends;
   }
 
-  /** Returns the last known state of its description in etcd. */
+  /** Returns the last known state of the table's description in etcd. */
   public TableState state() {
     return state;
   }
@@ -158,12 +159,12 @@ public final class OpenTable {
     dropped = now;
   }
 
-  /** Returns the key of its description. */
+  /** Returns the key of the table's description. */
   public ByteString description() {
     return layout.table(model.name());
   }
 
-  /** Returns the prefix of its rows. */
+  /** Returns the key prefix of the table's rows. */
   public ByteString rows() {
     return rows;
   }
@@ -202,12 +203,12 @@ public final class OpenTable {
     return layout.sequence(model.name());
   }
 
-  /** Returns the key that is written whenever something is deleted. */
+  /** Returns the key that is written whenever a row or an index entry is deleted. */
   public ByteString removals() {
     return layout.removals(model.name());
   }
 
-  /** Returns the prefix of its writers' clocks. */
+  /** Returns the key prefix for the clocks of the clients that write expiry times. */
   public ByteString clocks() {
     return layout.clocks(model.name());
   }
@@ -356,7 +357,7 @@ public final class OpenTable {
     return indexes(state).stream().filter(index -> entry.startsWith(index(index))).findFirst();
   }
 
-  /** Returns the subject of a message about an entry. */
+  /** Returns the type and index name of an entry, for error messages. */
   String subject(ByteString entry) {
     return model.typeName() + "." + indexOf(entry).map(IndexModel::name).orElse("");
   }

@@ -25,7 +25,10 @@ final class ReadLog {
   private final List<Logged> reads = new ArrayList<>();
   private int connection;
 
-  /** The latest read is logged on demand, because most operations read only once. May be null. */
+  /**
+   * Creates the log entry of the latest read on demand, because most operations read only once. May
+   * be null.
+   */
   private Supplier<Logged> latest;
 
   /**
@@ -40,7 +43,7 @@ final class ReadLog {
     this.connection = etcd.connection();
   }
 
-  /** Adds a read, and verifies that it belongs to the same history as the earlier ones. */
+  /** Adds a read, and verifies that no restore has changed the results of the earlier reads. */
   void add(long revision, List<RangeRequest> requests, List<RangeResponse> answers) {
     logLatest();
     latest = () -> logged(revision, requests, answers);

@@ -16,7 +16,7 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /**
- * What a transaction has read, as compares that fail if it has changed.
+ * The reads of a transaction, expressed as etcd compares that fail if the data has changed.
  *
  * <p>A restore brings back older data, so it is not enough to require that nothing is newer than
  * the reads. The compares require equality, which is exact as long as etcd never reuses a revision.
@@ -45,7 +45,9 @@ final class ReadSet {
   /** The large ranges that were not read completely, so that their newest key is unknown. */
   private final Set<KeyRange> unlisted = new LinkedHashSet<>();
 
-  /** The removals keys of all tables that were read. */
+  /**
+   * The removals keys of all tables that were read. Every deletion writes its table's removals key.
+   */
   private final Set<KeyRange> removals = new LinkedHashSet<>();
 
   /** The newest key that was read in a large range. */
@@ -168,9 +170,9 @@ final class ReadSet {
   /**
    * Requires that the newest key of some ranges is unchanged, and that no key is newer. The first
    * condition proves that etcd's history contains that revision. The second proves that the ranges
-   * have not changed since, because they include the removals keys.
+   * have not changed since, because they include the removals keys, which every deletion writes.
    *
-   * @param newest has revision 0 if the ranges are empty
+   * @param newest the most recently modified key; its revision is 0 if the ranges are empty
    */
   private static List<Compare> bounded(Collection<KeyRange> ranges, KeyValue newest) {
     long revision = newest.getModRevision();

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.db.internal.schema.TableState;
 
-/** Reads at one revision: that of its first read, or a given one. For one thread. */
+/** Reads at one revision, which is either given or fixed by the first read. Not thread-safe. */
 public interface Reader {
   /**
-   * Reads ranges, as many in one request as etcd accepts. The commit depends on none of them
-   * without a call of {@link #rely}.
+   * Reads ranges, as many in one request as etcd accepts. The commit depends on a range only after
+   * a call of {@link #rely}.
    *
    * @throws Conflict if the table's description has changed
    */

@@ -41,7 +41,7 @@ public final class Row {
     return new Row(model, null, place, stored, document);
   }
 
-  /** Returns its key without the prefix of rows. */
+  /** Returns the row's key without the table's row prefix. */
   public ByteString key() {
     if (key == null) {
       key = model.keyOf(document);
@@ -50,19 +50,19 @@ public final class Row {
   }
 
   /**
-   * Returns the key that was read, of the row itself or of an index entry. It is the position in
-   * the order of the scan.
+   * Returns the etcd key that was read, which belongs to the row itself or to an index entry. This
+   * key is the row's position in the scan.
    */
   public ByteString place() {
     return place;
   }
 
-  /** Returns its fields in their stored form. */
+  /** Returns the row's fields in their stored form. */
   public Map<String, Object> document() {
     return document;
   }
 
-  /** Returns its value in etcd; empty for a row that is not committed yet. */
+  /** Returns the row's value in etcd; empty for a row that is not committed yet. */
   public ByteString stored() {
     return stored;
   }

@@ -3,7 +3,7 @@ package sh.crit.e2d.db.internal.txn;
 import java.util.function.Function;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 
-/** How operations run: each in a transaction of its own, or all in one. */
+/** Determines whether each operation runs in its own transaction, or all run in the same one. */
 public interface Scope {
   /** Reads; the work may be run several times. */
   <R> R read(OpenTable table, Function<Reader, R> work);

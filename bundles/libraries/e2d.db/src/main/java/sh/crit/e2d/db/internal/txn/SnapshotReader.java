@@ -34,7 +34,10 @@ public final class SnapshotReader implements Reader {
   /** The tables whose known state was checked. */
   private final Set<OpenTable> checked = new HashSet<>();
 
-  /** The removals key of each table whose ranges were read; empty if it does not exist. */
+  /**
+   * For each table whose ranges were read, its removals key, which every deletion writes; empty if
+   * that key does not exist.
+   */
   private final Map<OpenTable, Optional<KeyValue>> removals = new HashMap<>();
 
   private final ReadLog log;
@@ -87,8 +90,8 @@ public final class SnapshotReader implements Reader {
     requests.forEach(request -> txn.addSuccess(Requests.range(request)));
     LastSeen seen = table.seen();
     TxnResponse response = etcd.repeatable(txn.build());
-    // The known state must not be newer than this revision, at which an index may still have been
-    // incomplete.
+    // The known description must not be newer than the revision being read, because an index may
+    // still have been incomplete at that revision.
     boolean later = revision != 0 && state(table).revision() > revision;
     boolean outdated = later || seen.showsRestore(response.getHeader());
     if (!response.getSucceeded() || (check && outdated)) {

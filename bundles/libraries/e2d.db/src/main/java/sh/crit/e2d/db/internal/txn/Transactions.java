@@ -26,8 +26,8 @@ public final class Transactions implements AutoCloseable {
   private final Consumer<OpenTable> refresh;
 
   /**
-   * After a conflict a transaction runs alone, so that the threads of one process do not prevent
-   * each other's commits. Threads wait for this lock for a limited time only.
+   * After a conflict, a transaction takes this lock, so that the retrying threads of one process do
+   * not prevent each other's commits. Threads wait for the lock for a limited time only.
    */
   private final Semaphore turn = new Semaphore(1, true);
 
@@ -153,7 +153,7 @@ public final class Transactions implements AutoCloseable {
       }
       return found != 0 && applied(commit, found);
     } catch (E2dbException | Conflict e) {
-      // Refused without effect, so the token has not changed.
+      // The request was refused and had no effect, so the idempotency token is unchanged.
       marks.release(mark);
       throw e;
     }
@@ -193,8 +193,8 @@ public final class Transactions implements AutoCloseable {
   }
 
   /**
-   * Releases the token if it is unchanged. A token that has changed was deleted with its lease, or
-   * cleared after a restore.
+   * Releases the idempotency token if it is unchanged. A token that has changed was deleted with
+   * its lease, or cleared after a restore.
    */
   private void release(IdempotencyTokens.Token mark, TxnResponse response) {
     var found = response.getResponses(0).getResponseRange().getKvsList();

@@ -23,9 +23,9 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
 
 /**
  * Finds the rows that hold the unique values which a transaction sets or removes, while a new
- * constraint does not have an entry for every row yet. In a complete constraint each row has its
- * own entry. In an incomplete one the entry may be missing, may belong to another row with the same
- * value, or may be left over from a row that has changed.
+ * unique constraint is still being built. In a complete constraint each row has its own entry. In
+ * an incomplete one the entry may be missing, may belong to another row with the same value, or may
+ * be left over from a row that has changed.
  *
  * <p>An application that does not declare the constraint may add duplicates. Each duplicate gets an
  * overflow entry, whose key is the key of the value's entry followed by the row's key.
@@ -83,8 +83,8 @@ final class UniqueClaims {
       found.get(i).ifPresent(entry -> holders.put(place, holder(entry)));
       if (state.leftToOthers().stream().map(table::index).anyMatch(place::startsWith)) {
         tolerated.add(place);
-        // Depend on the entry, so that it cannot be assigned meanwhile to a row that this
-        // transaction writes without it.
+        // Make the commit depend on the entry, so that the entry cannot meanwhile be assigned to a
+        // row that this transaction writes without an entry.
         attempt.rely(table, place, found.get(i));
       }
     }

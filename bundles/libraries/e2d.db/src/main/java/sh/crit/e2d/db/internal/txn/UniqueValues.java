@@ -23,7 +23,7 @@ import sh.crit.e2d.db.internal.schema.TableState;
 public final class UniqueValues {
   /**
    * The number of low bits of each stored hash that hold the page number. etcd cannot store more
-   * pages than that.
+   * pages than these bits can count.
    */
   private static final int PAGE_BITS = 24;
 
@@ -80,12 +80,12 @@ public final class UniqueValues {
     return (((long) place.hashCode() << Integer.SIZE) | other.getValue()) & HASH;
   }
 
-  /** Returns the keys of the rows that currently have a value. */
+  /** Returns the keys of the rows that currently have the given value. */
   List<ByteString> rowsWith(ByteString place) {
     return rowsWith(hash(place)).getOrDefault(place, List.of());
   }
 
-  /** Returns the values with a hash, and the keys of the rows that currently have them. */
+  /** Returns the values with the given hash, and the keys of the rows that currently have them. */
   private Map<ByteString, List<ByteString>> rowsWith(long hash) {
     int found = Arrays.binarySearch(known, hash);
     Map<ByteString, List<ByteString>> rows = new LinkedHashMap<>();

@@ -160,7 +160,7 @@ final class WriteSet {
     Set<ByteString> free = new LinkedHashSet<>(claims.leftOver());
     Sum sum = new Sum(puts, gone, free, new HashSet<>(), claims);
     changes.forEach((key, change) -> one(key, change, sum));
-    // One row may take the value that another one gives up.
+    // A row may take a unique value that another row of this transaction gives up.
     free.addAll(gone);
     raw.forEach((key, value) -> {
       if (value == null) {

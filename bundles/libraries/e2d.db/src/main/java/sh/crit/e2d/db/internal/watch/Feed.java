@@ -20,11 +20,12 @@ import sh.crit.e2d.db.internal.etcd.WatchStream;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 
 /**
- * Reads the changes of a range, revision by revision: each complete, once, and in order. After a
- * broken connection it continues at the next member. For one thread; any thread may call {@link
- * #close}.
+ * Reads the changes of a range, revision by revision. Each revision is delivered completely, once,
+ * and in order. After a broken connection the feed continues at the next member. Not thread-safe,
+ * except for {@link #close}.
  *
- * <p>It buffers at most one answer of etcd, and the beginning of a revision that spans several.
+ * <p>It buffers at most one response from etcd, and the beginning of a revision that spans several
+ * responses.
  */
 public final class Feed implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Feed.class);
@@ -44,7 +45,7 @@ public final class Feed implements AutoCloseable {
   /** The last revision that was added to {@link #ready}. */
   private long known;
 
-  /** The ID of the cluster of that revision; 0 while unknown, as after a restore. */
+  /** The ID of the cluster that {@code known} belongs to; 0 while unknown, as after a restore. */
   private long cluster;
 
   /**
@@ -76,8 +77,9 @@ public final class Feed implements AutoCloseable {
    * Creates a feed that also detects a restore which keeps the cluster ID, even after the revision
    * has caught up.
    *
-   * @param intact whether the caller's state equals etcd's at a revision. It is called after every
-   *     reconnect, because nothing in etcd's responses distinguishes such a restore from a restart
+   * @param intact tests whether the caller's state equals etcd's at a revision. It is called after
+   *     every reconnect, because nothing in etcd's responses distinguishes such a restore from a
+   *     restart
    */
   Feed(Etcd etcd, KeyRange range, long after, LongPredicate intact) {
     this.intact = intact;

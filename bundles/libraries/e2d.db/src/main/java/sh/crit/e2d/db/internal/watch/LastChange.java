@@ -30,7 +30,9 @@ public final class LastChange {
     last = next.events().isEmpty() ? last : next;
   }
 
-  /** Whether etcd has this change and no later one at a revision, 0 for the current one. */
+  /**
+   * Whether this is still the table's last change in etcd at a revision (0 for the current one).
+   */
   public boolean isLastAt(long revision) {
     return last.events().stream().allMatch(event -> isStored(event, revision))
         && (revision == last.number()

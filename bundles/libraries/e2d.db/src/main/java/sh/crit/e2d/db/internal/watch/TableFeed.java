@@ -29,10 +29,10 @@ public final class TableFeed implements AutoCloseable {
   private volatile long restores;
 
   /**
-   * See {@link Feed}.
+   * Creates a feed; see {@link Feed}.
    *
    * @param rows the range of all or some of the table's rows
-   * @param intact whether the caller's rows equal etcd's at a revision, 0 for the current one
+   * @param intact tests whether the caller's rows equal etcd's at a revision, 0 for the current one
    */
   public TableFeed(Etcd etcd, OpenTable table, KeyRange rows, long after, LongPredicate intact) {
     this.etcd = etcd;
@@ -49,7 +49,8 @@ public final class TableFeed implements AutoCloseable {
       if (e.reason() == Reason.UNAVAILABLE) {
         throw e;
       }
-      // The revision is compacted, or the table had another model then.
+      // Check at the current revision instead. The requested one is compacted, or the table had
+      // another model then.
       return intact.test(0);
     }
   }
@@ -92,7 +93,7 @@ public final class TableFeed implements AutoCloseable {
     return cluster == 0 || missedRestore();
   }
 
-  /** A read or a write may notice a restore before the watch does. */
+  /** Whether a read or a write has detected a restore before the watch did. */
   private boolean missedRestore() {
     return restores != table.seen().restores();
   }

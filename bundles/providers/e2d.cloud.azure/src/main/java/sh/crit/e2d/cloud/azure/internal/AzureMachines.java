@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
-/** Adds machines of a resource group to one search. */
+/** Adds the machines of a resource group to one peer search. */
 final class AzureMachines {
   static final String COMPUTE = "?api-version=2024-07-01";
   static final String WITH_STATE = COMPUTE + "&$expand=instanceView";
@@ -44,8 +44,8 @@ final class AzureMachines {
    * Adds the machines of a scale set. Those of a flexible set are ordinary machines; a uniform set
    * has its own resource type for them.
    *
-   * @param asPeers whether a cluster may be bootstrapped on them, which must wait until
-   *     overprovisioned machines are deleted
+   * @param asPeers whether the machines may bootstrap a cluster, in which case discovery waits
+   *     until overprovisioned machines are deleted
    */
   void addSet(AzureResource set, boolean asPeers) throws E2dException {
     api.events().consider(set);
@@ -89,9 +89,9 @@ final class AzureMachines {
   }
 
   /**
-   * Holds discovery back while a set may have overprovisioned machines. Azure deletes these once
-   * enough machines have started, and does not say which they are. If they were initial members,
-   * their deletion would break the quorum. While some certainly exist, no peers are returned, so
+   * Delays discovery while a set may have overprovisioned machines. Azure deletes these once enough
+   * machines have started, and does not say which they are. If they were initial members, their
+   * deletion would break the quorum. While it is certain that some exist, no peers are returned, so
    * that they do not join either.
    */
   private void awaitExtras(AzureResource set, List<AzureResource> machines) throws E2dException {
@@ -149,7 +149,10 @@ final class AzureMachines {
     }
   }
 
-  /** An interface that was not listed may be new, deleted, or in another resource group. */
+  /**
+   * Returns a machine's primary interface. One that was not listed is read directly, because it may
+   * be new, deleted, or in another resource group.
+   */
   private Optional<AzureResource> primaryInterface(AzureResource machine, String version)
       throws E2dException {
     Optional<String> id = machine.networkInterface();

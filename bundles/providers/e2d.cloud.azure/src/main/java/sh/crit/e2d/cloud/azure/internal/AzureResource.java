@@ -20,7 +20,10 @@ record AzureResource(
     Map<String, String> tags,
     Sku sku,
     Details properties) {
-  /** In all other states a machine runs, or soon will, and may have the data. */
+  /**
+   * The power states of a machine that is off. In all other states a machine runs, or soon will,
+   * and may have etcd's data.
+   */
   private static final Pattern OFF = Pattern.compile("PowerState/(stopp|deallocat)(ing|ed)");
 
   /** The part of a machine's ID that follows the resource group. */
@@ -60,7 +63,7 @@ record AzureResource(
     Objects.requireNonNull(properties, "properties");
   }
 
-  /** Names of tags are not case-sensitive, values are. */
+  /** Whether the resource has all these tags. Tag names are not case-sensitive, but values are. */
   boolean has(Map<String, String> wanted) {
     Map<String, String> own = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     own.putAll(tags == null ? Map.of() : tags);
@@ -139,12 +142,12 @@ record AzureResource(
     return is("Deleting") || power().filter(code -> !code.equals("PowerState/unknown")).isPresent();
   }
 
-  /** Its subscription and location. */
+  /** The resource's subscription and location. */
   String region() {
     return (id.replaceFirst("(?i)resourceGroups/.*", "") + location).toLowerCase(Locale.ROOT);
   }
 
-  /** Whether this machine, or those of this set, can get the event Preempt or Terminate. */
+  /** Whether this machine, or the machines of this set, can get a Preempt or Terminate event. */
   boolean getsNotices() {
     Details machine = Objects.requireNonNullElse(properties.virtualMachineProfile(), properties);
     return Stream.of("Spot", "Low").anyMatch(each -> each.equalsIgnoreCase(machine.priority()))

@@ -17,7 +17,10 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
-/** The machines of a uniform or flexible scale set; without a name, of this machine's own set. */
+/**
+ * Discovers the machines of a uniform or flexible scale set. If no name is configured, this
+ * machine's own set is used.
+ */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=azure/scale-set")
 public final class AzureScaleSet implements DiscoveryProvider {
   private final ResourceManager api;

@@ -28,10 +28,16 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=azure/tags")
 public final class AzureTags implements DiscoveryProvider {
-  /** Azure allows 12 reads of a machine a minute, shared by all nodes and the operator's tools. */
+  /**
+   * How long a machine's state is cached. Azure allows 12 reads of a machine per minute, shared by
+   * all nodes and the operator's tools.
+   */
   private static final Duration STATE_LIFE = Duration.ofSeconds(90);
 
-  /** Azure may briefly report a machine as stopped while it creates or starts it. */
+  /**
+   * How long the state of a machine that is being created or started is cached. Azure may briefly
+   * report such a machine as stopped.
+   */
   private static final Duration CHANGING_STATE_LIFE = Duration.ofSeconds(30);
 
   private final ResourceManager api;

@@ -34,7 +34,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 final class BlobContainer extends HttpStore {
   static final String OPERATION = "storage.azure";
 
-  /** A blob has at most 50,000 blocks, which makes 195 GiB. */
+  /** The block size. A blob has at most 50,000 blocks, so its size is limited to 195 GiB. */
   private static final int BLOCK = 4 << 20;
 
   private static final String CODE = "x-ms-error-code";
@@ -94,7 +94,8 @@ final class BlobContainer extends HttpStore {
               : "e2d needs " + account.needs() + ", and a network that the account allows";
       return failure(ErrorCode.STORAGE_UNUSABLE, key, "access is denied" + said + "; " + remedy);
     }
-    // Leased and immutable blobs cause the same statuses as failed preconditions.
+    // Check the error code too, because leased and immutable blobs cause the same statuses as
+    // failed preconditions.
     boolean other = List.of(400, 409, 412).contains(reply.status()) && !CONDITIONS.contains(code);
     return other
         ? failure(ErrorCode.STORAGE_UNUSABLE, key, "request rejected" + said)

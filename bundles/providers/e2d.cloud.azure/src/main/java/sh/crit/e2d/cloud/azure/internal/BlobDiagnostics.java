@@ -24,7 +24,10 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
     return container.names(prefix, pageSize);
   }
 
-  /** The oldest backups are listed first, and are the first to be archived. */
+  /**
+   * Warns of backups in the archive tier. The first page is enough, because the oldest backups are
+   * listed first, and are the first to be archived.
+   */
   @Override
   public List<Warning> lifecycleWarnings() throws E2dException {
     for (String folder : List.of(".history/", ".deltas/")) {
@@ -38,7 +41,7 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
     return List.of();
   }
 
-  /** Returns the setting that keeps a short-lived blob on the bill for longest. */
+  /** Returns the setting that causes a short-lived blob to be billed for the longest time. */
   @Override
   public Optional<Billing> billing() throws E2dException {
     List<Billing> found = new ArrayList<>();
@@ -61,8 +64,8 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
   }
 
   /**
-   * When the oldest remaining version of the first blob, which each backup overwrites, was
-   * replaced.
+   * Returns when the oldest remaining version of the first listed blob was replaced. Each backup
+   * overwrites that blob.
    */
   private static Optional<Instant> firstReplacement(List<Sample> versions) {
     return versions.stream()

@@ -39,7 +39,9 @@ final class BlobListing {
 
   private BlobListing() {}
 
-  /** The version of a blob is its entity tag, which has quotes in headers only. */
+  /**
+   * Creates an object whose version is the blob's ETag, without the quotes that it has in headers.
+   */
   static StoredObject object(String key, long size, String modified, String tag) {
     return new StoredObject(key, size, time(modified), tag.replace("\"", ""));
   }

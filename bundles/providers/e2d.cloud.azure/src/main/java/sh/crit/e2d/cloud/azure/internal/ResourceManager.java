@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.spi.http.Variables;
 
-/** Azure Resource Manager, for one provider. */
+/** The Azure Resource Manager client of one discovery provider. */
 final class ResourceManager implements AutoCloseable {
   private static final String OPERATION = "discovery.azure";
   private static final String ENDPOINT = "AZURE_RESOURCE_MANAGER_ENDPOINT";
@@ -33,13 +33,19 @@ final class ResourceManager implements AutoCloseable {
       Pattern.compile(
           "(virtualmachinescalesets/\\w[\\w.-]*/virtualmachines/\\w[\\w.-]*)/([\\w-]+)");
 
-  /** The path of any machine, its unique ID, and its resource group. */
+  /**
+   * Matches a machine ID, which consists of the machine's path, its unique ID and its resource
+   * group.
+   */
   private static final Pattern ID =
       Pattern.compile(
           "((?:virtualmachinescalesets/\\w[\\w.-]*/)?virtualmachines/\\w[\\w.-]*)/[\\w-]+"
               + "@(/subscriptions/[\\w-]+/resourcegroups/[^/]*[^/.])");
 
-  /** Azure allows 300 lists of machines a minute per subscription, and 12 reads per resource. */
+  /**
+   * How long a list of machines is cached. Azure allows 300 such lists per minute and subscription,
+   * and 12 reads per resource.
+   */
   static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
   private final Map<String, String> environment;
@@ -91,8 +97,8 @@ final class ResourceManager implements AutoCloseable {
   }
 
   /**
-   * Returns the path of the resource group that the matches specify, or else of this machine's
-   * group.
+   * Returns the path of the resource group that discovery.matches specifies, or else of this
+   * machine's group.
    */
   String group(PeerSearch search) throws E2dException {
     String subscription =
@@ -122,8 +128,8 @@ final class ResourceManager implements AutoCloseable {
 
   /**
    * Whether Azure confirms that a uniform set's machine is gone: its path refers to no machine, or
-   * to a different one. Any other missing machine may have been moved to another resource group,
-   * and so may a whole set.
+   * to a different one. Other missing machines do not count as gone, because they, or their whole
+   * set, may have been moved to another resource group.
    */
   boolean denies(PeerSearch search, String group, String key) throws E2dException {
     Matcher machine = MACHINE.matcher(key);
@@ -152,8 +158,8 @@ final class ResourceManager implements AutoCloseable {
   }
 
   /**
-   * Returns the state of any machine in the recorded regions; empty if another machine has taken
-   * over its path.
+   * Returns the state of any machine in a region where matching machines were listed; empty if
+   * another machine has taken over its path.
    */
   Optional<State> state(PeerSearch search, String id) throws E2dException {
     Matcher parts = ID.matcher(id);

@@ -13,10 +13,11 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.TokenRequests;
 
 /**
- * Reads this machine's notice: a scheduled event, or its membership in a standby pool.
+ * Finds out whether this machine has a scheduled Preempt or Terminate event, or is in a standby
+ * pool.
  *
  * <p>The first request enables scheduled events, and from then on a user-initiated restart waits 15
- * minutes. So they are only requested on machines that can get a notice.
+ * minutes. So events are only requested on machines that can get one of those two.
  */
 final class ScheduledEvents {
   private static final Gson GSON = new Gson();

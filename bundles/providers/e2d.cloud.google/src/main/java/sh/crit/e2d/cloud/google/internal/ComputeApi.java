@@ -26,7 +26,7 @@ import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.spi.http.Variables;
 
-/** The instances of Compute Engine, for one provider. */
+/** The client of one discovery provider for Compute Engine's instances. */
 final class ComputeApi implements AutoCloseable {
   private static final String OPERATION = "discovery.google";
   private static final String ENDPOINT = "CLOUDSDK_API_ENDPOINT_OVERRIDES_COMPUTE";
@@ -168,8 +168,8 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Returns the state of any instance in the recorded regions. REPAIRING, as during an outage, is
-   * inconclusive and causes a failure.
+   * Returns the state of any instance in a region where matching machines were listed. The status
+   * REPAIRING, as during an outage, is inconclusive and causes a failure.
    */
   Optional<State> state(PeerSearch search, String id) throws E2dException {
     Matcher parts = ID.matcher(id);

@@ -45,7 +45,7 @@ record CredentialFile(
   private static final String OAUTH = "urn:ietf:params:oauth:";
   private static final Duration LIFE = Duration.ofHours(1);
 
-  /** Where to get the token of another identity provider. */
+  /** Where to get a token from an external identity provider. */
   record Source(
       String file, String url, Map<String, String> headers, Format format, String environment_id) {}
 

@@ -74,7 +74,7 @@ record GoogleBucketSettings(
     return List.of();
   }
 
-  /** Returns the setting that keeps a short-lived object on the bill for longest. */
+  /** Returns the setting that causes a short-lived object to be billed for the longest time. */
   Billing billing(String newest) {
     long softSeconds = softDeletePolicy == null ? 0 : softDeletePolicy.retentionDurationSeconds();
     int classDays = MINIMUM_DAYS.getOrDefault(String.valueOf(storageClass), 0);

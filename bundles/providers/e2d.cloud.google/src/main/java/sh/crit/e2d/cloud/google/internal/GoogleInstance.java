@@ -24,7 +24,10 @@ record GoogleInstance(
     String status,
     Map<String, String> labels,
     List<Nic> networkInterfaces) {
-  /** In all other states an instance runs, or soon will, and may have the data. */
+  /**
+   * The states of an instance that is off. In all other states an instance runs, or soon will, and
+   * may have etcd's data.
+   */
   private static final Pattern OFF = Pattern.compile("STOP.*|SUSPEND.*|TERMINATED|DEPROVISIONING");
 
   private static final Pattern ZONE = Pattern.compile("projects/([\\w.:-]+)/zones/([\\w-]+)$");

@@ -22,7 +22,10 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
 
-/** The instances of a zonal or regional group; without a name, of this instance's own group. */
+/**
+ * Discovers the instances of a zonal or regional group. If no name is configured, this instance's
+ * own group is used.
+ */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=gcp/instance-group")
 public final class GoogleInstanceGroup implements DiscoveryProvider {
   private static final Pattern MANAGER =
@@ -32,8 +35,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
       Pattern.compile("projects/[\\w.:-]+/zones/([\\w-]+)/instances/([\\w-]+)$");
 
   /**
-   * A list takes one request for each instance, and a project is allowed 1,500 such requests a
-   * minute.
+   * The polling interval of a waiting node. Listing a group takes one request for each instance,
+   * and a project is allowed 1,500 such requests a minute.
    */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(10);
 

@@ -48,7 +48,7 @@ public final class GoogleLabels implements DiscoveryProvider {
 
     /**
      * Whether listing this zone failed. A zone returns either all its instances, or none and a
-     * warning code. Only one code means that the zone is empty.
+     * warning code. Only NO_RESULTS_ON_PAGE means that the zone is empty.
      */
     boolean hasFailed() {
       return instances.isEmpty() && warning != null && !"NO_RESULTS_ON_PAGE".equals(warning.code());

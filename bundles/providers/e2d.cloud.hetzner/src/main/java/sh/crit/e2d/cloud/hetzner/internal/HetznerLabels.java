@@ -25,9 +25,10 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The servers of a Hetzner Cloud project that match a label selector, by their private addresses.
- * Matches: {@code selector}, in the API's syntax; {@code network}, the ID of the network to use if
- * servers are in several; {@code address: public} for servers without a private network.
+ * Discovers the private addresses of the servers in a Hetzner Cloud project that match a label
+ * selector. The keys of discovery.matches are {@code selector}, in the API's syntax; {@code
+ * network}, the ID of the network to use if servers are in several; and {@code address: public} for
+ * servers without a private network.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=hetzner/labels")
 public final class HetznerLabels implements DiscoveryProvider {
@@ -41,7 +42,10 @@ public final class HetznerLabels implements DiscoveryProvider {
   private static final Gson GSON = new Gson();
   private static final int PER_PAGE = 50;
 
-  /** In any other status, such as migrating or unknown, a server may run with its data. */
+  /**
+   * The statuses of a server that is off. In any other status, such as migrating or unknown, a
+   * server may be running with its data.
+   */
   private static final Set<String> OFF = Set.of("off", "deleting");
 
   /**
@@ -219,7 +223,9 @@ public final class HetznerLabels implements DiscoveryProvider {
     return number.matches("[0-9]+") && server(search, number).isEmpty();
   }
 
-  /** Empty only if the API itself, and not a proxy, says that there is no such server. */
+  /**
+   * Reads a server. Empty only if the API itself, and not a proxy, reports that it does not exist.
+   */
   private Optional<HetznerServer> server(PeerSearch search, String number) throws E2dException {
     Reply reply = get(search, "/servers/" + number);
     boolean denied =

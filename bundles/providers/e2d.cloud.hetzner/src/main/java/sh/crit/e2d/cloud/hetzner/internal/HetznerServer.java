@@ -66,7 +66,7 @@ record HetznerServer(
     return "server " + name + " (" + id + ")";
   }
 
-  /** The address in this private network, or else in its first one. */
+  /** The server's address in the given private network, or in its first one if none is given. */
   Optional<String> privateAddress(Optional<String> network) {
     return privateNet.stream()
         .filter(net -> network.isEmpty() || network.get().equals(net.network()))

@@ -24,8 +24,8 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The API server as a pod reaches it. The files of the service account are read for each request,
- * because the kubelet replaces them.
+ * A client for the API server, used from inside a pod. The files of the service account are read
+ * for each request, because the kubelet replaces them.
  */
 final class KubernetesApi implements AutoCloseable {
   static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
@@ -119,8 +119,8 @@ final class KubernetesApi implements AutoCloseable {
   record PodCondition(String type, String status, String message, String lastTransitionTime) {}
 
   /**
-   * The rights are the permissions that the caller needs, which are quoted in the message if access
-   * is denied.
+   * Creates the client. {@code rights} describes the permissions that the caller needs, and is
+   * quoted in the message if access is denied.
    */
   KubernetesApi(Map<String, String> environment, Path account, String rights) {
     this.environment = Map.copyOf(environment);
@@ -132,7 +132,7 @@ final class KubernetesApi implements AutoCloseable {
     return new PeerSearch(query, OPERATION, "Kubernetes");
   }
 
-  /** Returns a match whose value must be the name of an object. */
+  /** Returns a value of discovery.matches, which must be a valid object name. */
   static Optional<String> name(PeerSearch search, String key) throws E2dException {
     Optional<String> name = search.match(key);
     if (name.isPresent() && !NAME.matcher(name.get()).matches()) {
@@ -173,7 +173,10 @@ final class KubernetesApi implements AutoCloseable {
     return search.read(reply, body -> GSON.fromJson(body, type), KubernetesApi::reason, remedy);
   }
 
-  /** Posts an object of the core group. The purpose follows "refuses" in a message. */
+  /**
+   * Creates an object in the core API group. In an error message, {@code purpose} follows the word
+   * "refuses".
+   */
   void create(String path, Map<String, ?> object, String purpose, PeerSearch search)
       throws E2dException {
     HttpRequest request =

@@ -14,8 +14,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
 /**
- * The pods behind a service or with certain labels, ready or not. Matches: {@code service} or
- * {@code selector}; {@code namespace}, if that is not the pod's own.
+ * Discovers the pods behind a service or with certain labels, ready or not. The keys of
+ * discovery.matches are {@code service} or {@code selector}, and {@code namespace} if it is not the
+ * pod's own.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=kubernetes/pods")
 public final class KubernetesPods implements DiscoveryProvider {
@@ -58,9 +59,9 @@ public final class KubernetesPods implements DiscoveryProvider {
   }
 
   /**
-   * Adds a pod to the search. A terminating pod counts until it has stopped, because its etcd still
-   * runs, for a long time if its machine is cut off. A StatefulSet's pod counts even before it has
-   * an address, because its volume may have the data.
+   * Adds a pod to the search. A terminating pod counts as a peer until it has stopped, because its
+   * etcd still runs, possibly for a long time if its machine is unreachable. A StatefulSet's pod
+   * counts even before it has an address, because its volume may have the data.
    */
   private static void take(Pod pod, String namespace, PeerSearch search) throws E2dException {
     String phase = pod.status().phase();

@@ -20,7 +20,10 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
-/** Reads the StatefulSet that the match {@code statefulSet} specifies, and evicts its pods. */
+/**
+ * Reads the StatefulSet that {@code statefulSet} in discovery.matches specifies, and evicts its
+ * pods.
+ */
 @Component
 public final class StatefulSets implements Orchestrator, WarningSource {
   private static final String MATCH = "statefulSet";

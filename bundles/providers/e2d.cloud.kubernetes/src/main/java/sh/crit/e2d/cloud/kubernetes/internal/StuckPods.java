@@ -18,7 +18,10 @@ import sh.crit.e2d.spi.http.Reply;
  * condition.
  */
 final class StuckPods {
-  /** Pods pass through both states briefly in normal operation. */
+  /**
+   * How long a pod may be Pending or Terminating without a warning. Pods pass through both states
+   * briefly in normal operation.
+   */
   private static final Duration TOLERANCE = Duration.ofSeconds(30);
 
   private static final String OTHER_CAUSE =
@@ -66,7 +69,10 @@ final class StuckPods {
         .formatted(problem, pod.metadata().namespace(), String.join(" pvc/", claims), name);
   }
 
-  /** The PVCs that the StatefulSet has created for this pod. Another PVC may hold the backups. */
+  /**
+   * Returns only the PVCs that the StatefulSet has created for this pod, because another PVC may
+   * hold the backups.
+   */
   private static List<String> ownClaims(Pod pod) {
     return pod.spec().volumes().stream()
         .filter(volume -> volume.claimName().equals(volume.name() + "-" + pod.metadata().name()))

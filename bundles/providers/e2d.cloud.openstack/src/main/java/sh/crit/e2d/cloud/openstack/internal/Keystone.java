@@ -104,7 +104,9 @@ final class Keystone {
     }
   }
 
-  /** Begins a request with a valid token; {@code service} is a type of the catalog. */
+  /**
+   * Starts building a request with a valid token; {@code service} is a service type in the catalog.
+   */
   HttpRequest.Builder request(HttpApi http, Sender sender, String service, String path)
       throws E2dException {
     boolean locked = !isValid(session) && awaitTurn();

@@ -26,8 +26,9 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The servers of a project that have all of the matches as metadata, by their fixed addresses. The
- * match {@code network} is not metadata: it specifies the network to use if servers are in several.
+ * Discovers the fixed addresses of a project's servers whose metadata contains all entries of
+ * discovery.matches. The key {@code network} is not metadata: it specifies the network to use if
+ * servers are in several.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=openstack/metadata")
 public final class NovaMetadata implements DiscoveryProvider {
@@ -36,11 +37,14 @@ public final class NovaMetadata implements DiscoveryProvider {
   private static final String REMEDY = "the user needs the role reader in the project";
   private static final Gson GSON = new Gson();
 
-  /** In any other status, such as MIGRATING or ERROR, a server may run with its data. */
+  /**
+   * The statuses of a server that is off. In any other status, such as MIGRATING or ERROR, a server
+   * may be running with its data.
+   */
   private static final Set<String> OFF =
       Set.of("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED", "DELETED");
 
-  /** Each list has all servers of the project. */
+  /** How long a list is cached. Each list contains all servers of the project. */
   private static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
   private final HttpApi http = new HttpApi(OPERATION);

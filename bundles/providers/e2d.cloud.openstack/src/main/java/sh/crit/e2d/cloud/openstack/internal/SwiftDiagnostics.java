@@ -15,7 +15,10 @@ record SwiftDiagnostics(SwiftStore store) implements StoreDiagnostics {
         .toList();
   }
 
-  /** The Swift API has no If-Match for writes, so uploads never send it. */
+  /**
+   * Returns the conditional headers that are not enforced. If-Match is always among them: the Swift
+   * API has no If-Match for writes, so uploads never send it.
+   */
   @Override
   public List<String> tryFalseConditions(String name) throws E2dException {
     String key = store.place().key(name);

@@ -23,7 +23,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * identifies them.
  *
  * @param count the number of segments with data
- * @param groups the number of inner manifests, which follow them
+ * @param groups the number of inner manifests, which are numbered after the data segments
  */
 record SwiftSegments(String key, String upload, int count, int groups) {
   static final String HEADER = "X-Object-Meta-E2d-Segments";
@@ -80,7 +80,7 @@ record SwiftSegments(String key, String upload, int count, int groups) {
   /**
    * Deletes the segments that killed processes have left in the store's folder.
    *
-   * @param now by the store's clock
+   * @param now the current time according to the store's clock
    */
   static void sweep(SwiftStore store, Instant now) throws E2dException {
     Map<SwiftSegments, List<StoredObject>> uploads = new LinkedHashMap<>();
@@ -104,8 +104,8 @@ record SwiftSegments(String key, String upload, int count, int groups) {
 
   /**
    * Whether no object uses these segments. An object may seem to be missing while its servers are
-   * down, so the listing must confirm its absence. A large object without the metadata, which a
-   * POST removes, may still use these segments.
+   * down, so the listing must confirm its absence. A large object without e2d's segment header may
+   * still use these segments, because a POST removes that header.
    */
   private boolean isUnused(SwiftStore store) throws E2dException {
     Optional<SwiftStore.Head> head = store.head(key);

@@ -13,7 +13,7 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Serves {@code swift://container/name}. Its stores share token and connections. */
+/** Serves {@code swift://container/name}. Its stores share their token and connections. */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=swift")
 public final class SwiftStorage implements StorageProvider {
   private static final Pattern CONTAINERS = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._~-]{0,255}");
@@ -24,15 +24,16 @@ public final class SwiftStorage implements StorageProvider {
   private final Map<ObjectUrl, Long> swept = new ConcurrentHashMap<>();
 
   /**
-   * Sizes and times.
+   * The size and time limits of requests.
    *
-   * @param segment bytes of a segment
-   * @param manifest the most segments in one manifest
+   * @param segment the size of a segment in bytes
+   * @param manifest the maximum number of segments in one manifest
    * @param timeout how long a request may make no progress
    */
   record Limits(int segment, int manifest, Duration timeout) {
     /**
-     * Ceph accepts only one manifest of 1,000 segments, which must hold a database of over 8 GiB.
+     * The defaults. Ceph accepts only a single manifest of 1,000 segments, so the segments must be
+     * large enough for a database of over 8 GiB.
      */
     static final Limits USUAL = new Limits(12 << 20, 1000, Duration.ofSeconds(45));
   }
@@ -65,7 +66,7 @@ public final class SwiftStorage implements StorageProvider {
     return new SwiftStore(at, http, keystone, limits, () -> sweepIsDue(at));
   }
 
-  /** True once a day. */
+  /** Whether to delete a store's abandoned segments. Returns true once a day for each store. */
   private boolean sweepIsDue(ObjectUrl at) {
     Long day = Duration.ofNanos(System.nanoTime()).toDays();
     return !day.equals(swept.put(at, day));

@@ -85,10 +85,10 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * An object of a list.
+   * An entry of a listing.
    *
-   * @param certain false if it may be a large object with the size and the ETag of its manifest, as
-   *     Ceph and old versions of Swift list it
+   * @param certain false if the entry may be a large object that is listed with the size and ETag
+   *     of its manifest, as Ceph and old versions of Swift do
    */
   private record ListEntry(StoredObject object, boolean certain) {}
 
@@ -201,7 +201,10 @@ final class SwiftStore extends HttpStore {
     return page;
   }
 
-  /** The ETag is compared here, because Ceph compares If-Match with that of a manifest. */
+  /**
+   * Opens an object. Its ETag is compared here instead of with If-Match, because Ceph compares
+   * If-Match with the ETag of a large object's manifest.
+   */
   @Override
   protected InputStream open(StoredObject object, long offset) throws E2dException {
     String key = object.name();
@@ -237,7 +240,10 @@ final class SwiftStore extends HttpStore {
     };
   }
 
-  /** Ceph answers 404 for a missing segment too. */
+  /**
+   * Whether a large object still exists unchanged after a 404, which Ceph also returns for a
+   * missing segment.
+   */
   private boolean isStillLarge(StoredObject object) throws E2dException {
     return head(object.name())
         .filter(now -> now.large() && now.object().equals(object))
@@ -309,7 +315,7 @@ final class SwiftStore extends HttpStore {
     }
   }
 
-  /** Writes an object; returns an answer of any status. */
+  /** Writes an object, and returns the response whatever its status. */
   Reply put(String key, String query, byte[] body, Map<String, String> headers)
       throws E2dException {
     return send(

@@ -45,7 +45,8 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
   private final AtomicInteger begun = new AtomicInteger();
 
   /**
-   * Set by whichever comes first: the write of the manifest, which may then exist, or the clean-up.
+   * Set by whichever starts first: the write of the manifest, or the cleanup. Once the write has
+   * started, the manifest may exist, so its segments must not be deleted.
    */
   private final AtomicBoolean claimed = new AtomicBoolean();
 
@@ -72,7 +73,7 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
     size += chunk.length;
   }
 
-  /** Takes copies of another object's segments as the whole content. */
+  /** Copies another object's segments, which become the whole content of this upload. */
   void copy(SwiftSegments from, long bytes) throws E2dException {
     for (int i = 0; i < from.count(); i++) {
       parts.add(part("", new byte[0], null, Map.of("X-Copy-From", store.path(from.name(i)))));

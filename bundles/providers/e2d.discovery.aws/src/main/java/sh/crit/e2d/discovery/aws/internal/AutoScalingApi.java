@@ -28,7 +28,7 @@ record AutoScalingApi(AwsCalls calls) {
    */
   record Hook(String name, boolean launch, boolean abandons, int timeoutSeconds) {}
 
-  /** Returns those of the instances that are in a group. */
+  /** Returns those of the given instances that belong to an autoscaling group. */
   List<GroupInstance> instances(List<String> ids) throws E2dException {
     List<GroupInstance> found = new ArrayList<>();
     for (Map<String, String> some : AwsCalls.batches("InstanceIds.member.", ids)) {

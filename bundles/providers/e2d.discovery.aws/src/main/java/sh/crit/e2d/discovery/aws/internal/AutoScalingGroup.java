@@ -17,12 +17,13 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * The running instances of an autoscaling group: the configured group, or that of this instance.
+ * Discovers the running instances of an autoscaling group: the configured group, or that of this
+ * instance.
  *
  * <p>An instance that the group holds back, replaces or considers unhealthy may be the one that has
  * the data. If it were left out, its replacements could bootstrap a second cluster alongside it.
  *
- * <p>Instances in standby, behind a lifecycle hook or unhealthy therefore count as peers.
+ * <p>Instances that are in standby, held by a lifecycle hook or unhealthy therefore count as peers.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/autoscaling-group")
 public final class AutoScalingGroup implements DiscoveryProvider {

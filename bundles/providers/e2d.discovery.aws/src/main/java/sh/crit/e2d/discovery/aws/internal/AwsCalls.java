@@ -41,7 +41,7 @@ final class AwsCalls implements AutoCloseable {
   private static final int LARGEST = 8 << 20;
   private static final int PAGES_AT_MOST = 1000;
   private static final Duration SILENCE = Duration.ofSeconds(10);
-  // Zero would mean no timeout.
+  // The shortest timeout, because zero would mean no timeout.
   private static final Duration MIN = Duration.ofMillis(1);
   private static final String FORM = "application/x-www-form-urlencoded; charset=utf-8";
 

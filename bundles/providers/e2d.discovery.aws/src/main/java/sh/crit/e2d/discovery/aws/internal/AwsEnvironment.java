@@ -32,7 +32,7 @@ final class AwsEnvironment {
     return new AwsEnvironment(System.getenv(), Optional.empty());
   }
 
-  /** Uses another environment and metadata service. */
+  /** Creates an instance with the given variables and metadata endpoint. */
   static AwsEnvironment of(Map<String, String> environment, URI metadata) {
     return new AwsEnvironment(environment, Optional.of(metadata));
   }

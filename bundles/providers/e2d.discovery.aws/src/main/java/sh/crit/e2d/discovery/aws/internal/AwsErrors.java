@@ -14,8 +14,8 @@ import sh.crit.e2d.spi.http.Reply;
 /**
  * The meaning of an error from Amazon, and its remedy.
  *
- * @param code the code for the caller
- * @param words the message after the name of the service
+ * @param code the error code for the caller
+ * @param words the text that follows the service's name in the message
  * @param isOfCredentials whether other credentials may help
  */
 record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {

@@ -17,7 +17,7 @@ enum AwsService {
     this.label = label;
   }
 
-  /** Returns the name in host names and signatures. */
+  /** Returns the service's name as it appears in host names and signatures. */
   String signingName() {
     return host;
   }
@@ -26,7 +26,7 @@ enum AwsService {
     return version;
   }
 
-  /** Returns the variable for another endpoint, the same as for Amazon's own tools. */
+  /** Returns the variable that overrides the endpoint, as in Amazon's own tools. */
   String endpointVariable() {
     return endpointVariable;
   }

@@ -17,8 +17,9 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * The running instances with all the tags. EC2 compares keys and values: they are case-sensitive,
- * and in values {@code *} matches any characters, and {@code ?} any single one.
+ * Discovers the running instances that have all the configured tags. EC2 compares keys and values:
+ * they are case-sensitive, and in values {@code *} matches any characters, and {@code ?} any single
+ * one.
  *
  * <p>In a tag, \* is a literal asterisk, an empty value matches only empty values, and * matches
  * any value.
@@ -33,7 +34,8 @@ public final class AwsTags implements DiscoveryProvider {
   private final LifecycleHooks hooks;
 
   /**
-   * Whether the last listing found instances, but none in a group, so that no hook can hold them.
+   * Whether the last listing found instances but none in an autoscaling group, so that no lifecycle
+   * hook can hold them.
    */
   private boolean ungrouped;
 

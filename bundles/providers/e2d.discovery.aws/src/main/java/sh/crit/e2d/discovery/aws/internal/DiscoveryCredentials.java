@@ -66,7 +66,7 @@ final class DiscoveryCredentials {
     }
   }
 
-  /** Reads the credentials again the next time. */
+  /** Discards the provider chain, so that the next call reads the credentials again. */
   synchronized void forget() {
     if (chain != null) {
       chain.close();

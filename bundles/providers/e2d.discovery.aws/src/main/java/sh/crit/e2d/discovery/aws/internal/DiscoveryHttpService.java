@@ -34,7 +34,7 @@ public final class DiscoveryHttpService implements SdkHttpService {
     return new Builder();
   }
 
-  /** Uses the default timeouts of the caller. */
+  /** Builds a client with the timeouts that the SDK passes as defaults. */
   public static final class Builder implements SdkHttpClient.Builder<Builder> {
     @Override
     public SdkHttpClient buildWithDefaults(AttributeMap defaults) {

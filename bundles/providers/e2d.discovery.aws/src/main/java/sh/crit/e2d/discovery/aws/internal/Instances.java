@@ -54,7 +54,7 @@ final class Instances {
 
     CloudMachine machine(boolean terminating) {
       if (state.equals("terminated")) {
-        // Its address may belong to another instance by now.
+        // Report no address for a terminated instance, because another instance may have it by now.
         return CloudMachine.gone(id);
       }
       State own =
@@ -67,7 +67,7 @@ final class Instances {
       return new CloudMachine(id, address, zone, terminating ? State.TERMINATING : own);
     }
 
-    /** Returns why it is not a peer; empty if it is one. */
+    /** Returns why the instance is not a peer; empty if it is one. */
     Optional<String> whyExcluded() {
       if (!state.equals("running")) {
         return Optional.of("its state is " + state);
@@ -115,7 +115,7 @@ final class Instances {
   /**
    * Returns the peers among the instances.
    *
-   * @param unfit instances that were left out before
+   * @param unfit descriptions of the instances that the caller has already excluded
    */
   Answer answer(int port, List<String> unfit) {
     List<HostPort> peers = new ArrayList<>();

@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 final class LifecycleHooks {
   private static final Logger LOG = LoggerFactory.getLogger(LifecycleHooks.class);
 
-  /** A third of the shortest timeout that a hook can have. */
+  /** The heartbeat interval: a third of the shortest timeout that a hook can have. */
   private static final long HEARTBEAT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final long STAGE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -37,7 +37,7 @@ final class LifecycleHooks {
   private long enteredNanos;
 
   /**
-   * When the time to join started counting. It restarts on progress, and when other instances are
+   * When the time allowed for joining began. It restarts on progress, and when other instances are
    * lost.
    */
   private long joiningNanos;
@@ -45,8 +45,8 @@ final class LifecycleHooks {
   private boolean warned;
 
   /**
-   * What is known while the instance stays in one state. It expires, because hooks can be changed,
-   * and a state can be left and entered again between two calls.
+   * The hook state that is cached while the instance stays in one lifecycle state. It expires,
+   * because hooks can be changed, and a state can be left and entered again between two calls.
    *
    * @param open the hooks that this node has not completed
    * @param sentNanos when each signal was last sent
@@ -77,7 +77,7 @@ final class LifecycleHooks {
         : state.ifAvailable(() -> api.instances(ids)).orElse(List.of());
   }
 
-  /** Returns whether a hook of e2d holds this instance, or is about to. */
+  /** Completes or extends e2d's hooks. Returns whether one holds this instance, or is about to. */
   boolean answer(Query query, String byAddress, Readiness readiness) throws E2dException {
     Optional<String> id = own.id(byAddress);
     if (id.isEmpty()) {
@@ -144,7 +144,7 @@ final class LifecycleHooks {
 
   /**
    * Extends a hook, unless it is overdue. Returns whether the hook still needs a response that this
-   * node may send.
+   * node is permitted to send.
    */
   private boolean extend(AutoScalingApi api, Hook hook) throws E2dException {
     if (!isOverdue(api, hook)) {

@@ -35,8 +35,8 @@ final class Metadata {
   private final boolean disabled;
 
   /**
-   * The client, which is kept for its session and holds nothing that has to be closed; null without
-   * a session.
+   * The client, which is kept for its IMDSv2 session and need not be closed; null without a
+   * session.
    */
   private volatile Ec2MetadataClient session;
 
@@ -77,7 +77,10 @@ final class Metadata {
         "which instance it is; set discovery.matches.name to the autoscaling group");
   }
 
-  /** Does not use a proxy, which would return the metadata of its own instance. */
+  /**
+   * Opens a connection without a proxy, because a proxy would return the metadata of its own
+   * instance.
+   */
   private static HttpURLConnection direct(URI uri) {
     try {
       HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
@@ -127,7 +130,7 @@ final class Metadata {
       if (e instanceof Ec2MetadataClientException answer && answer.statusCode() == 404) {
         return Optional.empty();
       }
-      // The service may have forgotten the session.
+      // Start a new session next time, because the service may have lost this one.
       session = null;
       throw failure(
           isSilence(e) ? "does not answer (for containers, set its hop limit to 2)" : REFUSES,
@@ -141,7 +144,7 @@ final class Metadata {
   }
 
   private static E2dException failure(String what, String otherwise, Exception cause) {
-    // After an interrupt the SDK throws unrelated exceptions.
+    // Check the interrupt flag, because the SDK throws unrelated exceptions after an interrupt.
     return new E2dException(
         Thread.currentThread().isInterrupted() ? ErrorCode.CANCELLED : ErrorCode.UNREACHABLE,
         "discovery.aws",

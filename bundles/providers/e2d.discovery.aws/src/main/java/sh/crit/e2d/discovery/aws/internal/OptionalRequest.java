@@ -9,8 +9,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A request that a node can do without, because it may lack the permission or a route to the
- * service. In that case the request is only rarely retried. Safe for several threads.
+ * A request that a node can work without, because it may lack the permission or a route to the
+ * service. In that case the request is only rarely retried. Thread-safe.
  */
 final class OptionalRequest {
   private static final Logger LOG = LoggerFactory.getLogger(OptionalRequest.class);

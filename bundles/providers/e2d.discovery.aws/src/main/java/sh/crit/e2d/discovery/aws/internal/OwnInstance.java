@@ -49,7 +49,7 @@ final class OwnInstance {
     return last;
   }
 
-  /** Whether the last answer was a notice. */
+  /** Whether the last check found a spot interruption, a termination or a move to a warm pool. */
   boolean hasNotice() {
     return last != MachineNotice.NONE;
   }

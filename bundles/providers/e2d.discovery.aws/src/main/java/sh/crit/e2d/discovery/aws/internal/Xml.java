@@ -12,8 +12,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * An element of an answer, by local names, without attributes. Unused elements are skipped with
- * their content, because most of EC2's answer is not needed.
+ * An element of an XML response, with local names and without attributes. Unused elements are
+ * skipped with their content, because most of EC2's response is not needed.
  */
 final class Xml {
   private static final int DEEPEST = 64;
@@ -81,13 +81,13 @@ final class Xml {
     reader.nextTag();
     Xml root = new Parsing(reader).element(0);
     while (reader.hasNext()) {
-      // Also checks the end of the document.
+      // Read to the end, so that the parser validates the rest of the document.
       reader.next();
     }
     return root;
   }
 
-  /** Parses a document and limits the number of its elements, and so the memory. */
+  /** Parses a document, and limits the number of elements to bound the memory use. */
   private static final class Parsing {
     private final XMLStreamReader reader;
     private int elements;

@@ -38,7 +38,7 @@ record Droplet(
    */
   record Network(String ip_address, String type) {}
 
-  /** Whether it has everything that the API returns for each droplet. */
+  /** Whether the droplet has all the fields that the API always returns. */
   boolean isComplete() {
     return id != null && status != null && networks != null;
   }
@@ -59,7 +59,7 @@ record Droplet(
     };
   }
 
-  /** Tags are not case-sensitive, as in the API. */
+  /** Returns a wanted tag that the droplet lacks. Tags are not case-sensitive, as in the API. */
   Optional<String> missingTag(Set<String> wanted) {
     return wanted.stream()
         .filter(tag -> tags.stream().noneMatch(tag::equalsIgnoreCase))
@@ -70,7 +70,7 @@ record Droplet(
     return "droplet " + (name == null ? "" : name + " ") + "(" + id + ")";
   }
 
-  /** Returns why it is not a peer; empty if it is one. */
+  /** Returns why the droplet is not a peer; empty if it is one. */
   Optional<String> whyExcluded(Set<String> wanted) {
     if (!"active".equals(status)) {
       return Optional.of("its status is " + status);

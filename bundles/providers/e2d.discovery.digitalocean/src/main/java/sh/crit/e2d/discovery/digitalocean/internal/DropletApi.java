@@ -23,13 +23,13 @@ import sh.crit.e2d.spi.http.Reply;
 
 /** The droplets of DigitalOcean's API, version 2. */
 final class DropletApi implements AutoCloseable {
-  /** The variable for another API server, the same as for DigitalOcean's own tools. */
+  /** The variable that overrides the API server, as in DigitalOcean's own tools. */
   static final String API_URL = "DIGITALOCEAN_API_URL";
 
   private static final String DEFAULT_API = "https://api.digitalocean.com";
 
   /**
-   * The variables that may have the token; the first that is set is used. The Go program's
+   * The variables that may hold the token; the first that is set is used. The Go version's
    * release-1.0 reads the last one.
    */
   private static final List<String> TOKENS =
@@ -85,7 +85,8 @@ final class DropletApi implements AutoCloseable {
 
   /**
    * Returns all droplets with the tag, whatever their state. If the list changes between two pages,
-   * a droplet may be missing from both; so the total must stay the same and match.
+   * a droplet may be missing from both, so the reported total must stay the same and match the
+   * number of droplets received.
    *
    * @param deadline for all pages together
    */
@@ -111,8 +112,8 @@ final class DropletApi implements AutoCloseable {
   }
 
   /**
-   * Fails if the API hides tags from this token. Droplets that were found by a tag must otherwise
-   * have at least one.
+   * Fails if the API hides tags from this token, which is evident when droplets that were found by
+   * a tag have none.
    */
   private static Collection<Droplet> withTags(Collection<Droplet> found) throws E2dException {
     boolean hidden =
@@ -131,7 +132,9 @@ final class DropletApi implements AutoCloseable {
     return number.matches("[0-9]+") && droplet(number, deadline).isEmpty();
   }
 
-  /** Empty only if the API itself, and not a proxy, says that there is no such droplet. */
+  /**
+   * Reads a droplet. Empty only if the API itself, and not a proxy, reports that it does not exist.
+   */
   Optional<Droplet> droplet(String number, Duration deadline) throws E2dException {
     Reply reply = http.ask(request("/" + number), deadline);
     if (reply.status() == 404
@@ -151,8 +154,8 @@ final class DropletApi implements AutoCloseable {
   }
 
   /**
-   * Returns a stand-in for the account, which the token may not read: the droplet's VPC, or else a
-   * short hash of the token.
+   * Returns a value that identifies the account, since the token may not read the account itself:
+   * the droplet's VPC, or else a short hash of the token.
    */
   String scope(Droplet droplet) throws E2dException {
     if (droplet.hasVpc()) {

@@ -24,8 +24,8 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
 /**
- * The active droplets that have all the tags. Each key of the matches is a tag; with a value it is
- * the tag {@code key:value}.
+ * Discovers the active droplets that have all the configured tags. Each key of discovery.matches is
+ * a tag; a key with a value stands for the tag {@code key:value}.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=digitalocean/tags")
 public final class DropletTags implements DiscoveryProvider {

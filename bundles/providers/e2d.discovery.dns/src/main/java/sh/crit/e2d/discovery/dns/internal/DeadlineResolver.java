@@ -12,8 +12,8 @@ import org.xbill.DNS.Resolver;
 import org.xbill.DNS.TSIG;
 
 /**
- * A resolver with one deadline for all queries: names are tried in several domains, and each query
- * would have its own timeout.
+ * A resolver with one deadline for all queries. A name is tried in several search domains, and each
+ * query would otherwise have its own timeout.
  */
 final class DeadlineResolver implements Resolver {
   private final Resolver resolver;

@@ -65,7 +65,9 @@ public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
     return records;
   }
 
-  /** The answer may also contain aliases. */
+  /**
+   * Returns the address of an A or AAAA record; empty for the aliases that a response may contain.
+   */
   private static Optional<InetAddress> address(Record found) {
     if (found instanceof ARecord a) {
       return Optional.of(a.getAddress());

@@ -44,9 +44,9 @@ final class DnsQuestion {
   }
 
   /**
-   * Reads {@code name}, {@code port} and {@code server} from the matches.
+   * Reads {@code name}, {@code port} and {@code server} from discovery.matches.
    *
-   * @throws E2dException BAD_CONFIGURATION, with the key
+   * @throws E2dException BAD_CONFIGURATION, with the configuration key that is invalid
    */
   static DnsQuestion of(Query query) throws E2dException {
     Map<String, String> matches = query.matches();
@@ -181,7 +181,7 @@ final class DnsQuestion {
   private static ExtendedResolver servers(String text) throws E2dException {
     try {
       if (text.isEmpty()) {
-        // The system's servers may have changed.
+        // Reload the resolver configuration, because the system's DNS servers may have changed.
         ResolverConfig.refresh();
         Lookup.refreshDefault();
         return new ExtendedResolver();

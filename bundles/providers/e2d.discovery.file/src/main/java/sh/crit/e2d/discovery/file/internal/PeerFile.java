@@ -16,23 +16,23 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.SavedText;
 
 /**
- * A file to which another program may be writing. It is read after it has been unchanged for a
- * moment, or for longer if its last line has no line end and may be incomplete.
+ * A peer file, to which another program may be writing. It is read after it has been unchanged for
+ * a moment, or for longer if its last line has no line break and may be incomplete.
  *
  * @param path the file
  * @param rest how long a file must be unchanged if it looks complete
- * @param longRest the same if its last line has no line end
+ * @param longRest how long a file must be unchanged if its last line has no line break
  */
 record PeerFile(Path path, Duration rest, Duration longRest) {
   private static final int LARGEST = 1 << 20;
   private static final long POLL_MILLIS = 100;
 
   /**
-   * Changes when a file is replaced or written to. Links are followed, so a changed link counts as
-   * another file.
+   * A fingerprint that changes when a file is replaced or written to. Links are followed, so a
+   * changed link counts as another file.
    *
-   * @param key the file itself; null if the file system has none
-   * @param modified when it was last written
+   * @param key the file key; null if the file system has none
+   * @param modified when the file was last written
    * @param size in bytes
    * @param isFile whether it is a regular file
    */

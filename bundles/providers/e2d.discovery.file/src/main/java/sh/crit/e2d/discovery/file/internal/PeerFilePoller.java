@@ -10,9 +10,8 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 
 /**
- * Checks a file at intervals, and reports a change once the file stays the same. Unlike the
- * kernel's notifications, this also works for links anywhere in the path and for network file
- * systems.
+ * Polls a file, and reports a change once the file has stopped changing. Unlike the kernel's
+ * notifications, this also works for links anywhere in the path and for network file systems.
  */
 final class PeerFilePoller implements Watching {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFilePoller.class);

@@ -35,8 +35,8 @@ final class AbandonedFiles {
       Pattern.compile("\\..+\\.[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\\" + END);
 
   /**
-   * Files that this process writes. It must not open them again: closing that second handle would
-   * release the lock.
+   * The files that this process is writing. The process must not open them again, because closing
+   * the second handle would release the lock.
    */
   private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
 

@@ -27,7 +27,9 @@ public final class FileStorage implements StorageProvider {
     this.disk = new StoreDisk(Mounts.OF_MACHINE, NodeMemory.ofNode(context::getProperty));
   }
 
-  /** A storage that belongs to no node, and so remembers no disks. */
+  /**
+   * Creates a provider that belongs to no node, and so does not record which disks its stores use.
+   */
   public FileStorage() {
     this.disk = new StoreDisk(Mounts.OF_MACHINE, Optional.empty());
   }

@@ -135,8 +135,9 @@ final class FileStore implements Store {
   }
 
   /**
-   * Returns the marker file next to the directory, which remains if the directory is lost. Its name
-   * contains that of the newest object, because several stores can share a directory.
+   * Returns the marker file next to the directory, which shows that the store was used even if the
+   * directory is lost. Its name contains that of the newest object, because several stores can
+   * share a directory.
    */
   private Path marker() {
     return root.resolveSibling("." + root.getFileName() + "." + newest + ".e2d");
@@ -218,11 +219,15 @@ final class FileStore implements Store {
     return List.copyOf(objects);
   }
 
-  /** Searches only directories with matching names, because others may not be ours. */
+  /**
+   * Collects the objects with a prefix. Only directories with matching names are searched, because
+   * others may not belong to e2d.
+   */
   private void collect(Path directory, String prefix, Set<Path> visited, List<StoredObject> into)
       throws E2dException {
     try {
-      // A link may lead to another disk, or to a parent directory.
+      // Visit each directory only once: a link may lead to another disk, or back to a parent
+      // directory.
       if (!visited.add(directory.toRealPath())) {
         return;
       }

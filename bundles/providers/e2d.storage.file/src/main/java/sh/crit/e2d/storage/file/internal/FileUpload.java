@@ -52,8 +52,8 @@ final class FileUpload implements Upload {
     Path part = AbandonedFiles.name(target, UUID.randomUUID());
     try {
       makeDirectories(root, target.getParent());
-      // Create the part under the store's lock, because a part that is not locked yet looks
-      // abandoned.
+      // Create the temporary file under the store's lock, because until the file itself is locked,
+      // it looks abandoned.
       FileChannel channel =
           StoreLock.holding(
               root,
@@ -67,7 +67,7 @@ final class FileUpload implements Upload {
     }
   }
 
-  /** Creates a directory and its parents, with durable entries. */
+  /** Creates a directory and its parents, and syncs their directory entries to disk. */
   private static void makeDirectories(Path root, Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;

@@ -21,7 +21,8 @@ final class GroupAccess {
   private GroupAccess() {}
 
   /**
-   * Shares an entry that was just created. It must not be locked yet, because this releases locks.
+   * Gives the group access to a new file or directory. A file must not be locked yet, because this
+   * releases its locks.
    */
   static void grant(Path root, Path entry) {
     Path directory = entry.getParent();
@@ -48,14 +49,14 @@ final class GroupAccess {
     try {
       Files.setAttribute(directory, MODE, SETGID | mode, NOFOLLOW_LINKS);
     } catch (IOException e) {
-      // systemd's RestrictSUIDSGID forbids even keeping the bit.
+      // Retry without the setgid bit, because systemd's RestrictSUIDSGID forbids even keeping it.
       Files.setAttribute(directory, MODE, mode, NOFOLLOW_LINKS);
     }
   }
 
   /**
    * Whether a directory is shared with its group. A directory of the store may have lost the setgid
-   * bit, in which case its parent decides.
+   * bit, in which case it counts as shared if its parent is shared with the same group.
    */
   private static boolean isShared(Path root, Path directory) throws IOException {
     if ((number(directory, MODE) & SETGID) != 0) {

@@ -16,9 +16,9 @@ import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
- * Removes the parts of uploads that were never completed, which are invisible but cost money. Only
- * old uploads are removed, because a running upload looks the same, and only those of the newest
- * object or of folders named after it.
+ * Removes the parts of multipart uploads that were never completed, which are invisible but cost
+ * money. Only old uploads are removed, because a running upload looks the same. Only uploads to the
+ * newest backup's key, or to folders named after that key, are considered.
  */
 final class AbandonedParts {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedParts.class);

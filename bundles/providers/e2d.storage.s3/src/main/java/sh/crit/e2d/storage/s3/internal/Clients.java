@@ -73,7 +73,8 @@ final class Clients {
             .credentialsProvider(credentials)
             .region(region)
             .forcePathStyle(settings.pathStyle())
-            // Every part has an MD5, which all servers check; some do not know newer checksums.
+            // Send no newer checksums, which some servers do not support. Every part has an MD5,
+            // which all servers check.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(c -> c.chunkedEncodingEnabled(false))

@@ -11,9 +11,9 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
- * Makes an object visible under a condition. The store is asked to check the condition. This class
- * also checks it right before and after the write, because some servers ignore conditions. On those
- * servers, another write between two requests can go unnoticed.
+ * Completes a conditional write. The server is asked to check the condition. This class also checks
+ * it right before and after the write, because some servers ignore conditions. On those servers,
+ * another write between two requests can go unnoticed.
  *
  * <p>Ceph 16 ignores conditions for copies and for multipart uploads.
  */
@@ -111,8 +111,8 @@ final class Conditions {
                     key,
                     "was deleted right after it was written",
                     null));
-    // Detect another writer that a store without conditions has let in between, and whose object is
-    // the current one. Copies are not checked, because some stores keep the metadata of the source.
+    // A server that ignores conditions may have let another writer replace the object, so check who
+    // wrote it. Copies are not checked, because some servers keep the metadata of the source.
     if (!condition.equals(Condition.NONE)
         && !operation.equals(COPY)
         && !writer.equals(there.metadata().getOrDefault(S3Bucket.WRITER, writer))) {
@@ -168,7 +168,7 @@ final class Conditions {
     }
   }
 
-  /** S3 answers 404 to a condition on a deleted object. */
+  /** Whether the object that a condition refers to was deleted. S3 answers 404 in that case. */
   private static boolean versionWasDeleted(Condition condition, E2dException e) {
     return condition.version().isPresent() && e.code() == ErrorCode.NOT_FOUND;
   }

@@ -8,9 +8,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /**
- * The client of all stores with the same settings. It is created at the first request, because
- * finding the region may ask the machine's metadata service. It holds nothing that has to be
- * closed.
+ * The S3 client that all stores with the same settings share. It is created at the first request,
+ * because finding the region may query the machine's metadata service. It need not be closed.
  */
 final class LazyClient {
   private final Supplier<Made> maker;
@@ -28,7 +27,7 @@ final class LazyClient {
   /**
    * Creates the holder without building a client.
    *
-   * @param outdated whether a response shows that a new client would work better
+   * @param outdated tests whether an error response means that the client should be rebuilt
    */
   LazyClient(Supplier<Made> maker, BiPredicate<S3Client, AwsServiceException> outdated) {
     this.maker = maker;

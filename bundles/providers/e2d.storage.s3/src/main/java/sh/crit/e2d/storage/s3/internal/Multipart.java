@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 final class Multipart {
   private static final Logger LOG = LoggerFactory.getLogger(Multipart.class);
 
-  /** S3's name of the last request. */
+  /** S3's name of the request that completes a multipart upload. */
   static final String COMPLETE = "CompleteMultipartUpload";
 
   private final S3Bucket bucket;

@@ -22,7 +22,8 @@ final class PartBuffer {
   int take(byte[] from, int offset, int count, int partSize) {
     int taken = Math.min(count, partSize - length);
     if (length + taken > bytes.length) {
-      // Doubled, so that a small object needs little memory; never larger than a part.
+      // Grow by doubling, so that a small object needs little memory, but never beyond the part
+      // size.
       int space = Math.max(length + taken, (int) Math.min(partSize, bytes.length * 2L));
       bytes = Arrays.copyOf(bytes, space);
     }

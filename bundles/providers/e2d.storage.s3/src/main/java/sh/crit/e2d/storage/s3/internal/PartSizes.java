@@ -2,8 +2,8 @@ package sh.crit.e2d.storage.s3.internal;
 
 /**
  * The sizes of an upload's parts. Some stores, such as Cloudflare's R2, require that all parts but
- * the last have the same size, and no store accepts more than 10,000 parts. So the first nine
- * tenths have the same size. The remaining parts grow, in case an object is far larger than
+ * the last have the same size, and no store accepts more than 10,000 parts. So the first 9,000
+ * parts have the same size. The remaining parts grow, in case an object is far larger than
  * announced.
  *
  * @param size the size in bytes of the equal parts, which are held in memory

@@ -24,7 +24,10 @@ import software.amazon.awssdk.services.s3.S3Client;
  */
 final class PresignedUrls implements ExecutionInterceptor {
 
-  /** The most that S3 allows. A URL also expires with temporary credentials. */
+  /**
+   * The validity of a URL, which is the maximum that S3 allows. A URL expires earlier if it was
+   * signed with temporary credentials that expire.
+   */
   private static final Duration LIFE = Duration.ofDays(7);
 
   private static final Pattern REGION = Pattern.compile("/([^/]+)/s3/aws4_request");
@@ -37,7 +40,7 @@ final class PresignedUrls implements ExecutionInterceptor {
     attributes.getOptionalAttribute(SENT).ifPresent(sent -> sent.set(context.httpRequest()));
   }
 
-  /** Returns no URL for a bucket that uses another kind of signature. */
+  /** Returns a pre-signed URL for an object; empty if the bucket uses another kind of signature. */
   static Optional<URI> of(S3Client s3, String bucket, String key) {
     AtomicReference<SdkHttpRequest> sent = new AtomicReference<>();
     s3.headObject(r ->

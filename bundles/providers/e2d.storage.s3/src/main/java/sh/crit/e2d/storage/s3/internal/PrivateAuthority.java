@@ -18,7 +18,10 @@ import sh.crit.e2d.transport.tls.TlsClient;
 final class PrivateAuthority {
   private List<X509Certificate> trusted = List.of();
 
-  /** Null without a file. The JDK reuses a connection only with the same factory. */
+  /**
+   * Null without a CA file. The factory is cached, because the JDK reuses a connection only with
+   * the same factory.
+   */
   private volatile SSLSocketFactory sockets;
 
   /** Reads the file's current content, because a CA may be replaced while the node runs. */

@@ -18,9 +18,9 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
- * The credentials of a role session, either for a configured role, or for the credentials' own role
- * with the user's session name, which Amazon logs. If their own role may not be assumed, the
- * credentials are used directly.
+ * Provides the credentials of a role session. The role is either the configured one, or the role
+ * that the base credentials already have, assumed again with the user's session name, which Amazon
+ * logs. If that role may not assume itself, the base credentials are used directly.
  */
 final class RoleSession implements AwsCredentialsProvider {
   private static final Logger LOG = LoggerFactory.getLogger(RoleSession.class);
@@ -82,7 +82,7 @@ final class RoleSession implements AwsCredentialsProvider {
     }
   }
 
-  /** A session that cannot be renewed is used until it expires. */
+  /** Renews the session. If that fails, the current session is used until it expires. */
   private void renewBefore(Instant end, Instant now) {
     try {
       SdkClassLoader.with(this::renew);
@@ -121,7 +121,7 @@ final class RoleSession implements AwsCredentialsProvider {
       return;
     }
     String roles = "arn:" + own.group(1) + ":iam::" + own.group(2) + ":role/";
-    // The ARN of a session omits the role's path; with a web identity, the path is known.
+    // A session's ARN omits the role's path. With a web identity, AWS_ROLE_ARN has the full ARN.
     String arn =
         SdkSystemSetting.AWS_ROLE_ARN
             .getStringValue()

@@ -20,9 +20,9 @@ import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * The state that all stores with the same settings share. A store is opened for each task, every
- * few seconds while changes are recorded, and must not build a client, fetch credentials or test
- * the server each time.
+ * The state that all stores with the same settings share. A store is opened for each task, which is
+ * every few seconds during incremental backups, and must not build a client, fetch credentials or
+ * test the server each time.
  */
 final class S3Connection {
   private static final Duration BETWEEN_SWEEPS = Duration.ofHours(1);
@@ -62,7 +62,10 @@ final class S3Connection {
     bucketsSeen.put(location.base(), now);
   }
 
-  /** Whether the bucket existed a moment ago. Only an empty bucket can be deleted. */
+  /**
+   * Whether the bucket existed a moment ago. It is assumed to exist still, because only an empty
+   * bucket can be deleted.
+   */
   boolean knowsBucket(Location location, Instant now) {
     Instant seen = bucketsSeen.get(location.base());
     return seen != null && Duration.between(seen, now).abs().compareTo(BUCKET_KNOWN) < 0;
@@ -93,7 +96,8 @@ final class S3Connection {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Another thread may have replaced the chain.
+  @SuppressWarnings("ReferenceEquality") // Compare by identity, because another thread may have
+  // replaced the chain.
   private synchronized void forget(AwsCredentialsProvider failed) {
     if (chain == failed) {
       chain = null;
@@ -116,12 +120,12 @@ final class S3Connection {
     synchronized (this) {
       chain = null;
     }
-    // Outside of the lock: a thread that renews the session holds the session's lock and needs the
-    // chain.
+    // Call this outside the lock: a thread that renews the session holds the session's lock and
+    // needs this one to get the chain.
     lease.forget();
   }
 
-  /** Whether this is the first time, for messages that are logged once. */
+  /** Records an event, and returns whether it is new. Used for messages that are logged once. */
   boolean first(String what) {
     return logged.add(what);
   }

@@ -89,7 +89,8 @@ final class S3Credentials {
     AtomicReference<AwsCredentialsProvider> known = new AtomicReference<>();
     return () -> {
       try {
-        // The SDK reloads a file that changes, but does not pick up one that appears later.
+        // Create the provider again after a failure. The SDK reloads a file that changes, but does
+        // not pick up one that appears later.
         AwsCredentialsProvider profile = known.updateAndGet(p -> p == null ? profile(name) : p);
         return SdkClassLoader.with(profile::resolveCredentials);
       } catch (SdkException | IllegalArgumentException | IllegalStateException e) {
@@ -109,7 +110,7 @@ final class S3Credentials {
         .build();
   }
 
-  /** Returns a key with its secret. One without the other is an error. */
+  /** Reads an access key and its secret from the environment. One without the other is an error. */
   private static Optional<AwsCredentialsProvider> pair(
       Map<String, String> environment, String key, String secret) {
     String id = environment.getOrDefault(key, "");

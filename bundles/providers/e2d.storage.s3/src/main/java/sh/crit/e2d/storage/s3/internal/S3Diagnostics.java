@@ -78,7 +78,10 @@ record S3Diagnostics(S3Bucket bucket) implements StoreDiagnostics {
     return harms;
   }
 
-  /** Glacier Instant Retrieval can be read like any other class. */
+  /**
+   * Whether a storage class is an archive. Glacier Instant Retrieval is not, because it can be read
+   * like any other class.
+   */
   private static boolean isArchive(TransitionStorageClass storageClass) {
     return storageClass == TransitionStorageClass.GLACIER
         || storageClass == TransitionStorageClass.DEEP_ARCHIVE;

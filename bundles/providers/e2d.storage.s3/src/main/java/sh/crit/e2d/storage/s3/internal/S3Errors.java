@@ -18,7 +18,7 @@ import software.amazon.awssdk.core.exception.SdkException;
  * omitted, because some servers echo the signed request in it.
  */
 final class S3Errors {
-  /** Temporary errors, with any HTTP status: some follow a 200. */
+  /** The codes of temporary errors. They can come with any HTTP status, even 200. */
   private static final Set<String> PASSING =
       Set.of(
           "InternalError",
@@ -115,7 +115,7 @@ final class S3Errors {
             .matches("(?s).*kms:(Decrypt|GenerateDataKey).*");
   }
 
-  /** Whether the bucket has answered, and only an object is not as expected. */
+  /** Whether an error only concerns an object, so that the bucket itself was reached. */
   static boolean isAboutObject(SdkException e) {
     return e instanceof AwsServiceException answer
         && Set.of(404, 409, 412, 416).contains(answer.statusCode());

@@ -35,7 +35,7 @@ public final class S3HttpService implements SdkHttpService {
     return new Builder();
   }
 
-  /** Uses the timeouts of the caller. */
+  /** Builds a client with the timeouts that the SDK passes as defaults. */
   public static final class Builder implements SdkHttpClient.Builder<Builder> {
     @Override
     public SdkHttpClient buildWithDefaults(AttributeMap defaults) {

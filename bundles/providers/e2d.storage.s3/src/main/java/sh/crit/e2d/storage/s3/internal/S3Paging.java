@@ -14,7 +14,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * token, and never stop if a token is repeated.
  */
 final class S3Paging {
-  /** The default and the maximum of Amazon S3. */
+  /** The default and maximum page size of Amazon S3. */
   static final int PAGE_SIZE = 1000;
 
   private S3Paging() {}
@@ -23,7 +23,7 @@ final class S3Paging {
    * Where a page begins. Missing parts are null, as in the SDK.
    *
    * @param marker a continuation token or a key
-   * @param id of a version or an upload with that key
+   * @param id the ID of a version or an upload with that key
    */
   record Cursor(String marker, String id) {
     static final Cursor START = new Cursor(null, null);
@@ -34,8 +34,8 @@ final class S3Paging {
     }
 
     /**
-     * Falls back to the last entry of the page. A key without an ID would skip that key's other
-     * entries.
+     * Returns this cursor if it has both parts, and otherwise that of the page's last entry. A key
+     * without an ID would skip that key's other entries.
      */
     Cursor orAfter(Optional<Cursor> last) {
       return marker != null && id != null ? this : last.orElse(this);

@@ -34,10 +34,10 @@ public record S3Settings(
     int partSize,
     long copyPart) {
   /**
-   * A role. None is assumed if both are empty.
+   * The role to assume. None is assumed if both values are empty.
    *
    * @param arn empty for the role of the credentials
-   * @param session the name of its sessions
+   * @param session the name of the role's sessions
    */
   record Role(Optional<String> arn, Optional<String> session) {}
 

@@ -19,7 +19,7 @@ import sh.crit.e2d.spi.storage.Store;
       StorageProvider.SCHEMES_PROPERTY + "=https"
     },
     configurationPid = "sh.crit.e2d.storage.s3",
-    // Without its configuration, the component would call the wrong server.
+    // The configuration is required, because without it the component would call the wrong server.
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = S3Settings.Config.class)
 public final class S3Storage implements StorageProvider {

@@ -117,7 +117,9 @@ final class S3Upload implements Upload {
     bucket.create(key, s3 -> s3.putObject(request, buffer.body()));
   }
 
-  /** Another thread may call this when the store is closed. */
+  /**
+   * Aborts the upload unless it is complete. Another thread may call this when the store is closed.
+   */
   @Override
   public void close() {
     closed = true;

@@ -145,7 +145,7 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
     }
   }
 
-  /** Whether a rule applies to backups or changes, which have no tags. */
+  /** Whether a rule applies to full or incremental backups, which have no tags. */
   // Rules from before 2016, and those of some tools, have their prefix outside of a filter.
   @SuppressWarnings("deprecation")
   private static boolean covers(LifecycleRule rule, String newest) {

@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * @param kind the value of {@code x-amz-server-side-encryption}
  */
 record ServerEncryption(String kind, Optional<String> kmsKeyId) implements ExecutionInterceptor {
-  /** A key alone means {@code aws:kms}. */
+  /** Creates the settings. A KMS key without a kind of encryption implies {@code aws:kms}. */
   static Optional<ServerEncryption> of(Optional<String> kind, Optional<String> kmsKeyId) {
     return kind.or(() -> kmsKeyId.map(any -> "aws:kms"))
         .map(name -> new ServerEncryption(name, kmsKeyId));

@@ -13,7 +13,7 @@ import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
-/** A request that is watched until the end of the answer's body. */
+/** A request that is monitored for stalls and interrupts until its response body ends. */
 final class WatchedRequest implements ExecutableHttpRequest {
   private final ExecutableHttpRequest wrapped;
   private final Consumer<WatchedRequest> started;
