@@ -3,7 +3,7 @@
  * reports the node's status, its health and the cluster's members.
  */
 @Export
-@Version("1.6.0")
+@Version("1.7.0")
 package sh.crit.e2d.api.service;
 
 import org.osgi.annotation.bundle.Export;
