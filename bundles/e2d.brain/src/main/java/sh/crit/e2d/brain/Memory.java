@@ -129,7 +129,7 @@ public record Memory(
         turnover);
   }
 
-  /** Returns a copy with {@code hadData} and {@code bootstrappedHere} changed. */
+  /** Returns a copy with {@code hadData} and {@link #bootstrappedHere} changed. */
   public Memory withPast(boolean data, boolean bootstrapped) {
     return new Memory(
         startedNanos,
