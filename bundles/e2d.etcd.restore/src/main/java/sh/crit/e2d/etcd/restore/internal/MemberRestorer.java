@@ -119,8 +119,7 @@ final class MemberRestorer {
         // cluster of its own version.
         cleared(order, restored, "cluster");
       }
-      // An alarm refers to members of the previous cluster, and would make the new one refuse
-      // writes.
+      // An alarm of the previous cluster's members would make the new cluster refuse writes.
       if (cleared(order, restored, "alarm")) {
         freeUpSpace(order, tool, temporary.product());
       }

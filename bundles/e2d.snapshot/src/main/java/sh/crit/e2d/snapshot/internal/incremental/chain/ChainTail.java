@@ -132,8 +132,7 @@ public final class ChainTail implements Replication.Tail {
     }
     List<Entry> bases = bases(listing, revision);
     watch(watched.stream().filter(any -> last.isPresent()).findFirst().orElse(newest), newest);
-    // Check this before the search, because the chain of a later backup begins only after the
-    // previous chain has reached that backup.
+    // Check first, because a backup's chain begins only once the previous chain has reached it.
     boolean late =
         newest.origin().revision() > revision && isLate(catalog, listing, bases, revision);
     String problem = "";
