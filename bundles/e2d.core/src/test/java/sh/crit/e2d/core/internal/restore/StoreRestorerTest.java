@@ -64,7 +64,6 @@ class StoreRestorerTest {
   private final List<EtcdRestore.Request> orders = new ArrayList<>();
   private final List<NodeInfo> reachable = new ArrayList<>();
   private int downloads;
-  private boolean everything;
   private boolean supported = true;
   private Optional<Instant> asOf = Optional.empty();
   private Questions.Responder meanwhile = backup -> "";
