@@ -88,13 +88,10 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Activate
   void activate(BundleContext context, WebConfig config) {
     String version = Optional.ofNullable(context.getProperty("e2d.version")).orElse("");
-    // An earlier version of e2d.config does not set the directory.
-    String dataDir =
-        config.dataDir().isEmpty() ? context.getProperty("e2d.dataDir") : config.dataDir();
     service =
         new WebService(
             config,
-            new NodeFiles(Path.of(dataDir)),
+            new NodeFiles(Path.of(config.dataDir())),
             version,
             this,
             () -> Optional.ofNullable(keys).map(context::getService));

@@ -95,8 +95,7 @@ public final class AllowedCalls {
    * other tools, but does not stop a caller that pretends to be a node.
    */
   static boolean mayBeNode(String userAgent) {
-    // A node sends gRPC's user agent. Builds before 1.0.0 sent none in unary calls.
-    return userAgent.isEmpty() || userAgent.contains("grpc-java-netty/");
+    return userAgent.contains("grpc-java-netty/");
   }
 
   /** Whether the content of the request decides if it is allowed; see {@link #checked}. */
