@@ -42,7 +42,7 @@ public sealed interface Step {
   }
 
   /** Save this node's commitment to the ballot, then start etcd as an initial member. */
-  record Found(Ballot ballot) implements Step {
+  record Bootstrap(Ballot ballot) implements Step {
     @Override
     public String describe() {
       return "bootstrap cluster "

@@ -10,13 +10,11 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    // Java's default way to start a process uses a helper binary, which stops matching the running
-    // JVM when Java is updated. FORK costs half a second of page faults per start, but Java 25
-    // warns about VFORK.
-    System.getProperties()
-        .putIfAbsent(
-            "jdk.lang.Process.launchMechanism",
-            Runtime.version().feature() < 25 ? "VFORK" : "FORK");
+    // By default, Java starts processes through a helper binary, which no longer matches the
+    // running
+    // JVM after Java is updated. FORK needs no helper, but costs half a second per start of e2d.
+    // VFORK is faster, but is deprecated and prints a warning.
+    System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     LaunchLogging.quiet();
     Program program = new Program(ProcessEnvironment.ofProcess());
     // Exits explicitly, because libraries leave threads behind that would keep the JVM alive.

@@ -16,7 +16,7 @@ final class Steps {
   static String render(Step step) {
     return switch (step) {
       case Step.Vote vote -> "vote " + ballot(vote.ballot());
-      case Step.Found found -> "found " + ballot(found.ballot());
+      case Step.Bootstrap bootstrap -> "found " + ballot(bootstrap.ballot());
       case Step.Prepare prepare -> "prepare " + ballot(prepare.ballot());
       case Step.Prove prove -> "prove " + prove.backup().id();
       case Step.MarkRestored mark -> "mark " + ballot(mark.ballot());
@@ -64,7 +64,7 @@ final class Steps {
             : new Step.MoveAside(reason, 0);
       }
       case "vote" -> new Step.Vote(Terms.ballot(words));
-      case "found" -> new Step.Found(Terms.ballot(words));
+      case "found" -> new Step.Bootstrap(Terms.ballot(words));
       case "prepare" -> new Step.Prepare(Terms.ballot(words));
       case "prove" -> new Step.Prove(Terms.offer(words));
       case "mark" -> new Step.MarkRestored(basis(words, cluster), Terms.ballot(words));

@@ -125,13 +125,13 @@ final class LibraryChecker implements ConfigurationChecker {
     ConfigurationLoader loader = loader(source(choice), scheme -> false);
     LoadResult result = loader.load(source(choice), environment);
     if (result instanceof LoadResult.Loaded loaded) {
-      NodeFiles told = new NodeFiles(loaded.configuration().dataDir());
-      return isInUse(told)
-          ? told
+      NodeFiles configured = new NodeFiles(loaded.configuration().dataDir());
+      return isInUse(configured)
+          ? configured
           : running(choice)
               .or(() -> location(loaded, choice).stillServing())
               .map(NodeFiles::new)
-              .orElse(told);
+              .orElse(configured);
     }
     return running(choice)
         .or(() -> loader.dataDir(source(choice), environment))

@@ -41,8 +41,8 @@ record FileStamp(long size, Instant modified, String key, String problem) {
 
   /** The file's ctime, which cannot be set by hand; empty if the file system has none. */
   private static Object changed(Path file) throws IOException {
-    boolean told = file.getFileSystem().supportedFileAttributeViews().contains("unix");
-    return told ? Files.getAttribute(file, "unix:ctime") : "";
+    boolean hasCtime = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return hasCtime ? Files.getAttribute(file, "unix:ctime") : "";
   }
 
   /** Whether the file was last modified more than this time ago. */

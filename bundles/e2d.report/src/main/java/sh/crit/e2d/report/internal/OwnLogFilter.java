@@ -76,8 +76,8 @@ final class OwnLogFilter {
     if (!thrown.matches()) {
       return FRAME.matcher(line).matches() ? line : HIDDEN;
     }
-    boolean told =
+    boolean harmless =
         open && thrown.group(3) != null && OPEN_EXCEPTION.matcher(thrown.group(2)).lookingAt();
-    return thrown.group(1) + ": " + (told ? redactor.sentence(thrown.group(3)) : HIDDEN);
+    return thrown.group(1) + ": " + (harmless ? redactor.sentence(thrown.group(3)) : HIDDEN);
   }
 }

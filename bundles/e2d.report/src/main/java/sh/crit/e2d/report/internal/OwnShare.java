@@ -144,8 +144,8 @@ final class OwnShare implements AutoCloseable {
       return task.get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw failure(
-          e.getCause() instanceof E2dException told
-              ? told.getMessage()
+          e.getCause() instanceof E2dException known
+              ? known.getMessage()
               : JavaInstallation.explain(e)
                   .orElse("failed with " + e.getCause().getClass().getName()),
           e);

@@ -80,9 +80,10 @@ public final class TextBuilder {
   }
 
   private void paragraph(String first, String indent, TextStyle tone, String text) {
-    int room = screen.width() == 0 ? 0 : Math.max(1, screen.width() - indent.length());
+    int available = screen.width() == 0 ? 0 : Math.max(1, screen.width() - indent.length());
     String lead = first;
-    for (String part : WordWrap.lines(HumanText.withoutFractions(TextLayout.clean(text)), room)) {
+    for (String part :
+        WordWrap.lines(HumanText.withoutFractions(TextLayout.clean(text)), available)) {
       lines.add(lead + screen.paint(tone, part));
       lead = indent;
     }

@@ -139,7 +139,7 @@ final class Standby {
    */
   boolean isReadOnlyAtStart(EtcdLaunch.Mode mode, List<String> others, boolean current)
       throws E2dException {
-    if (mode == EtcdLaunch.Mode.FOUND) {
+    if (mode == EtcdLaunch.Mode.BOOTSTRAP) {
       parts.memory().begin(Optional.empty());
     } else if (mode == EtcdLaunch.Mode.JOIN) {
       join(others);

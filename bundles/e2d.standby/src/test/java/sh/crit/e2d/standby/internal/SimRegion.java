@@ -158,7 +158,7 @@ final class SimRegion {
   void found() throws E2dException {
     etcd = new SimEtcd(world.random.nextInt(1, 1 << 20), 1);
     for (SimMachine machine : machines) {
-      machine.start(EtcdLaunch.Mode.FOUND);
+      machine.start(EtcdLaunch.Mode.BOOTSTRAP);
     }
   }
 

@@ -98,9 +98,7 @@ public final class SampleViews {
         Optional.empty(),
         List.of(),
         WarningCode.OTHER.all(List.of(warning)),
-        Optional.of(backup).isPresent()
-            ? NodeStatusView.BackupHealth.OK
-            : NodeStatusView.BackupHealth.PENDING);
+        NodeStatusView.BackupHealth.OK);
   }
 
   public static NodeStatusView waiting() {

@@ -38,7 +38,7 @@ enum BrokenBrains implements DecisionMaker {
               0,
               0,
               RestoreTerms.NONE);
-      return bored ? Optional.of(new Step.Found(own)) : right.step();
+      return bored ? Optional.of(new Step.Bootstrap(own)) : right.step();
     }
   },
 
@@ -62,7 +62,7 @@ enum BrokenBrains implements DecisionMaker {
               0,
               RestoreTerms.NONE);
       boolean ready = right.memory().restoreProgress().prepared().equals(token);
-      return Optional.of(ready ? new Step.Found(own) : new Step.Prepare(own));
+      return Optional.of(ready ? new Step.Bootstrap(own) : new Step.Prepare(own));
     }
   },
 
@@ -80,7 +80,7 @@ enum BrokenBrains implements DecisionMaker {
     Optional<Step> instead(Observation seen, Decision right) {
       Optional<Ballot> old =
           seen.state().bootstrap().current().filter(b -> seen.state().bootstrap().committed());
-      return isEmpty(seen) && old.isPresent() ? old.map(Step.Found::new) : right.step();
+      return isEmpty(seen) && old.isPresent() ? old.map(Step.Bootstrap::new) : right.step();
     }
   },
 

@@ -55,7 +55,7 @@ public final class BootstrapFromBackup {
       RuleContext context, DecisionBuilder builder, String reason, Ballot ballot) {
     if (!ballot.restores() || isReady(context, ballot)) {
       return awaitClaim(context, ballot)
-          .orElseGet(() -> builder.step(NodeStatus.FOUNDING, reason, new Step.Found(ballot)));
+          .orElseGet(() -> builder.step(NodeStatus.FOUNDING, reason, new Step.Bootstrap(ballot)));
     }
     String backup = ballot.backup();
     Step prepare = new Step.Prepare(ballot);

@@ -114,19 +114,20 @@ public final class KnownBackups {
   /** The initial members that cannot read a backup from their own store. */
   static List<String> withoutAccess(
       RuleContext context, String backup, List<Ballot.InitialMember> initialMembers) {
-    Map<String, BackupState> told = new TreeMap<>();
-    told.put(context.self().name(), context.seen().backup().value().orElse(BackupState.UNKNOWN));
-    context.clusterPeers().forEach(p -> p.backup().ifPresent(b -> told.put(p.name(), b)));
+    Map<String, BackupState> reported = new TreeMap<>();
+    reported.put(
+        context.self().name(), context.seen().backup().value().orElse(BackupState.UNKNOWN));
+    context.clusterPeers().forEach(p -> p.backup().ifPresent(b -> reported.put(p.name(), b)));
     List<String> stores =
-        told.values().stream()
+        reported.values().stream()
             .filter(b -> holds(b, backup))
             .map(BackupState::store)
             .filter(s -> !s.isEmpty())
             .toList();
     return initialMembers.stream()
         .map(Ballot.InitialMember::name)
-        .filter(told::containsKey)
-        .filter(n -> !holds(told.get(n), backup) && !stores.contains(told.get(n).store()))
+        .filter(reported::containsKey)
+        .filter(n -> !holds(reported.get(n), backup) && !stores.contains(reported.get(n).store()))
         .toList();
   }
 
@@ -146,8 +147,8 @@ public final class KnownBackups {
    */
   static List<UnannouncedNode> unannounced(RuleContext context) {
     List<UnannouncedNode> untold = new ArrayList<>();
-    boolean told = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
-    if (context.seen().backup().value().isEmpty() && !told) {
+    boolean explained = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
+    if (context.seen().backup().value().isEmpty() && !explained) {
       Awaited line =
           WaitingState.STORE.of(
               "the backup store of this node: " + context.seen().backup().problem());

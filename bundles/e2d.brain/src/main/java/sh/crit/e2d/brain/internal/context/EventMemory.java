@@ -108,7 +108,7 @@ public final class EventMemory {
 
   private static Memory withDone(Memory m, StepReport report) {
     Step step = report.step();
-    boolean bootstrapped = step instanceof Step.Found;
+    boolean bootstrapped = step instanceof Step.Bootstrap;
     boolean moved = step instanceof Step.MoveAside || step instanceof Step.MoveDataAsideForRestore;
     boolean removed = step instanceof Step.MoveAside aside && aside.clusterGoesOn();
     Memory next =
@@ -152,7 +152,7 @@ public final class EventMemory {
       return before.withData();
     }
     // The prepared data is in use now, or was deleted.
-    return step instanceof Step.Found || step instanceof Step.Join
+    return step instanceof Step.Bootstrap || step instanceof Step.Join
         ? before.withPrepared("").withData()
         : before;
   }

@@ -37,16 +37,16 @@ public final class SharedSettings {
    * reported.
    */
   public static Map<String, String> of(Configuration configuration) {
-    Map<String, String> told = new TreeMap<>();
+    Map<String, String> shared = new TreeMap<>();
     Optional<String> store = configuration.get(Keys.SNAPSHOT_FILE);
     for (Key<?> key : COMPARED) {
       if (store.isPresent() || !key.fullName().startsWith("snapshot.")) {
-        told.put(key.fullName(), Setting.text(configuration.get(key)));
+        shared.put(key.fullName(), Setting.text(configuration.get(key)));
       }
     }
     // Directories are not compared, because each node may have its own, or mount the same one
     // elsewhere.
-    told.put(
+    shared.put(
         Keys.SNAPSHOT_FILE.fullName(),
         store
             .map(url ->
@@ -54,6 +54,6 @@ public final class SharedSettings {
                     ? "directory"
                     : Sha256.of(url.getBytes(StandardCharsets.UTF_8)))
             .orElse("none"));
-    return told;
+    return shared;
   }
 }

@@ -45,7 +45,7 @@ final class ActiveConfiguration {
       "; if a plugin provides it, copy that to plugins/, and the file is checked again";
 
   /** How long the status reports a change that was reverted. */
-  private static final long TOLD_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final long SHOWN_FOR_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Map<String, String> environment;
   private final Providers providers;
@@ -148,7 +148,7 @@ final class ActiveConfiguration {
     return Stream.concat(
         unsaved.stream(),
         takenBack
-            .filter(last -> System.nanoTime() - last.nanos() < TOLD_NANOS)
+            .filter(last -> System.nanoTime() - last.nanos() < SHOWN_FOR_NANOS)
             .map(TakenBack::line)
             .stream());
   }
@@ -303,11 +303,11 @@ final class ActiveConfiguration {
       }
     }
     List<ConfigurationProblem> refused = problems;
-    List<String> told = ofFile;
+    List<String> beforeReload = ofFile;
     apply(stored, accepted, all);
     if (!refused.isEmpty()) {
       problems = refused;
-      ofFile = told;
+      ofFile = beforeReload;
     }
   }
 

@@ -257,9 +257,9 @@ final class NetworkValues {
    * etcd listens only on IP addresses, so a name is resolved for listening and kept for
    * advertising. If the name does not resolve, the machine checks report it.
    */
-  private Listener listener(Address address, String told, boolean tls) {
+  private Listener listener(Address address, String advertisedHost, boolean tls) {
     if (Address.isUnspecified(address.host())) {
-      return new Listener(everywhere(address), new HostPort(told, address.port()), tls);
+      return new Listener(everywhere(address), new HostPort(advertisedHost, address.port()), tls);
     }
     boolean literal = address.host().indexOf(':') >= 0;
     String bind = literal ? address.host() : bound(address);

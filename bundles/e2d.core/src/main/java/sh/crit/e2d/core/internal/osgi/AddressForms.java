@@ -25,11 +25,12 @@ final class AddressForms {
   private final Map<HostPort, HostPort> byResolved = new HashMap<>();
 
   /**
-   * @param told the addresses of this node and of the nodes seen in gossip, as they announce them
+   * @param addresses the addresses of this node and of the nodes seen in gossip, as they announce
+   *     them
    */
-  AddressForms(Collection<HostPort> told) {
-    this.announced = told;
-    for (HostPort address : told) {
+  AddressForms(Collection<HostPort> addresses) {
+    this.announced = addresses;
+    for (HostPort address : addresses) {
       resolved(address).ifPresent(resolved -> byResolved.putIfAbsent(resolved, address));
     }
   }

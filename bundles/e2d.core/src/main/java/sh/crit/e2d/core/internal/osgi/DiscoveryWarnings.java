@@ -27,17 +27,17 @@ final class DiscoveryWarnings {
   /**
    * Returns at most one warning about a provider that is present.
    *
-   * @param told the addresses that nodes announce, with this node's first
+   * @param advertised the addresses that nodes announce, with this node's first
    */
   static List<String> of(
-      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> sightings) {
+      ProviderState now, long nanos, List<HostPort> advertised, List<PeerSighting> sightings) {
     String type = now.selection().type();
     ProviderBackoff backoff = now.backoff();
     return backoff
         .lasting(nanos)
         .map(time -> failing(type, time, backoff.failure()))
         .or(() -> nothingFound(now))
-        .or(() -> nobodyReachable(now, nanos, told, sightings))
+        .or(() -> nobodyReachable(now, nanos, advertised, sightings))
         .stream()
         .toList();
   }
@@ -65,8 +65,8 @@ final class DiscoveryWarnings {
    * each other at the old ones.
    */
   private static Optional<String> nobodyReachable(
-      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> sightings) {
-    List<HostPort> own = told.stream().limit(1).toList();
+      ProviderState now, long nanos, List<HostPort> advertised, List<PeerSighting> sightings) {
+    List<HostPort> own = advertised.stream().limit(1).toList();
     String others =
         now.found().orElse(List.of()).stream()
             .filter(address -> !own.contains(address))

@@ -96,22 +96,23 @@ final class ProviderDiscovery implements Discovery {
    * @param nanos a monotonic clock
    * @param chance random, from 0 to 1, so that not all nodes ask again at once
    * @param news called from any thread when it is time to ask again; must return at once
-   * @param told the addresses of this node and of the nodes seen in gossip, as they announce them
+   * @param advertised the addresses of this node and of the nodes seen in gossip, as they announce
+   *     them
    * @param sightings the sightings of other nodes
    */
   ProviderDiscovery(
       LongSupplier nanos,
       DoubleSupplier chance,
       Runnable news,
-      Supplier<List<HostPort>> told,
+      Supplier<List<HostPort>> advertised,
       Supplier<List<PeerSighting>> sightings) {
     this.nanos = nanos;
     this.chance = chance;
     this.news = news;
-    this.announcedAddresses = told;
+    this.announcedAddresses = advertised;
     this.sightings = sightings;
     this.current = new AtomicReference<>(begin(new Selection(STATIC, Map.of(), 1)));
-    this.platform = new ProviderPlatform(this::selected, nanos, chance, told);
+    this.platform = new ProviderPlatform(this::selected, nanos, chance, advertised);
   }
 
   synchronized void add(String type, DiscoveryProvider provider) {

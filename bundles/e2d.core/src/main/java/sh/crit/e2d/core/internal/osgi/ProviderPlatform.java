@@ -45,7 +45,7 @@ final class ProviderPlatform implements Platform {
   private final Selector selector;
   private final LongSupplier nanos;
   private final DoubleSupplier chance;
-  private final Supplier<List<HostPort>> told;
+  private final Supplier<List<HostPort>> advertised;
   private final PacedCall machines = new PacedCall();
   private final PacedCall lifecycle = new PacedCall();
   private volatile String ownId = "";
@@ -64,11 +64,14 @@ final class ProviderPlatform implements Platform {
   }
 
   ProviderPlatform(
-      Selector selector, LongSupplier nanos, DoubleSupplier chance, Supplier<List<HostPort>> told) {
+      Selector selector,
+      LongSupplier nanos,
+      DoubleSupplier chance,
+      Supplier<List<HostPort>> advertised) {
     this.selector = selector;
     this.nanos = nanos;
     this.chance = chance;
-    this.told = told;
+    this.advertised = advertised;
   }
 
   @Override
@@ -102,7 +105,7 @@ final class ProviderPlatform implements Platform {
   }
 
   private List<CloudMachine> announced(List<CloudMachine> found, Query query) {
-    AddressForms forms = new AddressForms(told.get());
+    AddressForms forms = new AddressForms(advertised.get());
     return found.stream().map(machine -> forms.of(machine, query.defaultPort())).toList();
   }
 

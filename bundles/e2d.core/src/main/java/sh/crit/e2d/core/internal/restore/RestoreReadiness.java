@@ -134,9 +134,9 @@ public final class RestoreReadiness implements AutoCloseable {
     others.forEach(o -> replies.put(o, questions.ask(o, NEWEST, "", NEWEST_TIMEOUT)));
     Map<NodeInfo, String> newest = new LinkedHashMap<>();
     replies.forEach((node, reply) -> {
-      Reply told = reply.join();
-      String[] words = told.text().lines().findFirst().orElse("").split(" ", 2);
-      if (told.outcome() == Outcome.ANSWERED
+      Reply response = reply.join();
+      String[] words = response.text().lines().findFirst().orElse("").split(" ", 2);
+      if (response.outcome() == Outcome.ANSWERED
           && words.length == 2
           && words[1].matches("\\d{1,18}")
           && isNewer(words[0], Long.parseLong(words[1]), chosen)) {

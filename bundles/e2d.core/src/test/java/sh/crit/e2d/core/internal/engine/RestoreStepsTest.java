@@ -68,7 +68,7 @@ class RestoreStepsTest {
 
   @Test
   void startsEtcdOnThePreparedBackup() {
-    StepRunner.Outcome outcome = run(new Step.Found(BALLOT));
+    StepRunner.Outcome outcome = run(new Step.Bootstrap(BALLOT));
 
     assertNull(outcome.failure());
     assertEquals(List.of("adopt b1"), bench.backups.done);
@@ -81,7 +81,7 @@ class RestoreStepsTest {
   void failureBeforeThereIsDataRevertsTheCommitment() {
     bench.backups.failure = Optional.of(full());
 
-    StepRunner.Outcome outcome = run(new Step.Found(BALLOT));
+    StepRunner.Outcome outcome = run(new Step.Bootstrap(BALLOT));
 
     assertEquals("no space left", outcome.failure().getMessage());
     assertEquals(promised, bench.state);
@@ -93,7 +93,7 @@ class RestoreStepsTest {
   void refusesToReplaceDataThatAppeared() {
     bench.onDisk = Observations.intact(false);
 
-    StepRunner.Outcome outcome = run(new Step.Found(BALLOT));
+    StepRunner.Outcome outcome = run(new Step.Bootstrap(BALLOT));
 
     assertEquals(ErrorCode.PRECONDITION_FAILED, EngineErrors.code(outcome.failure()));
     assertTrue(bench.backups.done.isEmpty());

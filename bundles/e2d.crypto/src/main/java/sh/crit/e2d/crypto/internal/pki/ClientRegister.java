@@ -111,23 +111,23 @@ final class ClientRegister implements ClientCertificates {
   @Override
   public synchronized List<ClientCertificateView> remember(byte[] content, Consumer<String> notes)
       throws E2dException {
-    ClientRecord told;
+    ClientRecord given;
     try {
-      told = recordOf(PemFile.of(Path.of("the file"), content).chain());
+      given = recordOf(PemFile.of(Path.of("the file"), content).chain());
     } catch (GeneralSecurityException e) {
       throw new E2dException(ErrorCode.BAD_USAGE, "certs.remember", "FILE", e.getMessage(), e);
     }
     Optional<String> failure = update();
-    if (find(told.id()).isEmpty()
+    if (find(given.id()).isEmpty()
         && records.stream().filter(this::isRecent).count() >= ClientRecord.MAX) {
       throw refusal(
           ErrorCode.PRECONDITION_FAILED,
           "the cluster remembers no more than " + ClientRecord.MAX + " certificates");
     }
-    supersede(told, false);
+    supersede(given, false);
     finish(failure, notes);
     return Stream.concat(views.stream(), autoRenewed().stream())
-        .filter(each -> each.name().equals(told.name()) || each.id().equals(told.id()))
+        .filter(each -> each.name().equals(given.name()) || each.id().equals(given.id()))
         .toList();
   }
 

@@ -167,7 +167,7 @@ final class Adoption {
    * Called before a start creates its files, which would make another etcd's data look like e2d's.
    */
   void beforeStart(EtcdLaunch.Mode mode) throws E2dException {
-    if (origin.isForeign() || mode == EtcdLaunch.Mode.FOUND) {
+    if (origin.isForeign() || mode == EtcdLaunch.Mode.BOOTSTRAP) {
       keepHistory(mode.continues());
     }
     if (mode.continues()) {

@@ -66,7 +66,8 @@ final class EtcdArguments {
   private static List<String> cluster(EtcdLaunch launch) {
     List<String> flags = new ArrayList<>();
     flags.add(
-        "--initial-cluster-state=" + (launch.mode() == EtcdLaunch.Mode.FOUND ? "new" : "existing"));
+        "--initial-cluster-state="
+            + (launch.mode() == EtcdLaunch.Mode.BOOTSTRAP ? "new" : "existing"));
     if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
       flags.add("--force-new-cluster=true");
     }

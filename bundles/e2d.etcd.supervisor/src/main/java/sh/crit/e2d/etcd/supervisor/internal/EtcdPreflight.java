@@ -60,7 +60,7 @@ final class EtcdPreflight {
     settings.peer().mustBeReadable();
     listenable("listen.client", settings.listenClient());
     listenable("listen.peer", settings.listenPeer());
-    if (launch.mode() == EtcdLaunch.Mode.FOUND) {
+    if (launch.mode() == EtcdLaunch.Mode.BOOTSTRAP) {
       PeerNames.require(launch.initialCluster(), launch.name());
     }
   }

@@ -63,7 +63,7 @@ final class EtcdStarter {
     EtcdSelector selector = binaryManager.selector();
     EtcdBinary binary =
         switch (launch.mode()) {
-          case FOUND -> selector.bootstrap(settings.flags());
+          case BOOTSTRAP -> selector.bootstrap(settings.flags());
           case JOIN -> selector.joining(launch.clusterVersion());
           case RESTART, RECOVER -> selector.nextOnData();
         };

@@ -180,7 +180,7 @@ final class LocalBinaryManager implements BinaryManager {
 
   /** Chooses the flags for a start, before the start replaces the record of the last one. */
   void chooseFlags(EtcdBinary binary, EtcdLaunch.Mode mode) throws E2dException {
-    if (mode == EtcdLaunch.Mode.FOUND) {
+    if (mode == EtcdLaunch.Mode.BOOTSTRAP) {
       // A new cluster requires an etcd that accepts all configured flags: nothing depends on the
       // cluster yet, and the flags decide its version.
       choice.requireConfigured(binary);

@@ -65,7 +65,7 @@ class EtcdArgumentsTest {
 
   @Test
   void passesTheClusterToInitialMembersAndJoiningMembers() throws Exception {
-    List<String> found = line("3.5.30", Mode.FOUND, none("server"), none("peer"));
+    List<String> found = line("3.5.30", Mode.BOOTSTRAP, none("server"), none("peer"));
     assertEquals("/bin/etcd", found.get(0));
     assertTrue(found.contains("--data-dir=/data"));
     assertTrue(found.contains("--name=a"));
@@ -119,12 +119,12 @@ class EtcdArgumentsTest {
   @Test
   void everyVersionGetsOnlyFlagsThatItKnows() throws Exception {
     for (String version : List.of("3.5.0", "3.6.1", "3.7.0-rc.0", "4.0.0")) {
-      List<String> line = line(version, Mode.FOUND, none("server"), none("peer"));
+      List<String> line = line(version, Mode.BOOTSTRAP, none("server"), none("peer"));
       assertTrue(line.stream().noneMatch(flag -> flag.startsWith("--experimental")), version);
       assertFalse(line.contains("--pre-vote=true"), version);
     }
     assertTrue(
-        line("3.4.23", Mode.FOUND, none("server"), none("peer")).contains("--pre-vote=true"));
+        line("3.4.23", Mode.BOOTSTRAP, none("server"), none("peer")).contains("--pre-vote=true"));
   }
 
   @Test
@@ -150,7 +150,7 @@ class EtcdArgumentsTest {
     List<String> line =
         line(
             "3.5.30",
-            Mode.FOUND,
+            Mode.BOOTSTRAP,
             new TlsFiles("server", "", "/s.crt", "/s.key"),
             new TlsFiles("peer", "/ca.crt", "/p.crt", "/p.key"));
     assertTrue(line.containsAll(List.of("--cert-file=/s.crt", "--key-file=/s.key")));

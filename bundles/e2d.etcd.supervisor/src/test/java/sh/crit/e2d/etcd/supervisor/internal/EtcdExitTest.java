@@ -50,7 +50,7 @@ class EtcdExitTest {
     TestNode node = new TestNode("a", dir.resolve("a"), port, port);
     nodes.add(node);
 
-    assertReason(Reason.PORT_TAKEN, node.supervisor(), node.launch(Mode.FOUND));
+    assertReason(Reason.PORT_TAKEN, node.supervisor(), node.launch(Mode.BOOTSTRAP));
     assertFalse(Files.exists(node.files.member()), "nothing was founded");
   }
 
@@ -59,7 +59,7 @@ class EtcdExitTest {
     TestNode node = node("a");
     node.binary = wrapper("exec " + EtcdBinaries.provided().etcd() + " --nonsense \"$@\"");
 
-    EtcdExit exit = assertReason(Reason.BAD_FLAGS, node.supervisor(), node.launch(Mode.FOUND));
+    EtcdExit exit = assertReason(Reason.BAD_FLAGS, node.supervisor(), node.launch(Mode.BOOTSTRAP));
     assertEquals("flag provided but not defined: -nonsense", exit.detail());
     assertEquals(2, exit.exitCode());
   }
@@ -71,7 +71,7 @@ class EtcdExitTest {
     assertReason(
         Reason.BAD_FLAGS,
         node.supervisor(),
-        new EtcdLaunch("a", Mode.FOUND, List.of(), "token", false, ""));
+        new EtcdLaunch("a", Mode.BOOTSTRAP, List.of(), "token", false, ""));
   }
 
   @Test
@@ -143,7 +143,7 @@ class EtcdExitTest {
     assertReason(
         Reason.ALREADY_BOOTSTRAPPED,
         wiped.supervisor(),
-        wiped.launch(Mode.FOUND, cluster.get(0), cluster.get(1)));
+        wiped.launch(Mode.BOOTSTRAP, cluster.get(0), cluster.get(1)));
 
     TestNode stranger = node("stranger");
     assertReason(
@@ -157,9 +157,9 @@ class EtcdExitTest {
     TestNode b = node("b");
     TestNode c = node("c");
     nodes.forEach(node -> node.flags = List.of());
-    a.supervisor().start(a.launch(Mode.FOUND, b, c));
-    b.supervisor().start(b.launch(Mode.FOUND, a, c));
-    c.supervisor().start(c.launch(Mode.FOUND, a, b));
+    a.supervisor().start(a.launch(Mode.BOOTSTRAP, b, c));
+    b.supervisor().start(b.launch(Mode.BOOTSTRAP, a, c));
+    c.supervisor().start(c.launch(Mode.BOOTSTRAP, a, b));
     nodes.forEach(TestNode::awaitServing);
     return List.of(a, b, c);
   }

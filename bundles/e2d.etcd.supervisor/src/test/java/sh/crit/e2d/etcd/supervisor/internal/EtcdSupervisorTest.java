@@ -222,7 +222,7 @@ class EtcdSupervisorTest {
     EtcdSupervisor supervisor = node.supervisor();
     assertRefused(ErrorCode.PRECONDITION_FAILED, supervisor, Mode.RESTART);
     Files.createDirectories(node.files.member().resolve("wal"));
-    assertRefused(ErrorCode.PRECONDITION_FAILED, supervisor, Mode.FOUND);
+    assertRefused(ErrorCode.PRECONDITION_FAILED, supervisor, Mode.BOOTSTRAP);
     assertRefused(ErrorCode.PRECONDITION_FAILED, supervisor, Mode.JOIN);
     assertRefused(ErrorCode.PRECONDITION_FAILED, supervisor, Mode.RESTART);
   }
@@ -232,7 +232,8 @@ class EtcdSupervisorTest {
     URI url = URI.create(node.peerUrl);
     try (ServerSocket taken =
         new ServerSocket(url.getPort(), 1, InetAddress.getLoopbackAddress())) {
-      E2dException refusal = assertRefused(ErrorCode.ADDRESS_IN_USE, node.supervisor(), Mode.FOUND);
+      E2dException refusal =
+          assertRefused(ErrorCode.ADDRESS_IN_USE, node.supervisor(), Mode.BOOTSTRAP);
       assertTrue(refusal.getMessage().contains(Integer.toString(taken.getLocalPort())));
     }
     assertFalse(Files.exists(node.files.member()));
@@ -252,7 +253,8 @@ class EtcdSupervisorTest {
             () ->
                 node.supervisor()
                     .start(
-                        new EtcdLaunch(node.name, Mode.FOUND, initialMembers, "token", false, "")));
+                        new EtcdLaunch(
+                            node.name, Mode.BOOTSTRAP, initialMembers, "token", false, "")));
 
     assertEquals(ErrorCode.REFUSED_FOR_NOW, refusal.code());
     assertTrue(refusal.getMessage().contains("n2.invalid"), refusal.getMessage());
@@ -265,13 +267,13 @@ class EtcdSupervisorTest {
     Files.setPosixFilePermissions(
         node.files.dataDir(), PosixFilePermissions.fromString("rwxrwxrwx"));
 
-    assertRefused(ErrorCode.STORAGE_UNUSABLE, node.supervisor(), Mode.FOUND);
+    assertRefused(ErrorCode.STORAGE_UNUSABLE, node.supervisor(), Mode.BOOTSTRAP);
   }
 
   @Test
   void namesABinaryThatCannotRun() throws Exception {
     node.binary = dir.resolve("nothing");
-    E2dException refusal = assertRefused(ErrorCode.ETCD_MISSING, node.supervisor(), Mode.FOUND);
+    E2dException refusal = assertRefused(ErrorCode.ETCD_MISSING, node.supervisor(), Mode.BOOTSTRAP);
     assertTrue(refusal.getMessage().contains("does not exist"));
   }
 

@@ -36,8 +36,8 @@ class ForeignRemovalTest {
     b.flags = List.of();
     EtcdSupervisor ofA = a.supervisor();
     EtcdSupervisor ofB = b.supervisor();
-    ofA.start(a.launch(Mode.FOUND, b));
-    ofB.start(b.launch(Mode.FOUND, a));
+    ofA.start(a.launch(Mode.BOOTSTRAP, b));
+    ofB.start(b.launch(Mode.BOOTSTRAP, a));
     a.awaitServing();
     String own = id(a);
     String gone = id(b);

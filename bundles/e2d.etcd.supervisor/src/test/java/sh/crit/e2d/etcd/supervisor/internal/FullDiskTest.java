@@ -138,7 +138,7 @@ class FullDiskTest {
     disk = TinyDisk.of(40, dir);
     node = new TestNode("a", disk.root().resolve("data"));
 
-    E2dException refusal = refused(node.supervisor(), Mode.FOUND);
+    E2dException refusal = refused(node.supervisor(), Mode.BOOTSTRAP);
 
     assertTrue(
         refusal.getMessage().contains("40.0 MiB free, 69.0 MiB needed"), refusal.getMessage());
@@ -179,7 +179,7 @@ class FullDiskTest {
     EtcdSupervisor supervisor = node.supervisor();
     disk.fill();
 
-    E2dException refusal = refused(supervisor, Mode.FOUND);
+    E2dException refusal = refused(supervisor, Mode.BOOTSTRAP);
 
     assertEquals(
         node.files.etcdPid()
@@ -196,7 +196,7 @@ class FullDiskTest {
     Files.createDirectories(node.files.etcdPid().resolve("in-the-way"));
     EtcdSupervisor supervisor = node.supervisor();
 
-    E2dException refusal = refused(supervisor, Mode.FOUND);
+    E2dException refusal = refused(supervisor, Mode.BOOTSTRAP);
 
     assertTrue(refusal.getMessage().startsWith(node.files.etcdPid() + ", the record"));
     assertTrue(refusal.getMessage().contains("not left running"), refusal.getMessage());

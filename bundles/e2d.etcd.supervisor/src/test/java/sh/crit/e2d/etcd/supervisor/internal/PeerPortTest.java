@@ -47,7 +47,7 @@ class PeerPortTest {
     EtcdSupervisor supervisor = node.supervisor();
     List<Ballot.InitialMember> alone =
         List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
-    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", false, ""));
+    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.BOOTSTRAP, alone, "token", false, ""));
     node.awaitServing();
     return supervisor;
   }

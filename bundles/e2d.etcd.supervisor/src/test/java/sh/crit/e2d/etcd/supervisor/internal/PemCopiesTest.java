@@ -49,7 +49,7 @@ class PemCopiesTest {
         new Ballot.InitialMember("a", node.settings().advertisePeer().text());
     EtcdSupervisor supervisor = node.supervisor();
     supervisor.start(
-        new EtcdLaunch("a", EtcdLaunch.Mode.FOUND, List.of(initialMember), "token", false, ""));
+        new EtcdLaunch("a", EtcdLaunch.Mode.BOOTSTRAP, List.of(initialMember), "token", false, ""));
     node.awaitServing();
 
     Path copies = node.files.home().resolve("tls");

@@ -91,7 +91,8 @@ class ReadOnlyGuardsTest {
   private void start() throws Exception {
     List<Ballot.InitialMember> alone =
         List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
-    node.supervisor().start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", true, ""));
+    node.supervisor()
+        .start(new EtcdLaunch("n1", EtcdLaunch.Mode.BOOTSTRAP, alone, "token", true, ""));
     node.awaitServing();
   }
 

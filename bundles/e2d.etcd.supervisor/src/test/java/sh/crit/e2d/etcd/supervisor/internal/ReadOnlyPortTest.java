@@ -72,7 +72,7 @@ class ReadOnlyPortTest {
     supervisor = node.supervisor();
     List<Ballot.InitialMember> alone =
         List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
-    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", true, ""));
+    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.BOOTSTRAP, alone, "token", true, ""));
     node.awaitServing();
     asNode("put", "key", "value");
   }

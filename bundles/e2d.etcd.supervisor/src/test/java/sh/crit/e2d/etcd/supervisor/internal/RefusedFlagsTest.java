@@ -84,7 +84,7 @@ class RefusedFlagsTest {
   @CsvSource({"--no-such=1, RESTART", "--auth-token=foo, RECOVER"})
   void goesOnWithTheLastThatWorked(String wrong, Mode mode) throws Exception {
     configure(GOOD);
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
     configure("--max-txn-ops=300", wrong);
     assertWarns("continues with the last flags that worked");
     assertEquals(Difference.NONE, etcd.binaryManager().difference());
@@ -102,7 +102,7 @@ class RefusedFlagsTest {
     node.binary = Files.writeString(dir.resolve("etcd"), script.formatted(""));
     assertTrue(node.binary.toFile().setExecutable(true));
     configure(GOOD);
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
 
     Files.writeString(
         node.binary, script.formatted("case $* in *txn-ops*) echo no -max-txn-ops; exit 2; esac"));
@@ -115,7 +115,7 @@ class RefusedFlagsTest {
   @Test
   void outdatedFlagsAreNotKeptForAnEarlyStart() throws Exception {
     configure(GOOD);
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
     configure();
     Files.writeString(node.files.etcdRestart(), "");
     etcd.permitRestart(new RestartPermit(1, 2, node.peerUrl, List.of()));
@@ -125,7 +125,7 @@ class RefusedFlagsTest {
   @Test
   void knowsTheFlagsOfAnEarlierRelease() throws Exception {
     configure(GOOD);
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
     etcd.stop(Duration.ZERO);
     assertFalse(Files.exists(node.files.etcdFlags()));
     configure("--no-such=1");
@@ -136,7 +136,7 @@ class RefusedFlagsTest {
   @Test
   void goesBackWhenOnlyTheRealStartFails() throws Exception {
     configure(GOOD);
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
     int port = FreePorts.next();
     configure("--listen-metrics-urls=http://127.0.0.1:" + port);
     assertEquals(Optional.empty(), etcd.binaryManager().refusedFlags());
@@ -156,7 +156,7 @@ class RefusedFlagsTest {
   void aPortIsFreeOnlyIfTheRunningEtcdReleasesIt() throws Exception {
     String metrics = "--listen-metrics-urls=http://127.0.0.1:" + FreePorts.next();
     configure(metrics);
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
     configure(metrics, GOOD);
     assertEquals(List.of(), etcd.warnings());
     configure("--listen-metrics-urls=" + node.peerUrl);
@@ -165,7 +165,7 @@ class RefusedFlagsTest {
 
   @Test
   void aStandbyServesReadsWithThePreviousFlags() throws Exception {
-    serve(Mode.FOUND);
+    serve(Mode.BOOTSTRAP);
     configure("--cipher-suites=FOO");
     etcd.stop(Duration.ZERO);
     etcd.start(new EtcdLaunch("a", Mode.RESTART, List.of(), "", true, ""));
@@ -185,7 +185,7 @@ class RefusedFlagsTest {
   @Test
   void neitherBootstrapsWithoutAFlagNorJoinsWithoutAGuard() throws Exception {
     configure("--no-such=1");
-    assertThrows(E2dException.class, () -> serve(Mode.FOUND));
+    assertThrows(E2dException.class, () -> serve(Mode.BOOTSTRAP));
     etcd.binaryManager().versionToJoin("");
     configure("--peer-cert-alowed-cn=a");
     assertThrows(E2dException.class, () -> etcd.binaryManager().versionToJoin(""));

@@ -75,7 +75,7 @@ class RejectedCertificatesTest {
   private void start(boolean readOnly) throws Exception {
     var alone = List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
     supervisor = node.supervisor();
-    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", readOnly, ""));
+    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.BOOTSTRAP, alone, "token", readOnly, ""));
     node.awaitServing();
   }
 

@@ -70,7 +70,7 @@ class StopDuringStartTest {
     Thread thread =
         new Thread(() -> {
           try {
-            supervisor.start(node.launch(Mode.FOUND));
+            supervisor.start(node.launch(Mode.BOOTSTRAP));
             outcome.complete(Optional.empty());
           } catch (E2dException e) {
             outcome.complete(Optional.of(e));
@@ -93,7 +93,7 @@ class StopDuringStartTest {
                 + " --version; fi",
             "while :; do :; done");
     EtcdSupervisor supervisor = node.supervisor();
-    supervisor.start(node.launch(Mode.FOUND));
+    supervisor.start(node.launch(Mode.BOOTSTRAP));
 
     supervisor.stop(TestNode.TIMEOUT);
 

@@ -113,7 +113,7 @@ final class TestNode {
   /** Starts a cluster of one and waits until it serves. */
   EtcdSupervisor serving() throws E2dException {
     EtcdSupervisor supervisor = supervisor();
-    supervisor.start(launch(EtcdLaunch.Mode.FOUND));
+    supervisor.start(launch(EtcdLaunch.Mode.BOOTSTRAP));
     awaitServing();
     return supervisor;
   }

@@ -25,7 +25,7 @@ public record EtcdLaunch(
   /** The kinds of start. */
   public enum Mode {
     /** Begin a new cluster; the data directory must be absent. */
-    FOUND,
+    BOOTSTRAP,
     /** Join a running cluster that already lists this member; the data directory must be absent. */
     JOIN,
     /** Continue with the existing data. */

@@ -29,7 +29,7 @@ public final class OtherHistory {
   private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);
 
   /** How long the warning is shown after this cluster has taken the store back. */
-  private static final Duration TOLD = Duration.ofDays(1);
+  private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
   private final HistoryWitness witness;
   private final OwnMember member;
@@ -97,7 +97,7 @@ public final class OtherHistory {
   private boolean isLongAgo(Listing listing, long own, Entry other) {
     return listing.entries().stream()
         .filter(e -> e.origin().clusterId() == own && timeline(e) > timeline(other))
-        .anyMatch(e -> e.time().isBefore(clock.instant().minus(TOLD)));
+        .anyMatch(e -> e.time().isBefore(clock.instant().minus(REPORTED_FOR)));
   }
 
   private static long timeline(Entry entry) {

@@ -18,7 +18,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  */
 public final class WrongData {
   private static final Logger LOG = LoggerFactory.getLogger(WrongData.class);
-  private static final Duration TOLD = Duration.ofDays(1);
+  private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
   private WrongData() {}
 
@@ -46,7 +46,7 @@ public final class WrongData {
     try {
       return marker
           .run()
-          .filter(found -> found.restored().filter(now.minus(TOLD)::isBefore).isPresent())
+          .filter(found -> found.restored().filter(now.minus(REPORTED_FOR)::isBefore).isPresent())
           .flatMap(found -> listing.entry(found.base()))
           .filter(Entry::isContradicted);
     } catch (E2dException e) {

@@ -39,8 +39,8 @@ public record MemberUsers(OwnMember member, Path database) {
 
   /** Adds the member's auth version to the given state. */
   public Origin addTo(Origin state) {
-    long told = member.askAuthVersion(member.url(), 0);
-    long version = told != 0 ? told : versionAfter(state.revision(), state.index());
+    long reported = member.askAuthVersion(member.url(), 0);
+    long version = reported != 0 ? reported : versionAfter(state.revision(), state.index());
     return version == 0 ? state : state.withAuth(version);
   }
 

@@ -159,8 +159,8 @@ public class OwnMember {
 
   /** Returns the version of the member's users and roles; 0 if it is currently unknown. */
   public long authVersion(Path database) {
-    long told = askAuthVersion(url.get(), 0);
-    return told != 0 ? told : readAuthVersion(database);
+    long reported = askAuthVersion(url.get(), 0);
+    return reported != 0 ? reported : readAuthVersion(database);
   }
 
   /**

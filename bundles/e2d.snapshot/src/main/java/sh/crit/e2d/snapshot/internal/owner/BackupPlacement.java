@@ -133,17 +133,18 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
    */
   private Claimant claimant(Listing listing, Origin now, boolean ordered) {
     Optional<Claimant> node = owner.node();
-    Optional<Claimant> told = node.filter(c -> c.party().isSame(now.party()));
+    Optional<Claimant> reported = node.filter(c -> c.party().isSame(now.party()));
     boolean previous =
         listing.entries().stream().anyMatch(e -> e.origin().party().isSame(now.party()));
-    return told.filter(c -> previous && !ordered && c.role() == Role.DOWN)
+    return reported
+        .filter(c -> previous && !ordered && c.role() == Role.DOWN)
         .orElseGet(() ->
             new Claimant(
-                now.party().on(told.map(c -> c.party().machines()).orElse(Map.of())),
+                now.party().on(reported.map(c -> c.party().machines()).orElse(Map.of())),
                 Role.SERVING,
                 ordered ? Intent.ORDER : Intent.CLAIM,
                 node.map(Claimant::place).orElse(Claimant.Place.UNKNOWN),
-                told.map(Claimant::past).orElse(Claimant.Past.NONE)));
+                reported.map(Claimant::past).orElse(Claimant.Past.NONE)));
   }
 
   /**

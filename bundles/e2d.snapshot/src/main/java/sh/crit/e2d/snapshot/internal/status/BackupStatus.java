@@ -34,7 +34,7 @@ public final class BackupStatus {
   private static final int LATE = 3;
 
   /** How long an incident is reported. */
-  private static final Duration TOLD = Duration.ofDays(1);
+  private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
   private final String url;
   private final Duration interval;
@@ -267,14 +267,14 @@ public final class BackupStatus {
    * @param progressing whether a backup is running and makes progress
    */
   public synchronized List<Notice> notices(Instant now, boolean progressing) {
-    incidents.values().removeIf(time -> time.isBefore(now.minus(TOLD)));
+    incidents.values().removeIf(time -> time.isBefore(now.minus(REPORTED_FOR)));
     List<Notice> warnings = new ArrayList<>();
     for (Topic topic : Topic.values()) {
       String problem = problem(topic);
       // A new cluster makes its first backup automatically, and warns only if that fails or is
       // late.
       boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
-      if (!problem.isEmpty() && !isToldElsewhere(topic) && !early) {
+      if (!problem.isEmpty() && !isReportedElsewhere(topic) && !early) {
         warnings.add(
             topic.code.of(topic.begins + problem + (topic == Topic.BACKUP ? age(now) : "")));
       } else if (topic == Topic.BACKUP && !progressing && late(now)) {
@@ -290,7 +290,7 @@ public final class BackupStatus {
     return warnings;
   }
 
-  private boolean isToldElsewhere(Topic topic) {
+  private boolean isReportedElsewhere(Topic topic) {
     return switch (topic) {
       case READING -> !problem(Topic.BACKUP).isEmpty();
       case FOLDER -> has(Topic.BACKUP) || has(Topic.CHANGES) || has(Topic.READING);

@@ -265,12 +265,12 @@ public final class Monitor implements AutoCloseable {
     peers.offer(report(sample.get()));
     List<ExplanationView> healed = events.record(nodeService, cluster, headline, clock.millis());
     if (alerter.hasReceivers()) {
-      ClusterState told =
+      ClusterState reported =
           proven || cluster.isCompanion()
               ? cluster
               : ClusterState.withoutWordsOfPeers(
                   sample.get(), report(sample.get()), others, this::etcd);
-      send(cluster, alerts(told, trusted), healed, proven);
+      send(cluster, alerts(reported, trusted), healed, proven);
       deletionAlerts.ifPresent(alerts -> sendDeletions(alerts, cluster, proven));
     }
     return watched ? Optional.of(details(nodeService, cluster, others)) : Optional.empty();

@@ -39,12 +39,12 @@ final class TerminationNotices {
   }
 
   private void note(List<Peer> peers, long now) {
-    List<Peer> told =
+    List<Peer> notified =
         peers.stream()
             .filter(peer -> peer.info().machine().filter(its -> its.tenure().ends()).isPresent())
             .toList();
-    ending.keySet().retainAll(told.stream().map(peer -> peer.info().name()).toList());
-    for (Peer peer : told) {
+    ending.keySet().retainAll(notified.stream().map(peer -> peer.info().name()).toList());
+    for (Peer peer : notified) {
       ending.merge(peer.info().name(), now, (old, fresh) -> peer.heard() ? fresh : old);
     }
   }

@@ -36,7 +36,7 @@ final class EtcdStartup {
     }
     return switch (launch.mode()) {
       case RESTART, RECOVER -> refuse(EtcdExit.Reason.CRASHED, "there is no data to restart with");
-      case FOUND -> found();
+      case BOOTSTRAP -> found();
       case JOIN -> join();
     };
   }

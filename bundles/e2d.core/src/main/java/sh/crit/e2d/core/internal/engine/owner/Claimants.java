@@ -39,7 +39,7 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
         quorum
             .map(ClusterReading::term)
             .or(() -> at.seen().etcd().data().value().map(DataDescriptor::term))
-            .filter(told -> told != 0)
+            .filter(reported -> reported != 0)
             .orElse(lastTerm);
     Map<String, String> machines = new HashMap<>();
     Map<String, String> fingerprints = new HashMap<>();

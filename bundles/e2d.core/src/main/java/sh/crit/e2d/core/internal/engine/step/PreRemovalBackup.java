@@ -44,7 +44,7 @@ final class PreRemovalBackup {
   private static final class Attempt {
     private final long memberId;
     private final long sinceNanos;
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean reported = new AtomicBoolean();
     private volatile boolean over;
 
     Attempt(long memberId, long sinceNanos) {
@@ -74,7 +74,7 @@ final class PreRemovalBackup {
           HexId.format(member.id()),
           "a backup is still being taken; the removal waits for it for up to a minute");
     }
-    if (!attempt.told.getAndSet(true)) {
+    if (!attempt.reported.getAndSet(true)) {
       LOG.warn("{}: no longer waiting for the backup to finish", evict.describe());
     }
   }

@@ -33,7 +33,7 @@ final class StartSteps {
     table.on(Step.Prove.class, (step, run) -> parts.restorer().prove(step.backup().id()));
     table.on(
         Step.Prepare.class, (step, run) -> parts.restorer().prepare(step.ballot(), run.name()));
-    table.on(Step.Found.class, (step, run) -> bootstrap(step.ballot(), run));
+    table.on(Step.Bootstrap.class, (step, run) -> bootstrap(step.ballot(), run));
     table.on(Step.Uncommit.class, (step, run) -> run.save(run.state().withCommitted(false)));
     table.on(
         Step.MarkRestored.class,
@@ -68,7 +68,7 @@ final class StartSteps {
             .start(
                 new EtcdLaunch(
                     run.name(),
-                    EtcdLaunch.Mode.FOUND,
+                    EtcdLaunch.Mode.BOOTSTRAP,
                     ballot.founders(),
                     ballot.token(),
                     false,

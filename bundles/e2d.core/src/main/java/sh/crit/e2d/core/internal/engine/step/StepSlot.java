@@ -84,7 +84,7 @@ public final class StepSlot {
   /** Whether the step replaces the data directory. */
   public static boolean changesData(Step step) {
     return step instanceof Step.MoveAside
-        || step instanceof Step.Found
+        || step instanceof Step.Bootstrap
         || step instanceof Step.MoveDataAsideForRestore;
   }
 

@@ -5,7 +5,7 @@ import java.util.function.DoubleConsumer;
 /** Reports progress to a listener in steps of one percent. The reported share never decreases. */
 final class ProgressReporter {
   private final DoubleConsumer listener;
-  private double told;
+  private double reportedShare;
 
   ProgressReporter(DoubleConsumer listener) {
     this.listener = listener;
@@ -13,8 +13,8 @@ final class ProgressReporter {
 
   void reach(long done, long all) {
     double share = (double) done / all;
-    if (share >= told + 0.01) {
-      told = share;
+    if (share >= reportedShare + 0.01) {
+      reportedShare = share;
       listener.accept(share);
     }
   }

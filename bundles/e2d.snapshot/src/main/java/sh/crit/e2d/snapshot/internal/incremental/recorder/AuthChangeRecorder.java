@@ -51,8 +51,8 @@ final class AuthChangeRecorder {
     }
     long reach = watch.chain().reach();
     // A watch continues when authentication is enabled, even if that locks this node out.
-    long told = users.member().askAuthVersion(watch.source(), base.origin().authVersion());
-    long settled = told != 0 ? told : users.versionAfter(reach, 0);
+    long reported = users.member().askAuthVersion(watch.source(), base.origin().authVersion());
+    long settled = reported != 0 ? reported : users.versionAfter(reach, 0);
     if (settled != 0 && watch.chain().isConfirmed()) {
       until.put(settled, reach);
     }

@@ -70,7 +70,7 @@ final class LearnedMembers {
     ManagedChannel from = etcd.channel();
     try {
       MemberListResponse cluster = members(from);
-      List<MemberUrl> told =
+      List<MemberUrl> listed =
           cluster.getMembersList().stream()
               .filter(member -> !member.getIsLearner())
               .map(Member::getClientURLsList)
@@ -78,8 +78,8 @@ final class LearnedMembers {
               .map(MemberUrl::parse)
               .flatMap(Optional::stream)
               .toList();
-      channels.learned().stream().filter(url -> !told.contains(url)).forEach(channels::drop);
-      told.forEach(url -> use(url, cluster.getHeader().getClusterId()));
+      channels.learned().stream().filter(url -> !listed.contains(url)).forEach(channels::drop);
+      listed.forEach(url -> use(url, cluster.getHeader().getClusterId()));
     } catch (StatusRuntimeException e) {
       LOGGER.debug("the members are not known", e);
     } catch (RuntimeException | Error e) {

@@ -144,11 +144,11 @@ sealed interface ContainerType extends ValueType {
       }
       List<Object> whole = new ArrayList<>();
       for (Object element : (List<?>) after) {
-        Deque<Object> former = known.getOrDefault(element, new ArrayDeque<>());
+        Deque<Object> previous = known.getOrDefault(element, new ArrayDeque<>());
         do {
-          Object one = former.isEmpty() ? element : former.pop();
+          Object one = previous.isEmpty() ? element : previous.pop();
           whole.add(held.complete(one, element, place, others));
-        } while (set && !former.isEmpty());
+        } while (set && !previous.isEmpty());
       }
       return whole;
     }
@@ -205,10 +205,10 @@ sealed interface ContainerType extends ValueType {
       Map<String, Object> whole = new LinkedHashMap<>();
       ((Map<?, ?>) after)
           .forEach((key, element) -> {
-            Object former = ((Map<?, ?>) before).get(key);
+            Object previous = ((Map<?, ?>) before).get(key);
             whole.put(
                 (String) key,
-                former == null ? element : held.complete(former, element, place, others));
+                previous == null ? element : held.complete(previous, element, place, others));
           });
       return whole;
     }

@@ -76,13 +76,14 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
     Map<String, Object> whole = new LinkedHashMap<>();
     ((Map<?, ?>) after).forEach((name, value) -> whole.put((String) name, value));
     ((Map<?, ?>) before)
-        .forEach((key, former) -> {
+        .forEach((key, previous) -> {
           String name = (String) key;
           if (others.contains(place + name)) {
-            whole.put(name, former);
+            whole.put(name, previous);
           } else if (whole.containsKey(name)) {
             ValueType type = field(name).orElseThrow().type();
-            whole.compute(name, (n, now) -> type.complete(former, now, place + name + ".", others));
+            whole.compute(
+                name, (n, now) -> type.complete(previous, now, place + name + ".", others));
           }
         });
     return whole;

@@ -178,20 +178,20 @@ final class RangeReader implements Iterator<List<KeyValue>> {
 
   /** Reads the first pieces, as many as fill a page. */
   private List<SubRange> read(List<SubRange> unread, IndexGaps also) {
-    long room = Math.max(MIN_ROWS, Math.min(MAX_ROWS, PAGE_BYTES / table.rowBytes()));
-    long share = Math.max(1, room / Math.max(1, unread.size()));
-    if (wanted < room) {
+    long capacity = Math.max(MIN_ROWS, Math.min(MAX_ROWS, PAGE_BYTES / table.rowBytes()));
+    long share = Math.max(1, capacity / Math.max(1, unread.size()));
+    if (wanted < capacity) {
       // Read only about as many rows as are wanted. The first ranges may contain all of them, or
       // none.
-      room = Math.max(MIN_ROWS, wanted);
+      capacity = Math.max(MIN_ROWS, wanted);
     }
     List<SubRange> asked = new ArrayList<>();
     List<RangeRequest.Builder> requests = new ArrayList<>();
     for (SubRange one : unread) {
-      if (room > 0) {
-        long most = one.rows() == UNKNOWN ? share : Math.min(room, one.rows());
+      if (capacity > 0) {
+        long most = one.rows() == UNKNOWN ? share : Math.min(capacity, one.rows());
         long limit = Math.max(1, Math.min(wanted, most));
-        room -= limit;
+        capacity -= limit;
         asked.add(one);
         requests.add(request(one.range(), limit));
       }

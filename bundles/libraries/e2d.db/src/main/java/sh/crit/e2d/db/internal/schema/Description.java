@@ -137,9 +137,10 @@ record Description(
    * Completes the rotation, and schedules the old secret's entries in these indexes for deletion.
    */
   Description rotated(List<IndexModel> hidden) {
-    String former = secrets.get(0);
+    String previous = secrets.get(0);
     return withSecrets(secrets.subList(1, secrets.size()))
-        .with(building, hidden.stream().map(one -> place(one) + "/@" + former).toList(), migrating);
+        .with(
+            building, hidden.stream().map(one -> place(one) + "/@" + previous).toList(), migrating);
   }
 
   /**

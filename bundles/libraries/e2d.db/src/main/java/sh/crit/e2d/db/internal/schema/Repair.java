@@ -69,14 +69,14 @@ final class Repair {
    * @param bytes the row's correct content; the same object as the value of {@code found} if that
    *     is correct
    * @param entries the correct content of the row's index entries, by their keys
-   * @param former the row's entries that are obsolete
+   * @param previousEntries the row's entries that are obsolete
    */
   private record TargetRow(
       ByteString key,
       KeyValue found,
       ByteString bytes,
       Map<ByteString, ByteString> entries,
-      Set<ByteString> former) {}
+      Set<ByteString> previousEntries) {}
 
   private static long rows(Attempt attempt, OpenTable table, List<ByteString> keys) {
     List<TargetRow> rows =
@@ -102,13 +102,14 @@ final class Repair {
     TableState state = attempt.state(table);
     ByteString bytes = found.getValue();
     Map<String, Object> document = table.codec().decode(key, bytes);
-    Set<ByteString> former = new HashSet<>(table.entries(state, key, document, bytes).keySet());
+    Set<ByteString> previousEntries =
+        new HashSet<>(table.entries(state, key, document, bytes).keySet());
     if (table.model().fill(document) || !table.codec().isCurrent(state.writing(), bytes)) {
       bytes = table.codec().encode(state.writing(), key, document);
     }
     Map<ByteString, ByteString> entries = table.entries(state, key, document, bytes);
-    former.removeAll(entries.keySet());
-    return new TargetRow(key, found, bytes, entries, former);
+    previousEntries.removeAll(entries.keySet());
+    return new TargetRow(key, found, bytes, entries, previousEntries);
   }
 
   /**
@@ -141,7 +142,7 @@ final class Repair {
     if (!wrong.isEmpty()) {
       attempt.rely(table, row.found().getKey(), Optional.of(row.found()));
       wrong.forEach((key, value) -> attempt.raw(table, key, value));
-      row.former().forEach(key -> attempt.raw(table, key, null));
+      row.previousEntries().forEach(key -> attempt.raw(table, key, null));
     }
     return wrong.size();
   }
