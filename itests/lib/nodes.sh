@@ -211,8 +211,8 @@ on_any_node() { # function, its arguments after the node
   for n in "${cluster[@]}"; do "$1" "$n" "${@:2}" && return; done
 }
 
-# Gives an order that shows its plan first, and confirms that.
-order_confirmed() { # node, command
+# Runs a command that shows its plan first, and confirms the plan.
+e2d_confirmed() { # node, command
   local plan
   plan=$(e2d "$@" 2>&1) || true
   echo "$plan"

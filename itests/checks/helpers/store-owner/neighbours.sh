@@ -126,7 +126,7 @@ case_recover() {
   step 'it refuses a recovery' refuses_recovery
   step 'it refuses one without a backup too' refuses_recovery --without-backup
   cut_power 1 2
-  step 'it recovers when the majority is lost' order_confirmed 3 recover --from n3
+  step 'it recovers when the majority is lost' e2d_confirmed 3 recover --from n3
   step 'the recovered cluster is backed up' back_up 3 recovered
   cut_power 3
   add_site west 4

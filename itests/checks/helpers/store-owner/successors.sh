@@ -59,7 +59,7 @@ case_takeover() {
   pause 45
   step "the successor's silence does not change that" refuse "$replaced" 1
   step 'the status names the command' status_has 1 'e2d takeover'
-  order_confirmed 1 takeover
+  e2d_confirmed 1 takeover
   step 'the former node serves after the command' back_up 1 ordered
   launch 4
   step 'now the other one starts no etcd' refuse "$replaced" 4
@@ -69,7 +69,7 @@ case_takeover() {
   mv "$work/older" "$work/data1/member"
   launch 1
   step 'a cluster whose disk was put back alerts' alerted 1
-  order_confirmed 1 restore "$({ e2d 1 status || true; } | grep -m 1 -oP 'e2d restore \K[^;]+')"
+  e2d_confirmed 1 restore "$({ e2d 1 status || true; } | grep -m 1 -oP 'e2d restore \K[^;]+')"
   step 'what was stored before is restored' e2d 1 health
   holds 1 ordered
 
@@ -133,7 +133,7 @@ case_late-uplink() {
   holds 4 successor
   [ "$(pid_of 4 etcd)" = "$before" ] || fail 'the successor has stopped serving'
   cut_power 4
-  step 'the operator keeps the old data' order_confirmed 1 takeover
+  step 'the operator keeps the old data' e2d_confirmed 1 takeover
   step 'all old nodes serve' serve 1 2 3
   holds 1 stale
 }

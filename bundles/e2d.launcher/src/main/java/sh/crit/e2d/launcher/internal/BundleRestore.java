@@ -60,7 +60,7 @@ final class BundleRestore {
       boolean replaces,
       Relocation.Place place,
       Relocation.Moved moved,
-      String formerStore,
+      String previousStore,
       Optional<Path> store) {}
 
   BundleRestore(ProcessEnvironment around, RecoveryFiles bundles, FreeSpace free) {
@@ -276,7 +276,7 @@ final class BundleRestore {
       new String(files.read(seen), UTF_8).lines().forEach(urls::add);
     }
     urls.add(plan.place().store());
-    urls.add(plan.formerStore());
+    urls.add(plan.previousStore());
     files.file(seen, (String.join("\n", urls) + "\n").getBytes(UTF_8), there);
   }
 
@@ -326,10 +326,10 @@ final class BundleRestore {
     notes.add(
         plan.store().isPresent()
             ? "backups went to "
-                + plan.formerStore()
+                + plan.previousStore()
                 + "; if that store still exists, it may have newer ones, so set snapshot.file to it before the first start"
             : "the bundle's backup is not used: the nodes wait for "
-                + plan.formerStore()
+                + plan.previousStore()
                 + ", whose credentials are not in the bundle");
     notes.addAll(plan.moved().notes());
     List<String> etcds = Versions.of(around.layout()).etcds();

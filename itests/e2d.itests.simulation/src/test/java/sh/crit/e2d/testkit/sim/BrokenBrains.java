@@ -179,7 +179,7 @@ enum BrokenBrains implements DecisionMaker {
 
     @Override
     Set<FaultKind> kinds() {
-      return EnumSet.of(FaultKind.LONG_OUTAGE, FaultKind.ORDER_LEAVE);
+      return EnumSet.of(FaultKind.LONG_OUTAGE, FaultKind.COMMAND_LEAVE);
     }
 
     @Override
@@ -213,7 +213,7 @@ enum BrokenBrains implements DecisionMaker {
   RESTORES_THE_OLDEST(8, "has a better one") {
     @Override
     Set<FaultKind> kinds() {
-      return EnumSet.of(FaultKind.TOTAL_LOSS, FaultKind.POWER_OFF, FaultKind.ORDER_MOVE_LEADER);
+      return EnumSet.of(FaultKind.TOTAL_LOSS, FaultKind.POWER_OFF, FaultKind.COMMAND_MOVE_LEADER);
     }
 
     @Override
@@ -226,7 +226,7 @@ enum BrokenBrains implements DecisionMaker {
   GOES_ON_AFTER_ALL(2, "although a return to a backup is decided") {
     @Override
     Set<FaultKind> kinds() {
-      return EnumSet.of(FaultKind.ORDER_RESTORE, FaultKind.APPLIANCE_CRASH, FaultKind.PARTITION);
+      return EnumSet.of(FaultKind.COMMAND_RESTORE, FaultKind.E2D_CRASH, FaultKind.PARTITION);
     }
 
     @Override

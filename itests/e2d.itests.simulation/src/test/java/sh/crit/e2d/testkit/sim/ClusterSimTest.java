@@ -105,10 +105,10 @@ class ClusterSimTest {
             FaultKind.TOTAL_LOSS,
             FaultKind.STORE_FAILURE,
             FaultKind.POWER_CYCLE,
-            FaultKind.APPLIANCE_CRASH,
+            FaultKind.E2D_CRASH,
             FaultKind.PARTITION,
             FaultKind.SUSPENSION,
-            FaultKind.ORDER_MOVE_LEADER);
+            FaultKind.COMMAND_MOVE_LEADER);
     List<Plan> plans =
         LongStream.iterate(firstSeed, seed -> seed + 1)
             .mapToObj(seed -> Plan.of(seed, 3))

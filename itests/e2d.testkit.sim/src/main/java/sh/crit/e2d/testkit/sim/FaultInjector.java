@@ -47,7 +47,7 @@ final class FaultInjector {
     }
     switch (planned.fault()) {
       case RESPITE -> {}
-      case APPLIANCE_CRASH -> machines.crash(machine, random);
+      case E2D_CRASH -> machines.crash(machine, random);
       case BUNDLE_SWAP -> machine.restartEngine();
       case ETCD_KILL -> machine.killEtcd();
       case POWER_OFF -> machines.powerOff(machine, random);

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The kinds of faults with their relative frequencies. */
 public enum FaultKind {
-  APPLIANCE_CRASH(4),
+  E2D_CRASH(4),
   ETCD_KILL(4),
   POWER_OFF(4),
   LONG_OUTAGE(1),
@@ -31,15 +31,15 @@ public enum FaultKind {
   DISCOVERY_FAILURE(2),
   STORE_FAILURE(1),
   REMOVAL_WITH_ETCDCTL(1),
-  ORDER_REMOVE(1),
-  ORDER_PAUSE(1),
-  ORDER_LEAVE(1),
-  ORDER_MOVE_LEADER(1),
-  ORDER_RACE(2),
-  ORDER_RECOVER(1),
-  ORDER_BOOTSTRAP(1),
-  ORDER_RESIZE(1),
-  ORDER_RESTORE(2),
+  COMMAND_REMOVE(1),
+  COMMAND_PAUSE(1),
+  COMMAND_LEAVE(1),
+  COMMAND_MOVE_LEADER(1),
+  COMMAND_RACE(2),
+  COMMAND_RECOVER(1),
+  COMMAND_BOOTSTRAP(1),
+  COMMAND_RESIZE(1),
+  COMMAND_RESTORE(2),
   /**
    * One node goes on alone by order while the others are only off. Apart from all else: where a
    * network fault separates them when they come back, nobody can keep them from going on too.
@@ -76,7 +76,7 @@ public enum FaultKind {
 
   /** The kinds that are mixed by default. A further one would change the schedule of every seed. */
   public static final Set<FaultKind> MIXED =
-      Collections.unmodifiableSet(EnumSet.range(APPLIANCE_CRASH, ORDER_RESTORE));
+      Collections.unmodifiableSet(EnumSet.range(E2D_CRASH, COMMAND_RESTORE));
 
   private final int weight;
 

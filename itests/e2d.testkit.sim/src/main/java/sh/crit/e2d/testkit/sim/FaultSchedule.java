@@ -56,7 +56,7 @@ public record FaultSchedule(
    */
   public static FaultSchedule unhealthy(Plan plan) {
     Set<FaultKind> kinds = EnumSet.copyOf(FaultKind.UNHEALTHY);
-    kinds.addAll(plan.seed() % 2 == 0 ? FaultKind.MIXED : Set.of(FaultKind.ORDER_PAUSE));
+    kinds.addAll(plan.seed() % 2 == 0 ? FaultKind.MIXED : Set.of(FaultKind.COMMAND_PAUSE));
     if (plan.seed() % 4 < 2) {
       kinds.add(FaultKind.RESPITE);
     }

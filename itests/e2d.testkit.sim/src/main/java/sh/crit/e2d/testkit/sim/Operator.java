@@ -41,17 +41,17 @@ final class Operator {
   void act(FaultKind fault, Machine machine, SeededRandom random) {
     switch (fault) {
       case REMOVAL_WITH_ETCDCTL -> removeWithEtcdctl(machine);
-      case ORDER_REMOVE -> remove(machine, random);
-      case ORDER_PAUSE -> pause(machine, random);
-      case ORDER_LEAVE -> leave(machine, random);
-      case ORDER_MOVE_LEADER ->
+      case COMMAND_REMOVE -> remove(machine, random);
+      case COMMAND_PAUSE -> pause(machine, random);
+      case COMMAND_LEAVE -> leave(machine, random);
+      case COMMAND_MOVE_LEADER ->
           operation(machine, Operation.Kind.MOVE_LEADER, "", () -> true, random);
-      case ORDER_RACE -> race(machine, random);
-      case ORDER_RECOVER -> recover(machine, random);
-      case ORDER_BOOTSTRAP ->
+      case COMMAND_RACE -> race(machine, random);
+      case COMMAND_RECOVER -> recover(machine, random);
+      case COMMAND_BOOTSTRAP ->
           operation(machine, Operation.Kind.BOOTSTRAP, "", this::allowEmpty, random);
-      case ORDER_RESIZE -> resize(random);
-      case ORDER_RESTORE -> restore(machine, random);
+      case COMMAND_RESIZE -> resize(random);
+      case COMMAND_RESTORE -> restore(machine, random);
       case MEMBERS_GIVEN_UP -> giveUpAllBut(machine, random);
       default -> throw new IllegalArgumentException(fault + " is no order");
     }

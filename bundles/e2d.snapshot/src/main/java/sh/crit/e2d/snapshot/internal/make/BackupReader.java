@@ -51,11 +51,12 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     Optional<Stored> stored = Optional.of(entry.stored()).filter(known -> entry.isDescribed());
     String expected = entry.report().database().sha256();
     boolean enough = quick && (stored.isEmpty() || !expected.isEmpty());
-    Restore.Order order = new Restore.Order(url, caKey, entry.databaseBytes(), stored, enough);
+    Restore.Request request =
+        new Restore.Request(url, caKey, entry.databaseBytes(), stored, enough);
     Report report;
     try {
       report =
-          run(store, entry.object(), order, sink, ByteListener.reporting("read", url, progress));
+          run(store, entry.object(), request, sink, ByteListener.reporting("read", url, progress));
     } catch (E2dException e) {
       if (e.code() == ErrorCode.WRONG_KEY && keyKnown) {
         throw damaged(url, "is damaged: it cannot be decrypted with caKey, which encrypted it");
@@ -187,8 +188,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
           return !sawEnough.get();
         };
     try {
-      Restore.Order order = Restore.Order.of(store.url(object), caKey);
-      run(store, object, order, OutputStream.nullOutputStream(), peek);
+      Restore.Request request = Restore.Request.of(store.url(object), caKey);
+      run(store, object, request, OutputStream.nullOutputStream(), peek);
       return Optional.empty();
     } catch (E2dException e) {
       if (Failures.isDamage(e) || Failures.isAboutKey(e)) {
@@ -202,13 +203,13 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   private Report run(
-      Store store, String object, Restore.Order order, OutputStream sink, ByteListener watch)
+      Store store, String object, Restore.Request request, OutputStream sink, ByteListener watch)
       throws E2dException {
     try (InputStream in = store.read(object, 0)) {
-      return new Restore(cipher).run(order, in, sink, watch);
+      return new Restore(cipher).run(request, in, sink, watch);
     } catch (IOException e) {
       // This can only come from closing the stream after it was read.
-      throw Failures.ofStore("snapshot.read", order.object(), "cannot be closed", e);
+      throw Failures.ofStore("snapshot.read", request.object(), "cannot be closed", e);
     }
   }
 }

@@ -49,11 +49,11 @@ record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder ba
     try (EtcdContent.Snapshot source = from.run();
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);
-      BackupEncoder.Order order =
-          new BackupEncoder.Order(url, form, settings.caKey(), source.bytes());
+      BackupEncoder.Request request =
+          new BackupEncoder.Request(url, form, settings.caKey(), source.bytes());
       Report report =
           backup.run(
-              order,
+              request,
               source.stream(),
               upload.stream(),
               ByteListener.reporting("written", url, progress));

@@ -47,7 +47,7 @@ public final class SnapshotFilesComponent implements SnapshotFiles {
     String name = file.toString();
     try (InputStream in = Files.newInputStream(file)) {
       restore.run(
-          Restore.Order.of(name, Optional.empty()),
+          Restore.Request.of(name, Optional.empty()),
           in,
           to,
           ByteListener.reporting("read", name, progress));

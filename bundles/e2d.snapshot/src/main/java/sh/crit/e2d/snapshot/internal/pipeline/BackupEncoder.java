@@ -31,9 +31,9 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
    * @param sourceBytes the size of the source with etcd's hash, if known; the encrypted format of
    *     e2d's Go version needs it
    */
-  public record Order(
+  public record Request(
       String object, BackupFormat form, Optional<Path> caKey, OptionalLong sourceBytes) {
-    public Order {
+    public Request {
       if (form.encrypted() && caKey.isEmpty()) {
         throw new IllegalArgumentException("encryption needs a key");
       }
@@ -51,18 +51,18 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
    * @throws E2dException SNAPSHOT_DAMAGED and SNAPSHOT_UNSUPPORTED for the source, CANCELLED,
    *     STORAGE_UNUSABLE when source or sink fail, and those of {@link SnapshotCipher} for the key
    */
-  public Report run(Order order, InputStream source, OutputStream sink, ByteListener watch)
+  public Report run(Request request, InputStream source, OutputStream sink, ByteListener watch)
       throws E2dException {
-    String object = order.object();
-    BackupFormat form = order.form();
+    String object = request.object();
+    BackupFormat form = request.form();
     CountedInput in = new CountedInput(source, "the snapshot for " + object);
     BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
     CountedOutput out =
         form.bare() ? new CountedOutput(sink, object) : new CountedOutput(sink, object, hash);
     try (FinishingOutputStream packed = Codecs.pack(form.outerPacking(), object, out, cores);
-        FinishingOutputStream sealed = seal(order, packed);
+        FinishingOutputStream sealed = seal(request, packed);
         FinishingOutputStream plain = Codecs.pack(form.innerPacking(), object, sealed, cores)) {
-      DatabaseStream database = new DatabaseStream(rules(order), cipher.sha256(), plain);
+      DatabaseStream database = new DatabaseStream(rules(request), cipher.sha256(), plain);
       database.copy(in, watch, in, out);
       // Verify the database before any trailer is written, because unverified data must not look
       // complete.
@@ -77,24 +77,24 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
           form.packing().compression(),
           form.seal(),
           form.sealVersion(),
-          keyId(form, order.caKey()));
+          keyId(form, request.caKey()));
     } catch (IOException e) {
       throw Failures.of(OPERATION, object, e);
     }
   }
 
-  private FinishingOutputStream seal(Order order, OutputStream to)
+  private FinishingOutputStream seal(Request request, OutputStream to)
       throws IOException, E2dException {
-    if (!order.form().encrypted()) {
-      return Codecs.pack(CompressionSettings.NONE, order.object(), to, 1);
+    if (!request.form().encrypted()) {
+      return Codecs.pack(CompressionSettings.NONE, request.object(), to, 1);
     }
-    if (order.form().padded()) {
-      return cipher.sealPadded(order.caKey().orElseThrow(), to);
+    if (request.form().padded()) {
+      return cipher.sealPadded(request.caKey().orElseThrow(), to);
     }
-    return switch (order.form().family()) {
-      case OWN -> cipher.seal(order.caKey().orElseThrow(), to);
+    return switch (request.form().family()) {
+      case OWN -> cipher.seal(request.caKey().orElseThrow(), to);
       case E2D ->
-          cipher.sealAsE2d(order.caKey().orElseThrow(), databaseBytes(order).orElseThrow(), to);
+          cipher.sealAsE2d(request.caKey().orElseThrow(), databaseBytes(request).orElseThrow(), to);
     };
   }
 
@@ -103,22 +103,22 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
     return form.encrypted() ? Optional.of(cipher.keyId(caKey.orElseThrow())) : Optional.empty();
   }
 
-  private static DatabaseStream.Rules rules(Order order) {
-    String name = "the snapshot for " + order.object();
+  private static DatabaseStream.Rules rules(Request request) {
+    String name = "the snapshot for " + request.object();
     return new DatabaseStream.Rules(
         name,
         new UnusableObjectException(
             ErrorCode.SNAPSHOT_UNSUPPORTED,
             name,
             "is not an etcd database: it does not begin like one"),
-        databaseBytes(order),
+        databaseBytes(request),
         true, // etcd sends its own hash at the end
-        order.form().keepsHash());
+        request.form().keepsHash());
   }
 
-  private static OptionalLong databaseBytes(Order order) {
-    return order.sourceBytes().isEmpty()
+  private static OptionalLong databaseBytes(Request request) {
+    return request.sourceBytes().isEmpty()
         ? OptionalLong.empty()
-        : OptionalLong.of(DatabaseStream.withoutHash(order.sourceBytes().getAsLong()));
+        : OptionalLong.of(DatabaseStream.withoutHash(request.sourceBytes().getAsLong()));
   }
 }

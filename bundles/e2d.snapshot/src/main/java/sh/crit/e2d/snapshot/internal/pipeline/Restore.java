@@ -45,14 +45,14 @@ public record Restore(SnapshotCipher cipher) {
    * @param quick whether the expected hash of the object is reported without being checked, as for
    *     a restore. The caller must then compare the hash of the database instead
    */
-  public record Order(
+  public record Request(
       String object,
       Optional<Path> caKey,
       OptionalLong databaseBytes,
       Optional<Stored> stored,
       boolean quick) {
-    public static Order of(String object, Optional<Path> caKey) {
-      return new Order(object, caKey, OptionalLong.empty(), Optional.empty(), false);
+    public static Request of(String object, Optional<Path> caKey) {
+      return new Request(object, caKey, OptionalLong.empty(), Optional.empty(), false);
     }
   }
 
@@ -67,12 +67,12 @@ public record Restore(SnapshotCipher cipher) {
    * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, WRONG_KEY, CANCELLED,
    *     BAD_CONFIGURATION if a key is needed but missing, STORAGE_UNUSABLE when store or sink fail
    */
-  public Report run(Order order, InputStream stored, OutputStream sink, ByteListener watch)
+  public Report run(Request request, InputStream stored, OutputStream sink, ByteListener watch)
       throws E2dException {
     try (BackgroundOutput out = new BackgroundOutput(sink)) {
-      return read(order, stored, out, watch);
+      return read(request, stored, out, watch);
     } catch (IOException e) {
-      throw withRemedy(Failures.of(OPERATION, order.object(), e));
+      throw withRemedy(Failures.of(OPERATION, request.object(), e));
     } catch (E2dException e) {
       throw withRemedy(e);
     }
@@ -84,9 +84,9 @@ public record Restore(SnapshotCipher cipher) {
         : e;
   }
 
-  private Report read(Order order, InputStream object, OutputStream sink, ByteListener watch)
+  private Report read(Request request, InputStream object, OutputStream sink, ByteListener watch)
       throws IOException, E2dException {
-    String name = order.object();
+    String name = request.object();
     CountedInput in = new CountedInput(object, name);
     BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
     in.copyTo(hash);
@@ -98,21 +98,22 @@ public record Restore(SnapshotCipher cipher) {
     }
     boolean bare = Codecs.isDatabase(first);
     Optional<String> known =
-        order.stored().filter(any -> order.quick() && !bare).map(Stored::sha256);
+        request.stored().filter(any -> request.quick() && !bare).map(Stored::sha256);
     in.copyTo(bare || known.isPresent() ? OutputStream.nullOutputStream() : hash);
     try (InputStream unpacked = Codecs.unpack(name, packed)) {
       BufferedInputStream sealed = new BufferedInputStream(unpacked);
       byte[] head = Codecs.peek(sealed, HEAD_BYTES);
       Optional<SealFormat> seal = SealFormat.of(head);
-      DatabaseStream database = new DatabaseStream(rules(order, seal, head), cipher.sha256(), out);
-      Content content = open(order, seal, sealed, Compression.of(first));
+      DatabaseStream database =
+          new DatabaseStream(rules(request, seal, head), cipher.sha256(), out);
+      Content content = open(request, seal, sealed, Compression.of(first));
       try (InputStream plain = content.stream()) {
         database.copy(plain, watch, in, out);
       }
       DbDigest found = database.end();
       String sha256 = bare ? database.passedOn() : hash.hex();
       Stored counted = new Stored(in.count(), known.orElse(sha256));
-      requireSame(order, counted);
+      requireSame(request, counted);
       out.flush();
       watch.moved(in.count(), out.count());
       return new Report(
@@ -124,13 +125,14 @@ public record Restore(SnapshotCipher cipher) {
   private record Content(
       InputStream stream, Compression compression, int sealVersion, Optional<String> keyId) {}
 
-  private Content open(Order order, Optional<SealFormat> seal, InputStream in, Compression outer)
+  private Content open(
+      Request request, Optional<SealFormat> seal, InputStream in, Compression outer)
       throws IOException, E2dException {
     if (seal.isEmpty()) {
       return new Content(in, outer, 0, Optional.empty());
     }
-    String name = order.object();
-    OpenedInputStream opened = cipher.open(seal.get(), key(order.caKey(), name), name, in);
+    String name = request.object();
+    OpenedInputStream opened = cipher.open(seal.get(), key(request.caKey(), name), name, in);
     Optional<String> keyId = Optional.of(opened.keyId());
     if (!opened.isPadded()) {
       return new Content(opened, outer, 0, keyId);
@@ -146,28 +148,29 @@ public record Restore(SnapshotCipher cipher) {
         () -> new UnusableObjectException(ErrorCode.BAD_CONFIGURATION, object, what).error());
   }
 
-  private DatabaseStream.Rules rules(Order order, Optional<SealFormat> seal, byte[] head)
+  private DatabaseStream.Rules rules(Request request, Optional<SealFormat> seal, byte[] head)
       throws E2dException {
     UnusableObjectException noDatabase =
         seal.filter(SealFormat.E2D::equals).isPresent()
             ? new UnusableObjectException(
                 ErrorCode.WRONG_KEY,
-                order.object(),
+                request.object(),
                 ("does not decrypt to an etcd database: it was encrypted with a key other than caKey, the key %s, or is damaged;"
                         + " set caKey to the CA key of the cluster that wrote it, or move the object away if it is damaged")
-                    .formatted(cipher.keyId(key(order.caKey(), order.object()))))
+                    .formatted(cipher.keyId(key(request.caKey(), request.object()))))
             : new UnusableObjectException(
                 ErrorCode.SNAPSHOT_UNSUPPORTED,
-                order.object(),
+                request.object(),
                 "is not a backup: " + ForeignFile.describe(head));
-    return new DatabaseStream.Rules(order.object(), noDatabase, order.databaseBytes(), false, true);
+    return new DatabaseStream.Rules(
+        request.object(), noDatabase, request.databaseBytes(), false, true);
   }
 
-  private static void requireSame(Order order, Stored found) throws IOException {
-    Stored expected = order.stored().orElse(found);
+  private static void requireSame(Request request, Stored found) throws IOException {
+    Stored expected = request.stored().orElse(found);
     if (!expected.equals(found)) {
       throw UnusableObjectException.damaged(
-          order.object(),
+          request.object(),
           "was altered: it has %s bytes with SHA-256 %s instead of %s with %s"
               .formatted(found.bytes(), found.sha256(), expected.bytes(), expected.sha256()));
     }

@@ -99,8 +99,8 @@ public record StoreCheck(
     Optional<OldVersions> versions = store.oldVersions();
     try (ServerProbe probe = new ServerProbe(store, random.getAsInt())) {
       probe.writeAndRead();
-      String works = settings.url() + " can be listed, written, read and deleted from";
-      findings.pass(STORE, versions.isPresent() ? works : works + "; " + LACKING);
+      String success = settings.url() + " can be listed, written, read and deleted from";
+      findings.pass(STORE, versions.isPresent() ? success : success + "; " + LACKING);
       try {
         probe.checkConditions(findings);
       } catch (E2dException e) {

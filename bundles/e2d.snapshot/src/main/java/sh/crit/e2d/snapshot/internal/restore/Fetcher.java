@@ -360,10 +360,10 @@ public record Fetcher(
   private Report snapshot(EtcdRestore.TemporaryEtcd etcd, Point point, OutputStream sink)
       throws E2dException {
     try (EtcdContent.Snapshot snapshot = parts.content().snapshot(etcd.endpoint(), SILENCE)) {
-      BackupEncoder.Order order =
-          new BackupEncoder.Order(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
+      BackupEncoder.Request request =
+          new BackupEncoder.Request(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
       return new BackupEncoder(parts.cipher(), 1)
-          .run(order, snapshot.stream(), sink, ByteListener.NONE);
+          .run(request, snapshot.stream(), sink, ByteListener.NONE);
     }
   }
 

@@ -17,9 +17,9 @@ public final class ReplayFailure {
   /**
    * Creates the error, whose subject is the last state that works.
    *
-   * @param works the last revision that was applied
+   * @param lastUsable the last revision that was applied
    */
-  static E2dException of(Point wanted, long works, E2dException cause) {
+  static E2dException of(Point wanted, long lastUsable, E2dException cause) {
     String base = wanted.chain().base().id();
     String what =
         Failures.isDamage(cause)
@@ -28,9 +28,9 @@ public final class ReplayFailure {
     return new E2dException(
         ErrorCode.SNAPSHOT_DAMAGED,
         OPERATION,
-        new PointId(base, OptionalLong.of(works)).toString(),
+        new PointId(base, OptionalLong.of(lastUsable)).toString(),
         "%s%s; the last revision that works is %s, of %s"
-            .formatted(what, cause.getMessage(), works, wanted.revision()),
+            .formatted(what, cause.getMessage(), lastUsable, wanted.revision()),
         cause);
   }
 

@@ -119,9 +119,9 @@ final class StateChooser {
       return decided(catalog, listing, usable(furthest));
     }
     PointId less = stuck.get().chosen().orElseThrow(stuck.get()::why);
-    Point works = usable(points.at(catalog, listing, furthest.chain().base(), less));
+    Point lastUsable = usable(points.at(catalog, listing, furthest.chain().base(), less));
     // The plan of the operator's command has already listed the doubts.
-    return followed ? decided(catalog, listing, works) : works;
+    return followed ? decided(catalog, listing, lastUsable) : lastUsable;
   }
 
   /**

@@ -21,10 +21,10 @@ final class UnappliedChanges {
   /**
    * A replay that has failed.
    *
-   * @param works the last state before the failure
+   * @param lastUsable the last state before the failure
    * @param chosen the state that is restored instead; empty until the operator has chosen one
    */
-  record Stuck(PointId works, E2dException why, Optional<PointId> chosen, Instant since) {
+  record Stuck(PointId lastUsable, E2dException why, Optional<PointId> chosen, Instant since) {
     /** Whether there is no point in another attempt now. */
     private boolean lasts(Instant now) {
       boolean refused = why.getCause() instanceof E2dException cause && Failures.isDamage(cause);
@@ -34,8 +34,8 @@ final class UnappliedChanges {
     }
 
     private boolean prevents(PointId state) {
-      return state.id().equals(works.id())
-          && state.revision().orElse(0) > works.revision().orElse(0);
+      return state.id().equals(lastUsable.id())
+          && state.revision().orElse(0) > lastUsable.revision().orElse(0);
     }
   }
 
@@ -49,7 +49,7 @@ final class UnappliedChanges {
   }
 
   synchronized Optional<PointId> lastWorking() {
-    return stuck.map(Stuck::works);
+    return stuck.map(Stuck::lastUsable);
   }
 
   /**
@@ -59,14 +59,14 @@ final class UnappliedChanges {
    *     state, because its primary has the later writes
    */
   synchronized E2dException failed(E2dException failure, boolean followed) {
-    PointId works = ReplayFailure.lastWorking(failure).orElseThrow();
+    PointId lastUsable = ReplayFailure.lastWorking(failure).orElseThrow();
     E2dException why = followed ? failure : ReplayFailure.offering("e2d restore", failure);
     // Keep a choice that the operator has made during this attempt.
     Optional<PointId> chosen =
         followed
-            ? Optional.of(works)
-            : stuck.filter(s -> s.works().equals(works)).flatMap(Stuck::chosen);
-    stuck = Optional.of(new Stuck(works, why, chosen, clock.instant()));
+            ? Optional.of(lastUsable)
+            : stuck.filter(s -> s.lastUsable().equals(lastUsable)).flatMap(Stuck::chosen);
+    stuck = Optional.of(new Stuck(lastUsable, why, chosen, clock.instant()));
     return why;
   }
 
@@ -77,9 +77,9 @@ final class UnappliedChanges {
   /** Records the operator's choice, and returns whether it is a state that works. */
   synchronized boolean choose(PointId state) {
     Optional<Stuck> found =
-        stuck.filter(s -> s.works().id().equals(state.id()) && !s.prevents(state));
+        stuck.filter(s -> s.lastUsable().id().equals(state.id()) && !s.prevents(state));
     if (found.isPresent()) {
-      stuck = found.map(s -> new Stuck(s.works(), s.why(), Optional.of(state), s.since()));
+      stuck = found.map(s -> new Stuck(s.lastUsable(), s.why(), Optional.of(state), s.since()));
     }
     return found.isPresent();
   }

@@ -51,7 +51,7 @@ class FailureTest {
   @Test
   void aSnapshotShorterThanAnnouncedIsRefused() throws Exception {
     byte[] snapshot = SampleSnapshots.withHash(database);
-    BackupEncoder.Order order = SampleSnapshots.order(SEALED, snapshot.length + 4096);
+    BackupEncoder.Request order = SampleSnapshots.order(SEALED, snapshot.length + 4096);
 
     E2dException thrown =
         assertThrows(
@@ -188,8 +188,8 @@ class FailureTest {
 
   private void assertRefused(BackupFormat form, byte[] source, String what) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    BackupEncoder.Order order =
-        new BackupEncoder.Order(
+    BackupEncoder.Request order =
+        new BackupEncoder.Request(
             SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(source.length));
     E2dException thrown =
         assertThrows(
@@ -215,7 +215,7 @@ class FailureTest {
         () ->
             new Restore(SampleSnapshots.CIPHER)
                 .run(
-                    Restore.Order.of(SampleSnapshots.NAME, key),
+                    Restore.Request.of(SampleSnapshots.NAME, key),
                     new ByteArrayInputStream(stored),
                     out,
                     ByteListener.NONE));

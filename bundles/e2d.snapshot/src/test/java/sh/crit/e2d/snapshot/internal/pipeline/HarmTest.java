@@ -55,8 +55,8 @@ class HarmTest {
       }
       try {
         boolean quick = seed % 2 == 0;
-        Restore.Order order =
-            new Restore.Order(
+        Restore.Request order =
+            new Restore.Request(
                 SampleSnapshots.NAME,
                 SampleSnapshots.KEY,
                 OptionalLong.empty(),
@@ -81,12 +81,12 @@ class HarmTest {
     Report report =
         new Restore(SampleSnapshots.CIPHER)
             .run(
-                Restore.Order.of(SampleSnapshots.NAME, Optional.empty()),
+                Restore.Request.of(SampleSnapshots.NAME, Optional.empty()),
                 new ByteArrayInputStream(stored),
                 OutputStream.nullOutputStream(),
                 ByteListener.NONE);
-    Restore.Order order =
-        new Restore.Order(
+    Restore.Request order =
+        new Restore.Request(
             SampleSnapshots.NAME,
             Optional.empty(),
             OptionalLong.of(report.database().bytes()),
@@ -109,8 +109,8 @@ class HarmTest {
     byte[] stored =
         SampleSnapshots.backup(form, SampleSnapshots.withHash(SampleSnapshots.database(2000)));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Restore.Order order =
-        new Restore.Order(
+    Restore.Request order =
+        new Restore.Request(
             SampleSnapshots.NAME,
             SampleSnapshots.KEY,
             OptionalLong.of(8192),

@@ -64,8 +64,8 @@ class RealEtcdTest {
       throws Exception {
     try (InputStream in = Files.newInputStream(snapshot);
         OutputStream out = Files.newOutputStream(stored)) {
-      BackupEncoder.Order order =
-          new BackupEncoder.Order(
+      BackupEncoder.Request order =
+          new BackupEncoder.Request(
               SampleSnapshots.NAME,
               form,
               SampleSnapshots.KEY,
@@ -76,7 +76,7 @@ class RealEtcdTest {
         OutputStream out = Files.newOutputStream(back)) {
       return new Restore(SampleSnapshots.CIPHER)
           .run(
-              Restore.Order.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
+              Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
               in,
               out,
               ByteListener.NONE);

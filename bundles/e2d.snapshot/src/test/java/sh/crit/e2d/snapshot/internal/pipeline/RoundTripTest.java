@@ -49,7 +49,7 @@ class RoundTripTest {
     Report read =
         new Restore(SampleSnapshots.CIPHER)
             .run(
-                new Restore.Order(
+                new Restore.Request(
                     SampleSnapshots.NAME,
                     SampleSnapshots.KEY,
                     OptionalLong.of(database.length),
@@ -93,7 +93,7 @@ class RoundTripTest {
     Report read =
         new Restore(SampleSnapshots.CIPHER)
             .run(
-                Restore.Order.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
+                Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
                 new ByteArrayInputStream(frame),
                 new ByteArrayOutputStream(),
                 ByteListener.NONE);

@@ -113,8 +113,8 @@ public final class SampleSnapshots {
     return snapshot;
   }
 
-  static BackupEncoder.Order order(BackupFormat form, long sourceBytes) {
-    return new BackupEncoder.Order(NAME, form, KEY, OptionalLong.of(sourceBytes));
+  static BackupEncoder.Request order(BackupFormat form, long sourceBytes) {
+    return new BackupEncoder.Request(NAME, form, KEY, OptionalLong.of(sourceBytes));
   }
 
   public static byte[] backup(BackupFormat form, byte[] snapshot) throws E2dException {
@@ -128,14 +128,14 @@ public final class SampleSnapshots {
     return stored.toByteArray();
   }
 
-  static byte[] restore(Restore.Order order, byte[] stored) throws E2dException {
+  static byte[] restore(Restore.Request order, byte[] stored) throws E2dException {
     ByteArrayOutputStream database = new ByteArrayOutputStream();
     new Restore(CIPHER).run(order, new ByteArrayInputStream(stored), database, ByteListener.NONE);
     return database.toByteArray();
   }
 
   public static byte[] restore(byte[] stored) throws E2dException {
-    return restore(Restore.Order.of(NAME, KEY), stored);
+    return restore(Restore.Request.of(NAME, KEY), stored);
   }
 
   /** Creates the only type of key that the Go program's format supports. */

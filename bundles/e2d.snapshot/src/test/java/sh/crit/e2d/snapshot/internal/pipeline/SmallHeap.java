@@ -33,8 +33,8 @@ final class SmallHeap {
         new FutureTask<>(() -> {
           try (OutputStream out = Channels.newOutputStream(pipe.sink());
               InputStream source = new GeneratedSnapshot(bytes)) {
-            BackupEncoder.Order order =
-                new BackupEncoder.Order(
+            BackupEncoder.Request order =
+                new BackupEncoder.Request(
                     SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(bytes + 32));
             return new BackupEncoder(SampleSnapshots.CIPHER, 2)
                 .run(order, source, out, ByteListener.NONE);
@@ -43,8 +43,8 @@ final class SmallHeap {
     new Thread(writing, "backup").start();
     Report read;
     try (InputStream in = Channels.newInputStream(pipe.source())) {
-      Restore.Order order =
-          new Restore.Order(
+      Restore.Request order =
+          new Restore.Request(
               SampleSnapshots.NAME,
               SampleSnapshots.KEY,
               OptionalLong.of(bytes),

@@ -145,7 +145,7 @@ final class BackupBench {
     try (Store files = new FileStorage().open(url(store));
         EtcdContent.Snapshot snapshot = client.content().snapshot(url, Duration.ofSeconds(60));
         Upload upload = files.write(OBJECT)) {
-      BackupEncoder.Order order = new BackupEncoder.Order(OBJECT, form, key, snapshot.bytes());
+      BackupEncoder.Request order = new BackupEncoder.Request(OBJECT, form, key, snapshot.bytes());
       Report report =
           new BackupEncoder(cipher, Runtime.getRuntime().availableProcessors())
               .run(order, snapshot.stream(), upload.stream(), ByteListener.NONE);
@@ -158,8 +158,8 @@ final class BackupBench {
   private void read(Optional<Path> to, int rounds, Optional<Path> data) throws Exception {
     Path object = store.resolve(OBJECT);
     Stored described = new Stored(Files.size(object), Sha256.of(object));
-    Restore.Order order =
-        new Restore.Order(
+    Restore.Request order =
+        new Restore.Request(
             OBJECT, key, OptionalLong.empty(), Optional.of(described), to.isPresent());
     for (int round = 1; round < rounds; round++) {
       read(order, to);
@@ -193,7 +193,7 @@ final class BackupBench {
     }
   }
 
-  private long read(Restore.Order order, Optional<Path> to) throws Exception {
+  private long read(Restore.Request order, Optional<Path> to) throws Exception {
     try (Store files = new FileStorage().open(url(store));
         InputStream stored = files.read(OBJECT, 0);
         OutputStream sink =

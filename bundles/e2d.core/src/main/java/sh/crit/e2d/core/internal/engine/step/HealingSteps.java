@@ -103,13 +103,13 @@ final class HealingSteps {
   }
 
   private void abort(Step.AbortEtcd abort) throws E2dException {
-    if (works(abort.clientUrl()) || parts.process().state().pid() != abort.pid()) {
+    if (responds(abort.clientUrl()) || parts.process().state().pid() != abort.pid()) {
       throw EngineErrors.outdated("etcd no longer hangs");
     }
     parts.process().abort();
   }
 
-  private boolean works(String clientUrl) {
+  private boolean responds(String clientUrl) {
     try {
       EtcdCluster.MemberStatus first = parts.cluster().status(clientUrl, STATUS_DEADLINE);
       return first.applied() >= first.index()

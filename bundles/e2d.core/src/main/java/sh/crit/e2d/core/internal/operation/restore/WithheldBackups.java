@@ -85,21 +85,22 @@ final class WithheldBackups {
   /**
    * Lets waiting nodes restore an earlier state than the newest stored one.
    *
-   * @param works the last state before the incremental backups that cannot be applied
+   * @param lastUsable the last state before the incremental backups that cannot be applied
    */
-  private PreparedOperation choose(Restorer.Known chosen, Restorer.Known works)
+  private PreparedOperation choose(Restorer.Known chosen, Restorer.Known lastUsable)
       throws E2dException {
     control.requireNoCluster(control.seen());
-    if (!base(chosen.id()).equals(base(works.id())) || chosen.revision() > works.revision()) {
+    if (!base(chosen.id()).equals(base(lastUsable.id()))
+        || chosen.revision() > lastUsable.revision()) {
       throw NodeControl.refused(
           ("the nodes wait to restore backup %s, whose incremental backups are usable up to"
                   + " revision %s; specify that or an earlier revision of it: e2d restore %s")
-              .formatted(base(works.id()), works.revision(), works.id()));
+              .formatted(base(lastUsable.id()), lastUsable.revision(), lastUsable.id()));
     }
     List<String> effects = new ArrayList<>();
     effects.add(
         "the nodes restore %s, because the changes after revision %s cannot be applied"
-            .formatted(chosen.id(), works.revision()));
+            .formatted(chosen.id(), lastUsable.revision()));
     warning(chosen).ifPresent(effects::add);
     effects.add(
         "everything written after revision %s is lost (the store reaches revision %s)"

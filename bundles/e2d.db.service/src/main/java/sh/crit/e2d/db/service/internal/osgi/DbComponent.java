@@ -41,11 +41,11 @@ public final class DbComponent implements E2db {
     E2dbConfig settings = settings(config);
     this.database = DefaultE2db.connect(settings);
     this.recorder =
-        isInAppliance() ? Optional.of(new ClusterRecorder(settings, context)) : Optional.empty();
+        isInE2d() ? Optional.of(new ClusterRecorder(settings, context)) : Optional.empty();
   }
 
   /** Whether the bundle runs inside e2d; it can also run in other frameworks. */
-  private static boolean isInAppliance() {
+  private static boolean isInE2d() {
     try {
       Class.forName(
           "sh.crit.e2d.internal.node.NodeService", false, DbComponent.class.getClassLoader());

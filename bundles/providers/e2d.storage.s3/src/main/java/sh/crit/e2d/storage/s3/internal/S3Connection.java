@@ -37,7 +37,7 @@ final class S3Connection {
   private final Map<String, Instant> swept = new ConcurrentHashMap<>();
   private final Map<String, Instant> bucketsSeen = new ConcurrentHashMap<>();
   private final Map<Optional<URI>, LazyClient> clients = new ConcurrentHashMap<>();
-  private final PrivateAuthority authority = new PrivateAuthority();
+  private final PrivateCa authority = new PrivateCa();
   private volatile Optional<Region> region = Optional.empty();
   private AwsCredentialsProvider chain;
 
@@ -49,7 +49,7 @@ final class S3Connection {
     return proxies;
   }
 
-  PrivateAuthority authority() {
+  PrivateCa authority() {
     return authority;
   }
 

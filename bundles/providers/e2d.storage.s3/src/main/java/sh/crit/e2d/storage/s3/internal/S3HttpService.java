@@ -20,7 +20,7 @@ public final class S3HttpService implements SdkHttpService {
   public S3HttpService() {}
 
   static SdkHttpClient client(
-      Proxies proxies, PrivateAuthority authority, Duration connect, Duration read) {
+      Proxies proxies, PrivateCa authority, Duration connect, Duration read) {
     return UrlConnectionHttpClient.create(uri -> {
       try {
         return authority.applyTo(proxies.open(uri, connect, read));
@@ -42,7 +42,7 @@ public final class S3HttpService implements SdkHttpService {
       AttributeMap all = defaults.merge(SdkHttpConfigurationOption.GLOBAL_HTTP_DEFAULTS);
       return client(
           Proxies.ofEnvironment(),
-          new PrivateAuthority(),
+          new PrivateCa(),
           all.get(SdkHttpConfigurationOption.CONNECTION_TIMEOUT),
           all.get(SdkHttpConfigurationOption.READ_TIMEOUT));
     }

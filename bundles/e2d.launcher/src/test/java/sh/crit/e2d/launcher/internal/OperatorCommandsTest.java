@@ -28,7 +28,7 @@ import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** An operator's orders, from the command line to the control socket and back. */
 @Timeout(60)
-class OrdersTest {
+class OperatorCommandsTest {
   private static final CommandCatalog CATALOG =
       CommandCatalog.ofCommandLine(Declaration.in(CommandHeaders.all()));
   @TempDir Path directory;

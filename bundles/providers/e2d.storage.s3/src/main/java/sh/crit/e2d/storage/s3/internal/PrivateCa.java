@@ -15,7 +15,7 @@ import sh.crit.e2d.transport.tls.TlsClient;
  * Trusts the CAs in a file. The system's CAs are trusted too, because assuming a role needs a
  * request to Amazon. Safe for several threads.
  */
-final class PrivateAuthority {
+final class PrivateCa {
   private List<X509Certificate> trusted = List.of();
 
   /**

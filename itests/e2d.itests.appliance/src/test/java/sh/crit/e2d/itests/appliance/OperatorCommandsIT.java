@@ -40,7 +40,7 @@ import sh.crit.e2d.testkit.slots.Slots;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 @Slots(Slots.CLUSTER)
-class OrdersIT {
+class OperatorCommandsIT {
   private Path dir;
   private Path store;
   private String settings = "";
