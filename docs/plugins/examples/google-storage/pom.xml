@@ -9,12 +9,12 @@
   <version>1.0.0-SNAPSHOT</version>
 
   <properties>
-    <!-- Of the appliance that the plugin is for; newer ones take it as long as the SPI's major version is the same. -->
+    <!-- The version of e2d that the plugin is built for. The plugin also runs in later versions. -->
     <e2d.version>2.0.0-SNAPSHOT</e2d.version>
     <!-- Where e2d's artifacts are; how they get there is in the guide. -->
     <e2d.repository>file://${user.home}/.e2d/repository</e2d.repository>
 
-    <!-- What the appliance shares with its plugins, and what e2d itself is built with. -->
+    <!-- The versions of the libraries that e2d shares with plugins, and of e2d's build tools. -->
     <gson.version>2.15.0</gson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
@@ -37,7 +37,7 @@
   </repositories>
 
   <dependencies>
-    <!-- provided: the appliance has them. A library of your own has no scope, see "Libraries" in the guide. -->
+    <!-- e2d provides these at run time. Give your own libraries no scope; see "Libraries" in the guide. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><version>${e2d.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId><version>${e2d.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version><scope>provided</scope></dependency>

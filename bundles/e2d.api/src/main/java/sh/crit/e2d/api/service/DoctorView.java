@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The findings of {@code e2d doctor}.
+ * The findings of {@code e2d doctor}. A plugin needs only {@link Result}, to rate the advice of a
+ * discovery provider.
  *
  * @param running whether a running node answered; otherwise the checks were based on the
  *     configuration

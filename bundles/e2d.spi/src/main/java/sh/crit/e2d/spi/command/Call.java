@@ -34,7 +34,7 @@ public record Call(
 
   /**
    * The prefix of an argument that holds a file's content in Base64, because the node cannot read
-   * the file.
+   * the file. Only e2d's own commands receive such arguments.
    */
   public static final String CONTENT = "data:;base64,";
 

@@ -20,7 +20,8 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * to check the configuration before the framework starts: {@code
  * dns/a;needs=name;takes=port+server} lists the keys that {@code discovery.matches} must have and
  * may have. {@code needs=*} means at least one key of any name, {@code takes=*} any keys. If
- * neither is given, any keys are allowed.
+ * neither is given, any keys are allowed. {@code env=A+B} lists environment variables of which one
+ * must be set.
  *
  * <p><b>Lifecycle.</b> May be registered and unregistered at any time; holds no state that matters
  * between calls. <b>Threading.</b> Called on a worker thread, one call at a time. Only {@link
