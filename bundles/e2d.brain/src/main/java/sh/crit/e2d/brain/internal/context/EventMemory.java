@@ -21,7 +21,8 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /** Updates the memory with the events since the last decision. */
 public final class EventMemory {
-  private static final Backoff DELAYS = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
+  private static final Backoff RETRY_DELAYS =
+      new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
   private static final long REFUSAL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long MAX_REFUSAL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -187,10 +188,10 @@ public final class EventMemory {
 
   /** Whether there were so many consecutive failures that the backoff has reached its maximum. */
   public static boolean isPersistent(Memory m) {
-    return backOff(m.retries().failures()) == DELAYS.max().toNanos();
+    return backOff(m.retries().failures()) == RETRY_DELAYS.max().toNanos();
   }
 
   static long backOff(int failures) {
-    return DELAYS.after(failures).toNanos();
+    return RETRY_DELAYS.after(failures).toNanos();
   }
 }

@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
  * request with a partial result still fails, so the decision rules treat the set of peers as
  * unknown. Only one request may run at a time.
  */
-public final class SeedingDiscovery implements Discovery {
+public final class SeedingDiscovery {
   private final Discovery discovery;
   private final Consumer<List<HostPort>> seeds;
   private volatile List<HostPort> complete = List.of();
@@ -43,7 +43,6 @@ public final class SeedingDiscovery implements Discovery {
         .map(url -> new HostPort(MemberNames.address(url).host(), gossipPort));
   }
 
-  @Override
   public List<HostPort> ask() throws E2dException {
     try {
       complete = discovery.ask();

@@ -37,7 +37,14 @@ public final class ClusterChangeLock {
   public static final Duration A_RESTART = Duration.ofSeconds(90);
 
   /** A lease that does nothing, for changes that proceed without the lock. */
-  public static final Lease NO_LEASE = () -> {};
+  public static final Lease NO_LEASE =
+      new Lease() {
+        @Override
+        public void renew() {}
+
+        @Override
+        public void keep() {}
+      };
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -155,6 +162,6 @@ public final class ClusterChangeLock {
     void renew() throws E2dException;
 
     /** Lets the lock expire after the work, instead of releasing it. */
-    default void keep() {}
+    void keep();
   }
 }

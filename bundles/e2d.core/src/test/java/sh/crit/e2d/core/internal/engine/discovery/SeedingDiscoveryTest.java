@@ -20,7 +20,7 @@ class SeedingDiscoveryTest {
   private final List<List<HostPort>> seeded = new ArrayList<>();
   private String host;
   private boolean zoneDown;
-  private final Discovery discovery = new SeedingDiscovery(this::search, seeded::add);
+  private final SeedingDiscovery discovery = new SeedingDiscovery(this::search, seeded::add);
 
   private List<HostPort> search() throws E2dException {
     PeerSearch search =
