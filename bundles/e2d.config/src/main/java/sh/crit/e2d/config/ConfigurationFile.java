@@ -24,9 +24,10 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Writes the changes of {@code config set} and {@code config unset} with the user's permissions,
- * which the node may lack. The node only proposes changes of keys. This class decides whether to
- * trust the proposal, and applies it to the file that the user's command has chosen.
+ * Writes the changes of {@code config set} and {@code config unset} to the configuration file. It
+ * uses the permissions of the user who runs the command, which the node may lack. The node only
+ * proposes which keys to change. This class decides whether to trust the proposal, and applies it
+ * only to the file that the user's command has selected.
  */
 public final class ConfigurationFile implements Call.Editor {
   /**
@@ -51,23 +52,26 @@ public final class ConfigurationFile implements Call.Editor {
     this.believed = believed;
   }
 
-  /** Makes only the changes that the user has asked for in this call. */
+  /** Returns an editor that makes only the changes that the user has asked for in this call. */
   public static ConfigurationFile forCall(
       ConfigurationSource source, Map<String, String> environment, Call call) throws E2dException {
     return new ConfigurationFile(source, environment, ConfigCommand.changes(call)::equals);
   }
 
-  /** Accepts any change. For the shell of a node that has this user's permissions anyway. */
+  /**
+   * Returns an editor that accepts any change. It is meant for the shell of a node that has this
+   * user's permissions anyway.
+   */
   public static ConfigurationFile forOwnNode(
       ConfigurationSource source, Map<String, String> environment) {
     return new ConfigurationFile(source, environment, changes -> true);
   }
 
   /**
-   * For the shell of another user's node: makes only the changes that the user has typed or
-   * confirms.
+   * Returns an editor for the shell of another user's node. It makes only the changes that the user
+   * has typed or confirmed.
    *
-   * @param confirms asks the user a question
+   * @param confirms asks the user a question, and returns whether the user agrees
    */
   public static ConfigurationFile forShell(
       ConfigurationSource source,

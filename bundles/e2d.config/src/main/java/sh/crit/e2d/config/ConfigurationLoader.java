@@ -49,20 +49,21 @@ public final class ConfigurationLoader {
   private final Function<Path, NodeMemory> memory;
 
   /**
-   * Accepts only the built-in storages: {@code file}, {@code s3} and {@code https} at DigitalOcean.
+   * Creates a loader that accepts only the built-in backup stores: {@code file} and {@code s3}
+   * URLs, and {@code https} URLs at DigitalOcean.
    *
    * @param knownDiscoveryTypes the values that {@code discovery.type} may have besides {@code
-   *     static}, as bundles declare them, with their keys; if empty, every value of the right form
-   *     is accepted
+   *     static}, as OSGi bundles declare them, including their keys; if empty, every well-formed
+   *     value is accepted
    */
   public ConfigurationLoader(Set<String> knownDiscoveryTypes) {
     this(knownDiscoveryTypes, scheme -> false);
   }
 
   /**
-   * @param knownDiscoveryTypes as above
-   * @param moreStorageSchemes which schemes {@code snapshot.file} may have besides the built-in
-   *     ones, in lower case. Only called for other schemes, so that plugins are read only if
+   * @param knownDiscoveryTypes as in the other constructor
+   * @param moreStorageSchemes tests whether {@code snapshot.file} may have a URL scheme, given in
+   *     lower case. It is not called for built-in schemes, so that plugins are read only if
    *     necessary
    */
   public ConfigurationLoader(
@@ -86,10 +87,11 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * Returns a loader that accepts other providers and shares this loader's cached addresses.
+   * Returns a loader that accepts different discovery types and storage schemes, and shares this
+   * loader's cached addresses.
    *
-   * @param remedy what may be missing if no provider offers a value, as text to append to a
-   *     message; empty if unknown
+   * @param remedy text to append to the error about an unsupported type or scheme, saying what may
+   *     be missing; empty if unknown
    */
   public ConfigurationLoader with(
       Set<String> knownDiscoveryTypes, Predicate<String> moreStorageSchemes, String remedy) {
@@ -98,10 +100,10 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * Returns a loader that takes the remembered settings from another source than the configured
-   * data directory.
+   * Returns a loader that looks elsewhere for the settings that the node remembers from earlier
+   * runs. By default, they are read from the configured data directory.
    *
-   * @param ofDataDir receives the configured data directory
+   * @param ofDataDir returns the remembered settings, given the configured data directory
    */
   public ConfigurationLoader remembering(Function<Path, NodeMemory> ofDataDir) {
     return new ConfigurationLoader(provided, hosts, ofDataDir);
@@ -125,9 +127,9 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * Makes changes in a configuration that was read, and checks the result like any other.
+   * Applies changes to a loaded configuration, and validates the result as a load does.
    *
-   * @param source the name of the changes' source in messages
+   * @param source the name that messages give as the source of the changes
    */
   public LoadResult change(
       LoadResult.Loaded base,
@@ -141,7 +143,10 @@ public final class ConfigurationLoader {
     return interpret(draft, new Problems(base.version()), base.label(), environment);
   }
 
-  /** The same configuration with the data directory that a running etcd still uses. */
+  /**
+   * Returns the configuration with its data directory set to the one that a running etcd still
+   * uses.
+   */
   public LoadResult withDataDir(
       LoadResult.Loaded base, Path dataDir, Map<String, String> environment) {
     SettingChange change = new SettingChange(Keys.DATA_DIR, "", Optional.of(dataDir.toString()));
@@ -196,8 +201,8 @@ public final class ConfigurationLoader {
   }
 
   /**
-   * Converts a source to the newest version of the configuration. Only checks its form: files and
-   * addresses may belong to another machine, and the environment is ignored.
+   * Converts a source to the newest schema version. Only its form is checked, because its files and
+   * addresses may belong to another machine. The environment is ignored.
    *
    * @throws E2dException BAD_CONFIGURATION with one line for each unknown key
    */
@@ -213,8 +218,9 @@ public final class ConfigurationLoader {
 
   /**
    * Returns the data directory of a configuration, even if the configuration has other mistakes.
-   * Empty if the source cannot be read or the directory is unusable. Also empty, instead of the
-   * default, if a source with mistakes sets no directory, because the key may be misspelt.
+   * The result is empty if the source cannot be read or the directory is unusable. If a source has
+   * mistakes and sets no directory, the result is empty rather than the default, because the key
+   * may be misspelt.
    *
    * @param source the source of the YAML
    * @param environment the process's environment
@@ -238,9 +244,7 @@ public final class ConfigurationLoader {
     return usable ? Optional.of(dataDir) : Optional.empty();
   }
 
-  /**
-   * Finds the data directory in a text that is not valid YAML. Empty if two lines set a directory.
-   */
+  /** Finds the data directory in a text that is not valid YAML, if exactly one line sets it. */
   private static Optional<Path> plainLine(String text) {
     List<MatchResult> lines = PLAIN_LINE.matcher(text).results().toList();
     return lines.size() == 1 ? Optional.of(Path.of(lines.get(0).group(2))) : Optional.empty();

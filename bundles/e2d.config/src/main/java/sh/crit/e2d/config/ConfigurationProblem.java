@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A mistake or a warning.
+ * A mistake in a configuration, or a warning about it.
  *
  * @param code the kind of failure
- * @param origin the source of the value
- * @param message one line: the value, what is wrong with it, and a correct one
+ * @param origin where the value was set
+ * @param message one line that gives the value, what is wrong with it, and a correct value
  */
 public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String message) {
   public ConfigurationProblem {
@@ -19,7 +19,7 @@ public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String me
     Objects.requireNonNull(message, "message");
   }
 
-  /** Whether the problem is with one of these keys, or with an entry of one. */
+  /** Whether the problem concerns one of these keys, or an entry in such a key's list or map. */
   public boolean isAbout(List<Key<?>> keys) {
     return keys.stream()
         .flatMap(Key::names)

@@ -25,7 +25,7 @@ public sealed interface ConfigurationSource {
       return path.toString();
     }
 
-    /** Whether another path leads to this file. */
+    /** Whether the given path refers to this file. */
     public boolean is(Path other) {
       try {
         return Files.isSameFile(path, other);

@@ -8,16 +8,17 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /**
- * A configuration converted to the newest version. It contains exactly what the source sets;
- * comments are lost.
+ * A configuration converted to the newest schema version. It contains exactly the values that the
+ * source sets; comments are lost.
  *
- * @param document YAML, with a line end after its last line
- * @param warnings findings about the source
+ * @param document the YAML text, which ends with a line break
+ * @param warnings the warnings about the source
  */
 public record Conversion(String document, List<ConfigurationProblem> warnings) {
   /**
-   * The keys that this implementation added to those of the Go version before the second schema
-   * version existed. The keys of the Go version are never deprecated in the first schema version.
+   * The keys that are deprecated in v1alpha1, the first schema version. They were added to that
+   * schema before its successor existed. The keys that it shares with the original Go
+   * implementation of e2d are never deprecated.
    */
   private static final Set<Key<?>> ADDED =
       Set.of(Keys.CLUSTER_TOKEN, Keys.LISTEN_WEB, Keys.CERT_LIFE);
@@ -27,8 +28,8 @@ public record Conversion(String document, List<ConfigurationProblem> warnings) {
   }
 
   /**
-   * The deprecated keys in a configuration's file, in the order of the documentation, each with its
-   * replacement.
+   * Returns a warning for each deprecated key in the configuration file, in the order of the
+   * documentation. Each warning gives the key's replacement.
    */
   public static List<ConfigurationProblem> deprecated(LoadResult.Loaded loaded) {
     List<ConfigurationProblem> deprecated = new ArrayList<>();

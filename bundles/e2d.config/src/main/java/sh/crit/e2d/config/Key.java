@@ -15,12 +15,13 @@ import sh.crit.e2d.config.internal.values.Syntax;
  * A configuration key. All keys are declared in {@link Keys}.
  *
  * @param <T> the type of its value
- * @param fullName its name in the newest version, nested keys joined by dots
- * @param alphaName its name in {@code v1alpha1}; empty if that version does not have it
- * @param olderNames names that no version uses any more
+ * @param fullName its name in the newest schema version, with nested keys joined by dots
+ * @param alphaName its name in the schema version {@code v1alpha1}; empty if it does not exist
+ *     there
+ * @param olderNames its previous names, which no schema version uses
  * @param variables its environment variables, of which the first one that is set is used
  * @param fallback its default as written in a file; empty if there is none, or if it is computed
- * @param defaultInWords describes a computed default for the manual
+ * @param defaultInWords the manual's description of a computed default
  * @param hidden whether its value is never shown
  * @param properties the property name under which each Config Admin PID gets its value
  * @param meaning its description in the manual, in Markdown
@@ -43,7 +44,7 @@ public record Key<T>(
     LIVE,
     /** After a rolling restart of etcd, which the nodes perform automatically. */
     IN_TURN,
-    /** At the next start of e2d. Until then, the bundles keep the previous value. */
+    /** At the next start of e2d. Until then, the OSGi bundles keep the previous value. */
     RESTART
   }
 
@@ -115,7 +116,9 @@ public record Key<T>(
       return this;
     }
 
-    /** Adds names and variables that the key had in early releases of the Go program. */
+    /**
+     * Adds the names and variables that the key had in early releases of e2d's Go implementation.
+     */
     Declaration<T> formerly(String... names) {
       for (String name : names) {
         (name.startsWith("E2D_") ? variables : olderNames).add(name);
@@ -133,7 +136,7 @@ public record Key<T>(
       return this;
     }
 
-    /** Passes the value to these PIDs. A duration arrives in milliseconds. */
+    /** Passes the value to these Config Admin PIDs as a property. Durations are in milliseconds. */
     Declaration<T> property(String name, Pid... pids) {
       for (Pid pid : pids) {
         properties.put(pid, name);
@@ -141,7 +144,7 @@ public record Key<T>(
       return this;
     }
 
-    /** Completes the declaration with the sentences for the manual. */
+    /** Builds the key, with the given description for the manual. */
     Key<T> means(String meaning) {
       Key<T> key =
           new Key<>(

@@ -33,13 +33,14 @@ import sh.crit.e2d.config.internal.values.Syntax;
 /**
  * Declares the configuration keys, in the order in which commands print them.
  *
- * <p>A key is declared here. Its default, its variable, its properties in Config Admin, the effect
- * of a change and its row in {@code docs/reference/configuration.md} follow from the declaration.
- * {@code ManualTest} rewrites the rows if it is run with {@code -De2d.manual.write}. A key with
- * {@link Syntax#dependent} also needs a line in {@code DependentKeys}.
+ * <p>A key's declaration determines its default, its environment variable, its properties in Config
+ * Admin, when a change takes effect, and its row in {@code docs/reference/configuration.md}. {@code
+ * ManualTest} rewrites the rows if it is run with {@code -De2d.manual.write}. A key with {@link
+ * Syntax#dependent} also needs a line in {@code DependentKeys}.
  *
- * <p>Some bundles also have fallbacks in their annotations. They apply only when a plugin writes to
- * Config Admin and leaves a property out, and they keep the values that were released.
+ * <p>Some OSGi bundles also declare defaults in their annotations. Those defaults apply only when a
+ * plugin writes to Config Admin and omits a property, and they stay at the values that were
+ * released.
  */
 public final class Keys {
   private static final List<Key<?>> ALL = new ArrayList<>();

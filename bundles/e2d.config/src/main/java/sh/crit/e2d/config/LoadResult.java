@@ -13,7 +13,7 @@ import sh.crit.e2d.config.internal.values.Interpreter;
 
 /** The result of reading a configuration: a valid one, or all its mistakes. */
 public sealed interface LoadResult {
-  /** All mistakes, in the order of the source. Empty exactly if the configuration is valid. */
+  /** All mistakes, in the order of the source. Empty if and only if the configuration is valid. */
   List<ConfigurationProblem> problems();
 
   /** Findings that do not prevent a start, one line each, without secrets. */
@@ -26,7 +26,7 @@ public sealed interface LoadResult {
    */
   Configuration configuration() throws E2dException;
 
-  /** This result with the findings of a further check. */
+  /** Returns this result with more mistakes and warnings. Any mistake makes it a rejection. */
   default LoadResult with(List<ConfigurationProblem> mistakes, List<ConfigurationProblem> notes) {
     List<ConfigurationProblem> warnings =
         Stream.concat(warnings().stream(), notes.stream()).toList();
@@ -46,8 +46,8 @@ public sealed interface LoadResult {
    *
    * @param configuration the configuration
    * @param version the schema version of the source, or the first version if the source has none
-   * @param origins where each key was set, and why the address of this machine was chosen; other
-   *     keys with their default are absent
+   * @param origins where each key was set. Keys with their default are absent, except for a
+   *     detected {@code host}, whose entry says why that address was chosen
    * @param given the values as written in the source and the environment
    * @param label the name of the source in messages
    * @param warnings see {@link LoadResult#warnings}
@@ -72,8 +72,8 @@ public sealed interface LoadResult {
     }
 
     /**
-     * Returns a copy with the values in force, which differ from those in the sources until a
-     * restart.
+     * Returns a copy with the values that the running node uses. They may differ from the
+     * configured values until the node restarts.
      */
     public Loaded with(Configuration inForce) {
       return new Loaded(inForce, version, origins, given, label, warnings);
@@ -86,18 +86,22 @@ public sealed interface LoadResult {
           .isPresent();
     }
 
-    /** Whether the key is not set, and has the value that the node remembers. */
+    /**
+     * Whether the key is not set, and has the value that the node remembers from an earlier run.
+     */
     public boolean isRemembered(Key<?> key) {
       return origin(key).source().equals(ValueOrigin.REMEMBERED);
     }
 
-    /** Where the key was set. For a key with its default, the source as a whole. */
+    /** Returns where the key was set. For a default, returns the source without a line number. */
     public ValueOrigin origin(Key<?> key) {
       ValueOrigin given = origins.get(key);
       return given != null ? given : new ValueOrigin(label, 0, version.nameOf(key));
     }
 
-    /** Returns the origin of a key by its name in the newest version, or of a whole section. */
+    /**
+     * Returns the origin of a key or a whole section, given its name in the newest schema version.
+     */
     public ValueOrigin origin(String name) {
       return Keys.all().stream()
           .filter(key -> key.fullName().equals(name))
@@ -128,7 +132,7 @@ public sealed interface LoadResult {
       throw error();
     }
 
-    /** All problems in one text, a line for each. */
+    /** Returns an exception whose message has one line for each problem. */
     E2dException error() {
       return new E2dException(
           ErrorCode.BAD_CONFIGURATION,

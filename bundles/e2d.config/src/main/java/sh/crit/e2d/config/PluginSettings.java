@@ -30,7 +30,7 @@ public final class PluginSettings {
     declared.forEach(each -> byName.put(each.name(), each));
   }
 
-  /** Reads the jars in a directory. A jar that cannot be read declares nothing. */
+  /** Reads the settings that the jars in a directory declare. Unreadable jars are skipped. */
   public static PluginSettings in(Path directory) {
     List<PluginSetting> all = new ArrayList<>();
     String[] names = directory.toFile().list();
@@ -52,7 +52,7 @@ public final class PluginSettings {
       }
       return List.copyOf(all);
     } catch (IOException e) {
-      // A node reports an unreadable jar when it tries to install it.
+      // Skip the jar. The node reports the problem when it tries to install the jar.
       return List.of();
     }
   }
@@ -66,16 +66,19 @@ public final class PluginSettings {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** Whether a value of a plugin or of e2d must not be shown. */
+  /**
+   * Whether the setting, which may be a plugin's or e2d's own, has a value that must not be shown.
+   */
   public boolean isSecret(SettingChange of) {
     if (of.key().equals(Keys.PLUGIN_SETTINGS)) {
       return isSecret(of.entry());
     }
-    // Plugins without settings of their own take their tokens from discovery.matches.
+    // Entry names are checked too, because plugins without settings of their own take their tokens
+    // from discovery.matches.
     return of.key().hidden() || of.entry().matches("(?i).*(token|passw|secret|credential).*");
   }
 
-  /** Whether a plugin setting is secret. An undeclared setting may be, and so counts as secret. */
+  /** Whether a plugin setting is secret. To be safe, an undeclared setting is treated as secret. */
   private boolean isSecret(String name) {
     return find(name).map(PluginSetting::isSecret).orElse(true);
   }
@@ -104,8 +107,8 @@ public final class PluginSettings {
   }
 
   /**
-   * Returns unknown and missing settings. These are only warnings, because plugins may be added and
-   * removed.
+   * Returns warnings about unknown and missing settings, and about secrets that every user can
+   * read. Unknown and missing settings are not errors, because plugins may be added and removed.
    */
   public List<ConfigurationProblem> warnings(LoadResult.Loaded loaded) {
     Map<String, String> values = loaded.configuration().get(Keys.PLUGIN_SETTINGS);
@@ -141,7 +144,7 @@ public final class PluginSettings {
         ErrorCode.BAD_CONFIGURATION, new ValueOrigin(origin.source(), origin.line(), key), message);
   }
 
-  /** The valid values for Config Admin, by PID. */
+  /** Returns the plugin settings as Config Admin properties, by PID. Invalid values are omitted. */
   public Map<String, Map<String, Object>> properties(Configuration configuration) {
     Map<String, Map<String, Object>> all = new TreeMap<>();
     configuration

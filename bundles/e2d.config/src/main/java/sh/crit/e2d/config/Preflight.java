@@ -20,9 +20,9 @@ import sh.crit.e2d.config.internal.values.LocalHostAddresses;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Checks whether this machine can run a configuration. A start, {@code config validate}, {@code
- * config set} and a changed file all run the same {@link MachineChecks}. Changes nothing on disk,
- * and opens sockets only for a moment. Thread-safe.
+ * Checks whether this machine can run a configuration. The same {@link MachineChecks} run when the
+ * node starts, for {@code config validate} and {@code config set}, and when the file changes. The
+ * checks change nothing on disk, and open sockets only briefly. Thread-safe.
  */
 public final class Preflight {
   private final Optional<Path> e2dHome;
@@ -30,7 +30,8 @@ public final class Preflight {
   private final HostAddresses hosts = new LocalHostAddresses();
 
   /**
-   * @param e2dHome the installation directory of e2d, which may contain an etcd; empty if unknown
+   * @param e2dHome the installation directory of e2d, which may contain an etcd binary; empty if
+   *     unknown
    * @param environment the process's environment; only PATH is used
    */
   public Preflight(Optional<Path> e2dHome, Map<String, String> environment) {
@@ -38,27 +39,28 @@ public final class Preflight {
     this.environment = Map.copyOf(environment);
   }
 
-  /** Checks a start that is about to happen. */
+  /** Checks the configuration of a node that is about to start. */
   public Report check(LoadResult.Loaded loaded) {
     return run(loaded, new Occasion.Start(), loaded.configuration().dataDir());
   }
 
   /**
-   * Checks the next start of a node that may be running now.
+   * Checks whether the next start would succeed. The node may be running now.
    *
-   * @param currentDir the data directory that the node has now
+   * @param currentDir the data directory that the node uses now
    */
   public Report validate(LoadResult.Loaded loaded, Path currentDir) {
     return run(loaded, new Occasion.Validation(), currentDir);
   }
 
   /**
-   * Checks the next start after a change. An existing problem with a key that was not changed
-   * becomes a warning, so that an operator can fix one problem at a time.
+   * Checks whether the next start would succeed after a configuration change. An existing problem
+   * with a key that was not changed becomes a warning, so that an operator can fix one problem at a
+   * time.
    *
-   * @param before empty if the previous configuration is invalid
-   * @param keys the keys that a command sets or removes; empty for an edited file
-   * @param currentDir the data directory that the node has now
+   * @param before the previous configuration; empty if it is invalid
+   * @param keys the keys that a command sets or removes; empty if the file was edited directly
+   * @param currentDir the data directory that the node uses now
    */
   public Report checkChange(
       Optional<LoadResult.Loaded> before,
@@ -89,7 +91,10 @@ public final class Preflight {
     return NodeFilesCheck.socket(files);
   }
 
-  /** Why root must not start a node in this data directory; empty if it may, or for other users. */
+  /**
+   * Returns why this process must not start a node in the data directory. Empty unless the process
+   * runs as root and the directory belongs to another user.
+   */
   public static Optional<String> ownerProblem(NodeFiles files) {
     return NodeFilesCheck.owner(files);
   }
@@ -132,7 +137,7 @@ public final class Preflight {
           Stream.concat(noted, warnings.stream()).toList());
     }
 
-    /** The results of both reports. */
+    /** Returns a report with the problems and warnings of both reports. */
     public Report and(Report other) {
       return new Report(
           Stream.concat(problems.stream(), other.problems.stream()).toList(),
@@ -140,10 +145,10 @@ public final class Preflight {
     }
 
     /**
-     * Throws the problems, if there are any.
+     * Throws an exception if there are any problems.
      *
-     * @throws E2dException with the code of the problems, or BAD_CONFIGURATION if they have
-     *     several, and one line for each
+     * @throws E2dException with one line for each problem. Its code is the one that all problems
+     *     share, or else BAD_CONFIGURATION
      */
     public void require() throws E2dException {
       if (problems.isEmpty()) {

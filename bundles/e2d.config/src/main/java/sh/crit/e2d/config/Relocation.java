@@ -37,10 +37,11 @@ public final class Relocation {
   /**
    * The new location of a node.
    *
-   * @param host its address; empty to have it detected
-   * @param peers addresses of the nodes, separated by commas; empty to keep the previous discovery
-   * @param pki the directory of certificates and keys
-   * @param store the URL of its backups
+   * @param host the node's address; empty to have it detected
+   * @param peers the addresses of all nodes, separated by commas; empty to keep the previous
+   *     discovery method
+   * @param pki the directory of certificates and private keys
+   * @param store the URL of the backup store
    */
   public record Place(
       Optional<String> host, Optional<String> peers, Path dataDir, Path pki, String store) {}
@@ -48,7 +49,7 @@ public final class Relocation {
   /**
    * A configuration for the new location.
    *
-   * @param files the names of the files that it needs in the directory of certificates
+   * @param files the names of the files that it expects in the certificate directory
    * @param notes what the operator has to know about the changes, one line each
    */
   public record Moved(String document, Set<String> files, List<String> notes) {}
@@ -58,9 +59,9 @@ public final class Relocation {
   }
 
   /**
-   * Reads an exported configuration.
+   * Parses the configuration that was exported to a recovery bundle.
    *
-   * @throws E2dException BAD_CONFIGURATION with its first problem
+   * @throws E2dException BAD_CONFIGURATION with the first problem in the document
    */
   public static Relocation of(String document) throws E2dException {
     Problems problems = new Problems();
@@ -72,10 +73,10 @@ public final class Relocation {
   }
 
   /**
-   * Checks a relocated configuration whose files exist. Checks that need plugins or credentials are
-   * left to the start of the node.
+   * Validates a relocated configuration. The files that it refers to must already exist. Checks
+   * that need plugins or credentials run only when the node starts.
    *
-   * @throws E2dException BAD_CONFIGURATION with its first problem
+   * @throws E2dException BAD_CONFIGURATION with the first problem in the document
    */
   public static Configuration check(String document) throws E2dException {
     LoadResult result =
@@ -107,9 +108,10 @@ public final class Relocation {
   }
 
   /**
-   * Keeps the cluster's settings, and replaces those of the previous machine.
+   * Returns the configuration for the new location. Cluster-wide settings are kept, and settings
+   * specific to the previous machine are replaced.
    *
-   * @throws E2dException BAD_USAGE if the place lacks an address
+   * @throws E2dException BAD_USAGE if {@code place} lacks a host or peers that are needed
    */
   public Moved to(Place place) throws E2dException {
     Draft draft = new Draft();
@@ -139,8 +141,8 @@ public final class Relocation {
   }
 
   /**
-   * Turns S3 settings that the new store does not use into comments, in case the operator returns
-   * to the previous store.
+   * If the new backup store does not use the S3 settings, removes them and returns them as YAML
+   * comments, in case the operator returns to the previous store.
    */
   private String unusedS3(Draft draft, String store, List<String> notes) {
     List<Key<?>> given =
@@ -163,8 +165,9 @@ public final class Relocation {
   }
 
   /**
-   * Adapts a listener without widening it: a single address is replaced by a single address, and
-   * loopback stays loopback.
+   * Adapts a listen address to the new machine without exposing it more widely. A specific address
+   * is never replaced by a wildcard, and a loopback address stays unless it was the node's own
+   * address.
    */
   private void listener(Draft draft, Key<?> key, Optional<String> host) throws E2dException {
     String bound = boundHost(key);
@@ -243,8 +246,9 @@ public final class Relocation {
   }
 
   /**
-   * Removes the keys for other stores. A restored cluster is independent, and a trial restore must
-   * not delete the recovery bundles of the real cluster.
+   * Removes the keys that refer to other stores: {@code bundle.*}, {@code follow} and {@code
+   * snapshot.restoreFrom}. A restored cluster is independent, and a trial restore must not delete
+   * the recovery bundles of the real cluster.
    */
   private void otherStores(Draft draft, List<String> notes) {
     for (Key<?> key : Keys.all()) {

@@ -14,9 +14,9 @@ import sh.crit.e2d.config.internal.values.GoDuration;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * The value of a key as {@code e2d config show} prints it.
+ * The value of a configuration key as {@code e2d config show} prints it.
  *
- * @param key its name in the version of the source, nested keys joined by dots
+ * @param key the key's name in the source's schema version, with nested keys joined by dots
  * @param value its value as written in a file; empty if it is not set
  * @param origin where it was set: file and line, {@code environment} with the variable, or {@code
  *     default}
@@ -25,12 +25,12 @@ public record Setting(String key, String value, String origin) {
   /** The placeholder for a secret. */
   public static final String NOT_SHOWN = "(not shown)";
 
-  /** All settings, in the order of the documentation, without hidden values. */
+  /** Returns all settings in the order of the documentation, with secret values masked. */
   public static List<Setting> of(LoadResult.Loaded loaded) {
     return Keys.all().stream().map(key -> of(loaded, key)).toList();
   }
 
-  /** One setting, without a hidden value. */
+  /** Returns the setting of one key, with its value masked if it is secret. */
   public static Setting of(LoadResult.Loaded loaded, Key<?> key) {
     String text = text(loaded.configuration().get(key));
     return new Setting(
@@ -39,7 +39,7 @@ public record Setting(String key, String value, String origin) {
         origin(loaded.origins().get(key)));
   }
 
-  /** A value as it is written in a file. */
+  /** Formats a value as it would be written in a configuration file. */
   public static String text(Object value) {
     return switch (value) {
       case Optional<?> maybe -> maybe.map(Setting::text).orElse("");
@@ -56,7 +56,7 @@ public record Setting(String key, String value, String origin) {
     };
   }
 
-  /** Describes where a value was set; null stands for the default. */
+  /** Describes where a value was set. The argument is null for a default value. */
   public static String origin(ValueOrigin given) {
     if (given == null) {
       return "default";

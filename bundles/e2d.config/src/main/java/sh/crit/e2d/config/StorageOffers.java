@@ -4,8 +4,9 @@ import java.util.Collection;
 import java.util.Locale;
 
 /**
- * Matches URLs against the entries of the header {@code E2D-Storage-Schemes}. An entry is a scheme,
- * such as {@code gs}, or a scheme for the hosts of a domain: {@code https://*.example.net}.
+ * Matches URLs against the entries of the manifest header {@code E2D-Storage-Schemes}, in which an
+ * OSGi bundle lists the backup stores that it supports. An entry is a scheme, such as {@code gs},
+ * or a scheme limited to the hosts of a domain, such as {@code https://*.example.net}.
  */
 public final class StorageOffers {
   private static final String ANY_HOST = "://*";
@@ -13,9 +14,9 @@ public final class StorageOffers {
   private StorageOffers() {}
 
   /**
-   * Whether one of the entries serves a URL.
+   * Whether one of the entries matches a URL.
    *
-   * @param url a URL, its scheme and host, or only its scheme
+   * @param url a full URL, only its scheme and host, or only its scheme
    */
   public static boolean serve(Collection<String> entries, String url) {
     String[] parts = url.split("://", 2);

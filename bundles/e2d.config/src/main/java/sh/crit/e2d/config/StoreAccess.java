@@ -18,12 +18,14 @@ import sh.crit.e2d.config.internal.values.LocalHostAddresses;
 import sh.crit.e2d.config.internal.values.ProvidedTypes;
 
 /**
- * What a command needs to read a store without a node. Only the backup keys are used, because the
- * files and addresses in the other keys may be gone with their machine.
+ * The settings that a command needs to read a backup store without a running node. Only the backup
+ * settings of the configuration are used, because the others may refer to the files and addresses
+ * of a machine that is lost.
  *
  * @param source the configuration
  * @param url overrides {@code snapshot.file}
- * @param key overrides {@code tls.caKey}, and means that the backups have to be encrypted
+ * @param key a private key file that overrides {@code tls.caKey}. If it is present, the backups
+ *     must be encrypted
  */
 public record StoreAccess(ConfigurationSource source, Optional<String> url, Optional<Path> key) {
 
@@ -34,7 +36,7 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
   /**
    * Returns the properties for Config Admin, by PID.
    *
-   * @param dataDir for temporary files
+   * @param dataDir the directory for temporary files
    * @throws E2dException BAD_CONFIGURATION with one line for each problem
    */
   public Map<String, Map<String, Object>> properties(

@@ -13,7 +13,7 @@ import sh.crit.e2d.spi.command.Command;
 public final class StoredSettings {
   private final ConfigCommand command;
 
-  /** Reads a configuration as the start of a node would. */
+  /** Reads a configuration in the same way as a starting node. */
   public interface Loader {
     LoadResult load(ConfigurationSource source) throws E2dException;
 
@@ -21,7 +21,7 @@ public final class StoredSettings {
     Preflight.Report check(ConfigurationSource.Edited content, List<Key<?>> keys)
         throws E2dException;
 
-    /** The values of {@code discovery.type}, as bundles declare them. */
+    /** The possible values of {@code discovery.type}, as OSGi bundles declare them. */
     Set<String> discoveryTypes();
   }
 
@@ -71,7 +71,7 @@ public final class StoredSettings {
 
     @Override
     public void adopt(List<SettingChange> changes) {
-      // The node reads the file when it starts.
+      // Nothing to do: no node is running, and a node reads the file when it starts.
     }
   }
 }

@@ -12,11 +12,12 @@ import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.TypedText;
 
 /**
- * The {@code config set} and {@code config unset} commands that a user has sent to a node's shell.
- * The client parses them itself, because it must not trust what the node reports. Thread-safe.
+ * The {@code config set} and {@code config unset} commands that a user has typed into a node's
+ * shell. The shell client parses them itself, because it must not trust the node to say which
+ * changes the user asked for. Thread-safe.
  */
 public final class TypedChanges {
-  /** A comment, a word with its quoted parts and lists, or a character that ends a command. */
+  /** Matches a comment, a word (which may contain quotes and lists), or a command separator. */
   private static final Pattern TOKEN =
       Pattern.compile(
           "(?:#|//)[^\\n]*|((?:'[^']*'|\"(?:\\\\.|[^\"\\\\])*+\"|\\[[^]\\n]*]|\\\\.|[^\\s;|&(){}>])++)|[\\n;|&(){}>]");
@@ -43,7 +44,7 @@ public final class TypedChanges {
     }
   }
 
-  /** Removes a command with exactly these changes, and returns whether there was one. */
+  /** Removes one recorded command with exactly these changes, and returns whether there was one. */
   synchronized boolean take(List<SettingChange> changes) {
     return commands.remove(changes);
   }

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 
-/** The types of the values that are more than a text, a number or a path. */
+/** The types of configuration values other than strings, numbers and paths. */
 public final class ValueTypes {
   private ValueTypes() {}
 
   /**
-   * One socket.
+   * A socket on which the node listens.
    *
-   * @param bindHost an address literal, {@code 0.0.0.0} for every interface; a name only if it does
-   *     not resolve
-   * @param advertised the address at which others reach it
+   * @param bindHost the IP address to bind, or {@code 0.0.0.0} for every interface. It is a host
+   *     name only if that name does not resolve
+   * @param advertised the address at which others reach the socket
    * @param tls whether it uses TLS
    */
   public record Listener(String bindHost, HostPort advertised, boolean tls) {
@@ -40,13 +40,15 @@ public final class ValueTypes {
   /**
    * Where health, metrics and the status page are served without TLS.
    *
-   * @param configured empty unless an address is set
-   * @param loopback empty if the configured address includes loopback, or if it is {@code off}
+   * @param configured the address set in {@code listen.web}, if any
+   * @param loopback the default address on the loopback interface; empty if the configured address
+   *     covers it, or if {@code listen.web} is {@code off}
    */
   public record WebAddresses(Optional<HostPort> configured, Optional<HostPort> loopback) {}
 
   /**
-   * Who decides that a cluster whose majority has lost its data continues with the remaining data.
+   * Who decides that a cluster continues with the remaining data after a majority of its members
+   * have lost theirs.
    */
   public enum Recovery {
     /** The nodes decide, after {@code healthCheckTimeout}. */
@@ -59,7 +61,7 @@ public final class ValueTypes {
    * When full backups are made.
    *
    * @param period how often the leader's node brings the backups up to date; zero for never
-   * @param auto whether incremental backups are used for that until a full backup is worthwhile
+   * @param auto whether the node takes only incremental backups until a full backup is worthwhile
    */
   public record BackupInterval(Duration period, boolean auto) {}
 
@@ -72,9 +74,9 @@ public final class ValueTypes {
 
   /** The file format of backups. */
   public enum Format {
-    /** The format of this version, encrypted or not. */
+    /** e2d's own current format. Despite its name, it is used with and without encryption. */
     SEALED,
-    /** The format that the Go version of e2d can restore. */
+    /** The format that the original Go implementation of e2d can restore. */
     E2D
   }
 

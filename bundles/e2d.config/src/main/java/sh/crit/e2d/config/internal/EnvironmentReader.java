@@ -19,15 +19,16 @@ import sh.crit.e2d.config.internal.model.TypedText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /**
- * Reads the variables {@code E2D_…} for keys that the file does not set. An empty variable counts
- * as not set, because service files list all variables and leave most empty.
+ * Reads the {@code E2D_…} environment variables for the keys that the configuration file does not
+ * set. An empty variable is treated as unset, because service files list all variables and leave
+ * most empty.
  */
 public final class EnvironmentReader {
   private static final String PREFIX = "E2D_";
 
   /**
-   * This variable also accepts the discovery types of old releases, with their matches after a
-   * colon.
+   * The variable in which old releases set the discovery type. A colon and the value of {@code
+   * discovery.matches} may follow the type.
    */
   private static final String PEER_DISCOVERY = "E2D_PEER_DISCOVERY";
 
@@ -53,8 +54,9 @@ public final class EnvironmentReader {
           "E2D_LOG_LEVEL");
 
   /**
-   * The flags that users commonly set with etcd's own variables, which causes a warning. Other
-   * {@code ETCD_} variables belong to containers.
+   * The etcd flags that users commonly try to set with {@code ETCD_} variables. Such a variable has
+   * no effect, and causes a warning. Other {@code ETCD_} variables cause none, because they belong
+   * to containers.
    */
   private static final Set<String> FLAGS =
       Set.of(
@@ -125,8 +127,8 @@ public final class EnvironmentReader {
   }
 
   /**
-   * Removes the quotes around a secret, which Docker's env files keep. All other characters are
-   * part of the secret.
+   * Removes the quotes around a secret, because Docker passes on the quotes in an env file. All
+   * other characters are part of the secret.
    */
   private static String secret(String text) {
     return QUOTED.matcher(text).replaceFirst("$2");
@@ -149,7 +151,7 @@ public final class EnvironmentReader {
   }
 
   /**
-   * @param lists whether a value may be a list, such as etcd's {@code cipher-suites}
+   * @param lists whether a value may be a comma-separated list, as for {@code cipher-suites}
    */
   private Optional<GivenValue> pairs(String variable, String text, boolean lists) {
     List<GivenValue.Pair> pairs = new ArrayList<>();
@@ -215,7 +217,7 @@ public final class EnvironmentReader {
     }
   }
 
-  /** Returns the correct variable of the key whose name the given variable resembles. */
+  /** If the variable is named after a configuration key, returns that key's actual variable. */
   private static Optional<String> named(String variable) {
     String key = Spelling.plain(variable.substring(PREFIX.length()));
     return Keys.all().stream()

@@ -52,8 +52,8 @@ public final class SourceReader {
       byte[] bytes = in.readNBytes(YamlReader.MAX + 1);
       return bytes.length > YamlReader.MAX ? refuse(source, tooLong()) : decoded(source, bytes);
     } catch (NoSuchFileException e) {
-      // The message does not suggest omitting -c, because a command without it uses the file of the
-      // last start.
+      // The message does not suggest omitting -c, because a command without -c uses the
+      // configuration file of the node's last start.
       return refuse(
           source,
           "does not exist; create it, or select another one with -c, which bin/start remembers;"

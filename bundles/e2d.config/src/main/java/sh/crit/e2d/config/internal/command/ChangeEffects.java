@@ -16,9 +16,9 @@ import sh.crit.e2d.config.internal.values.RememberedSettings;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Compares the effective values before and after a command.
+ * Compares the effective values before and after {@code config set} or {@code config unset}.
  *
- * @param before empty if the configuration was invalid
+ * @param before the state before the command; empty if the configuration was invalid
  */
 record ChangeEffects(
     Optional<Settings.State> before, Settings.State after, PluginSettings plugins) {
@@ -49,7 +49,9 @@ record ChangeEffects(
             && after.atRestart().configuration().requiredClusterSize() > 1);
   }
 
-  /** The keys and entries whose values have changed, although the command does not specify them. */
+  /**
+   * Returns the keys and map entries that have changed although the command does not specify them.
+   */
   List<ChangeReport.Result> besides(List<SettingChange> named) {
     if (before.isEmpty()) {
       return List.of();
@@ -63,8 +65,8 @@ record ChangeEffects(
   }
 
   /**
-   * Whether the report of the specified change already shows this key or entry. The new value of a
-   * whole map does not show which entries were removed.
+   * Whether the report of the change {@code named} already shows the key or map entry {@code part}.
+   * The new value of a whole map does not show which entries were removed.
    */
   private boolean shows(SettingChange named, SettingChange part) {
     return named.overlaps(part)
@@ -72,7 +74,7 @@ record ChangeEffects(
             || part.valueIn(after.atRestart().configuration()).isPresent());
   }
 
-  /** The ways in which more data can be lost, now or after the next restart. */
+  /** Describes how the change increases the risk of data loss, now or after the next restart. */
   List<String> risks() {
     return before.stream()
         .flatMap(old ->
@@ -86,8 +88,8 @@ record ChangeEffects(
   }
 
   /**
-   * Returns notes about removed keys whose values the node remembers, and about data that would be
-   * left behind.
+   * Returns warnings about unset keys for which the node still uses a remembered value, and about
+   * data that would be left in the previous data directory.
    */
   List<String> notes(List<SettingChange> named) {
     Stream<String> kept =

@@ -13,7 +13,7 @@ import sh.crit.e2d.spi.command.TextStyle;
  * @param written whether the file had to be changed
  * @param changes the keys that the command specifies
  * @param alsoChanged the other keys whose effective values have changed
- * @param risks the ways in which more data can be lost than before
+ * @param risks the ways in which the change increases the risk of data loss
  */
 record ChangeReport(
     String file,

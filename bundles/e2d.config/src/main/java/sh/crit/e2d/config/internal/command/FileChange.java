@@ -22,8 +22,8 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * One call of {@code config set} or {@code config unset}. It checks the changes, has the caller
- * write them to the file, and applies them.
+ * One call of {@code config set} or {@code config unset}. It validates the changes, asks the
+ * command's client to write them to the file, and then applies them to the node, if one is running.
  */
 record FileChange(Settings settings, List<SettingChange> changes) {
 
@@ -99,8 +99,8 @@ record FileChange(Settings settings, List<SettingChange> changes) {
   }
 
   /**
-   * Refuses to unset a key that comes from an environment variable, or to change one of its
-   * entries. The file can override a variable only as a whole.
+   * Refuses to unset a key that comes from an environment variable, or to change a single entry of
+   * its map. The file can only override the variable's whole value.
    */
   private void requireNotOfEnvironment(SettingChange change, Draft written) throws E2dException {
     if (written.has(change.key()) || (change.text().isPresent() && change.entry().isEmpty())) {
@@ -116,8 +116,8 @@ record FileChange(Settings settings, List<SettingChange> changes) {
   }
 
   /**
-   * Returns the first problem. A problem with a new value is reported without a line number,
-   * because the file does not have that line.
+   * Describes the first problem with a changed key, or else the first of all problems. For a
+   * changed key, the line number is omitted, because the new line has not been written to the file.
    */
   private String first(List<ConfigurationProblem> problems) {
     for (ConfigurationProblem problem : problems) {

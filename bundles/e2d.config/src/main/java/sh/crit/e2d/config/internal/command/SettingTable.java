@@ -20,7 +20,10 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.http.Proxies;
 
-/** The rows that {@code config show} prints: all keys, the settings of plugins, and the proxies. */
+/**
+ * The rows that {@code config show} prints: all configuration keys, the settings of plugins, and
+ * the proxy settings from the environment.
+ */
 record SettingTable(Settings.State state, PluginSettings plugins) {
   private static final List<String> TITLES = List.of("KEY", "VALUE", "FROM");
   private static final int WIDEST = 60;
@@ -29,7 +32,8 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
    * The value of a key.
    *
    * @param atRestart the value that a restart would use
-   * @param secret whether its values are not shown. The history of the shell relies on this
+   * @param secret whether the values are masked. The shell reads this field to keep secrets out of
+   *     its history
    */
   record Row(String key, String value, String origin, String atRestart, boolean secret) {
     boolean waits() {
@@ -52,7 +56,10 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     return rows;
   }
 
-  /** The names of a key's entries that are set or declared. */
+  /**
+   * Returns the entry names of a map-valued key: those that are set, and those that plugins
+   * declare.
+   */
   Set<String> entries(Key<?> key) {
     Set<String> names = new TreeSet<>();
     for (LoadResult.Loaded each : List.of(state.inForce(), state.atRestart())) {
@@ -101,7 +108,7 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     return new Setting(of.name(), value.orElse(""), Setting.origin(origin));
   }
 
-  /** Formats the table. Lines are never wrapped or cut, because scripts search them. */
+  /** Formats the table. Lines are never wrapped or truncated, because scripts search them. */
   static String text(List<Row> rows, TextLayout screen) {
     String format =
         "%-"

@@ -10,14 +10,15 @@ import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.internal.edit.SettingChange;
 
 /**
- * The configuration that {@link ConfigCommand} works on: that of a running node, or only a file.
+ * The configuration that {@link ConfigCommand} works on. It is either the configuration of a
+ * running node, or a file that no node is using.
  */
 public interface Settings {
 
   /**
-   * The configuration now and after a restart.
+   * The configuration that is in effect now, and the one that a restart would use.
    *
-   * @param running whether a node uses it
+   * @param running whether a node is running with this configuration
    */
   record State(LoadResult.Loaded inForce, LoadResult.Loaded atRestart, boolean running) {}
 
@@ -28,13 +29,13 @@ public interface Settings {
 
   PluginSettings plugins();
 
-  /** The values of {@code discovery.type}, as OSGi bundles declare them. */
+  /** The possible values of {@code discovery.type}, as OSGi bundles declare them. */
   Set<String> discoveryTypes();
 
   /**
    * Returns the current values.
    *
-   * @throws E2dException BAD_CONFIGURATION if there are none
+   * @throws E2dException BAD_CONFIGURATION if there is no valid configuration
    */
   State state() throws E2dException;
 
@@ -43,10 +44,10 @@ public interface Settings {
       throws E2dException;
 
   /**
-   * Reloads the file, which already contains these changes, and returns when the bundles have
+   * Reloads the file, which already contains these changes, and returns when the OSGi bundles have
    * received them.
    *
-   * @throws E2dException if the node refuses the file
+   * @throws E2dException if the node rejects the file
    */
   void adopt(List<SettingChange> changes) throws E2dException;
 }

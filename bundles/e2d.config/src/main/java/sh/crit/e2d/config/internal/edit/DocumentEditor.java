@@ -19,7 +19,8 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /**
- * Edits the text of a configuration, and reads the result to verify that nothing else has changed.
+ * Edits the text of a configuration, and parses the result to verify that only the requested values
+ * have changed.
  */
 public final class DocumentEditor {
   private static final ValueOrigin NOWHERE = new ValueOrigin("", 0, "");
@@ -39,9 +40,9 @@ public final class DocumentEditor {
   }
 
   /**
-   * Returns the changed text.
+   * Returns the text with the changes applied.
    *
-   * @throws E2dException BAD_CONFIGURATION with one line
+   * @throws E2dException BAD_CONFIGURATION with a one-line message if the text cannot be edited
    */
   public String edit(String text, List<SettingChange> changes) throws E2dException {
     Reading before = read(text);
@@ -52,7 +53,8 @@ public final class DocumentEditor {
     before.draft().values().forEach(wanted::set);
     changes.forEach(change -> change.applyTo(wanted, NOWHERE));
     List<Key<?>> keys = changes.stream().<Key<?>>map(SettingChange::key).distinct().toList();
-    // A text without apiVersion gets the newest names, unless its other keys rule them out.
+    // Try the newest schema version first, so that a text without apiVersion gets the newest key
+    // names unless its other keys require v1alpha1.
     for (SchemaVersion version : List.of(SchemaVersion.NEWEST, SchemaVersion.V1ALPHA1)) {
       Optional<String> edited = edit(text, before.draft(), wanted, keys, version);
       if (edited.isPresent() && isExactly(read(edited.get()), wanted, before)) {
@@ -79,8 +81,8 @@ public final class DocumentEditor {
       String text, Draft before, Draft wanted, List<Key<?>> keys, SchemaVersion version) {
     String edited = text;
     try {
-      // Add keys before removing any, so that a section that loses its other keys stays in its
-      // place.
+      // Add keys before removing any. Otherwise a section could become empty, be removed, and be
+      // added again in a different place.
       for (Key<?> key : keys.stream().sorted(Comparator.comparing(k -> !wanted.has(k))).toList()) {
         if (!before
             .value(key)

@@ -6,9 +6,9 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Changes that have been checked, and that the user's command is asked to write.
+ * A node's request that the user's command write validated changes to the configuration file.
  *
- * @param digest the digest of the content against which they were checked
+ * @param digest the digest of the file content against which the changes were validated
  */
 public record EditRequest(Path file, String digest, List<SettingChange> changes) {
   private static final String SET = "set";
@@ -26,9 +26,9 @@ public record EditRequest(Path file, String digest, List<SettingChange> changes)
   }
 
   /**
-   * Reads what a node has sent, and trusts none of it.
+   * Parses a request from a node, treating it as untrusted input.
    *
-   * @throws E2dException BAD_USAGE if it is not a change of known keys
+   * @throws E2dException BAD_USAGE if the request is malformed or has an unknown key
    */
   public static EditRequest of(List<String> words) throws E2dException {
     if (words.size() < 2 + WORDS || (words.size() - 2) % WORDS != 0) {

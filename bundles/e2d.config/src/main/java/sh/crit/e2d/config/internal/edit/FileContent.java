@@ -29,7 +29,7 @@ import sh.crit.e2d.config.internal.SourceReader;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.yaml.YamlReader;
 
-/** A configuration file as it was read, which can be replaced in one step. */
+/** The content of a configuration file as it was read. The file can be replaced atomically. */
 public final class FileContent {
   private static final String OWNERSHIP = "unix:uid,gid,mode";
 
@@ -119,8 +119,8 @@ public final class FileContent {
   }
 
   /**
-   * Writes the content to a copy of the file, because a copy keeps the access control list and the
-   * security label.
+   * Writes the new content to {@code next}. That file is created as a copy of the original, so that
+   * it has the same access control list and security label.
    */
   private static void prepare(Path real, Path next, byte[] content) throws IOException {
     Files.copy(real, next, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
@@ -138,7 +138,10 @@ public final class FileContent {
     }
   }
 
-  /** Removes the temporary copies that killed commands have left behind, which may hold secrets. */
+  /**
+   * Removes the temporary copies that killed commands left behind, because they may contain
+   * secrets.
+   */
   private static void removeLeftovers(Path directory, String prefix) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       for (Path each : all.toList()) {

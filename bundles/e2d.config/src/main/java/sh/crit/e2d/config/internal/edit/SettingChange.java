@@ -23,13 +23,13 @@ import sh.crit.e2d.config.internal.model.TypedText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /**
- * A new value for a key or for one entry of it, or its removal.
+ * A change that sets or removes a configuration key, or one entry of a map-valued key.
  *
- * @param entry the name within a key that has named values; empty for the whole key
- * @param text the value as it is typed; empty to remove it
+ * @param entry the name of the map entry; empty for the whole key
+ * @param text the value as the user typed it; empty to remove the key or entry
  */
 public record SettingChange(Key<?> key, String entry, Optional<String> text) {
-  /** The brackets of a list or a mapping, but not those of an IPv6 address. */
+  /** Matches a list or a mapping in brackets, but not an IPv6 address in brackets. */
   private static final Pattern BRACKETS =
       Pattern.compile(
           "(?s)\\[(?![\\p{XDigit}:.]*:[\\p{XDigit}.]*:[\\p{XDigit}:.]*])(.*)]|\\{(.*)}");
@@ -38,7 +38,7 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
    * Parses the arguments of {@code config set} or {@code config unset}.
    *
    * @param pairs alternating keys and values
-   * @throws E2dException BAD_USAGE with one line
+   * @throws E2dException BAD_USAGE with a one-line message if the arguments are invalid
    */
   public static List<SettingChange> parse(List<String> pairs, List<String> removed)
       throws E2dException {
@@ -64,9 +64,9 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
   }
 
   /**
-   * Finds a key by its name in any version.
+   * Returns the change for a key or entry. The key may have its name from any schema version.
    *
-   * @throws E2dException BAD_USAGE with a suggestion
+   * @throws E2dException BAD_USAGE with a suggestion if the key is unknown
    */
   public static SettingChange of(String name, Optional<String> text) throws E2dException {
     for (Key<?> key : Keys.all()) {
@@ -123,13 +123,13 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return entry.isEmpty() ? key.fullName() : key + "." + entry;
   }
 
-  /** Whether both are about the same value, in whole or in part. */
+  /** Whether both changes affect the same value, in whole or in part. */
   public boolean overlaps(SettingChange other) {
     return key.equals(other.key)
         && (entry.isEmpty() || other.entry.isEmpty() || isEntry(other.entry));
   }
 
-  /** Whether this is the entry with that name. The flags of etcd have several spellings. */
+  /** Whether this change's entry has the given name. For etcd flags, any spelling of it matches. */
   public boolean isEntry(String name) {
     return key.equals(Keys.ETCD_FLAGS)
         ? Spelling.plain(name).equals(Spelling.plain(entry))
@@ -178,8 +178,8 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
   }
 
   /**
-   * Parses the pairs. A comma that is not followed by a name is part of the value, as in etcd's
-   * {@code cipher-suites}.
+   * Parses the text as {@code name=value} pairs. A comma that is not followed by {@code name=} is
+   * part of the value, as in etcd's {@code cipher-suites}.
    */
   private GivenValue pairs(ValueOrigin origin) {
     Map<String, GivenValue.Pair> pairs = new LinkedHashMap<>();

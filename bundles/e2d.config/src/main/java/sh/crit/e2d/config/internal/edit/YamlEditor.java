@@ -31,10 +31,10 @@ final class YamlEditor {
   private YamlText yaml;
 
   /**
-   * The longest part of a path that exists in the document.
+   * The longest prefix of a key path that exists in the document.
    *
-   * @param pair the last pair on the path, in the mapping {@code parent}
-   * @param depth how many names of the path lead to that pair
+   * @param pair the YAML key and value at the end of that prefix, in the mapping {@code parent}
+   * @param depth the number of names in the prefix
    */
   private record Place(MappingNode parent, NodeTuple pair, int depth) {
     Node value() {
@@ -60,7 +60,7 @@ final class YamlEditor {
     yaml = new YamlText(edited);
   }
 
-  /** Changes only what differs between the two values. */
+  /** Changes the key's value in the text, editing only the parts that differ. Empty means unset. */
   void change(Optional<GivenValue> from, Optional<GivenValue> to) {
     Map<String, String> before = from.map(GivenValue::entries).orElse(Map.of());
     if (to.isEmpty()) {
@@ -78,7 +78,7 @@ final class YamlEditor {
   private void setEntries(Map<String, String> before, Map<String, String> wanted) {
     Optional<Place> other =
         exact(sections).filter(place -> !(place.value() instanceof MappingNode));
-    // Entries of the form name=value are written again as a mapping.
+    // If the entries are not a YAML mapping (but name=value text), rewrite them all as a mapping.
     other.ifPresent(place -> clear(sections));
     wanted.forEach((name, value) -> {
       if (other.isPresent() || !value.equals(before.get(name))) {
@@ -88,7 +88,10 @@ final class YamlEditor {
     before.keySet().stream().filter(n -> !wanted.containsKey(n)).forEach(n -> remove(path(n)));
   }
 
-  /** Returns the path of an entry. The settings of a plugin may be nested below its name. */
+  /**
+   * Returns the path of a map entry. The name of a plugin setting is split at its dots, because the
+   * settings may be nested below the plugin's name.
+   */
   private List<String> path(String entry) {
     Stream<String> names =
         key.shape() == ValueShape.SETTINGS ? Stream.of(entry.split("\\.", -1)) : Stream.of(entry);
@@ -106,7 +109,7 @@ final class YamlEditor {
     edit(yaml.replace(place.get().pair(), YamlScalars.write(value, key.shape(), inline, old)));
   }
 
-  /** Sets the items of a list. Items that remain keep their positions, and so their comments. */
+  /** Sets the items of a list. Items that remain are not rewritten, so they keep their comments. */
   private void setItems(List<String> wanted) {
     Optional<Place> place = exact(sections);
     if (place.isEmpty()
@@ -155,7 +158,7 @@ final class YamlEditor {
         .orElse(ScalarStyle.PLAIN);
   }
 
-  /** Adds a key below the last of its sections that exists. */
+  /** Adds a key below the deepest of its parent sections that exists. */
   private void add(List<String> path, Function<Boolean, String> value) {
     Optional<Place> place = find(path);
     List<String> names = names(path, place.map(Place::depth).orElse(0));
@@ -178,7 +181,8 @@ final class YamlEditor {
   }
 
   /**
-   * Returns the keys to write for the rest of a path. The name of an entry is written as one key.
+   * Returns the YAML keys to write for the path from {@code depth} on. The name of a map entry
+   * becomes a single YAML key, even if it contains dots.
    */
   private List<String> names(List<String> path, int depth) {
     int entry = Math.max(depth, sections.size());
@@ -202,7 +206,7 @@ final class YamlEditor {
     return String.join(": {", names) + ": " + value.apply(true) + "}".repeat(names.size() - 1);
   }
 
-  /** Removes a key, and the sections that are empty without it. */
+  /** Removes a key, and any parent sections that become empty. */
   private void remove(List<String> path) {
     if (exact(path).isEmpty()) {
       return;
@@ -218,7 +222,9 @@ final class YamlEditor {
     }
   }
 
-  /** Removes the items of a list one by one, so that the comments between them stay. */
+  /**
+   * If the value is a list, removes its items one by one, so that the comments between them stay.
+   */
   private void clear(List<String> path) {
     Place place = exact(path).orElseThrow();
     if (place.value() instanceof SequenceNode list

@@ -7,7 +7,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
-/** Writes single values so that YAML reads them back as they are. */
+/** Formats scalar values so that a YAML parser reads them back unchanged. */
 final class YamlScalars {
   private static final Pattern PLAIN = Pattern.compile("[\\w/]([\\w./+@=:%-]*[\\w./+=-])?");
   private static final Pattern NUMBER_OR_FLAG = Pattern.compile("0|[1-9]\\d*|true|false");

@@ -27,10 +27,10 @@ final class YamlText {
   private final String lineEnd;
   private final Node root;
 
-  /** For each character that the parser has seen, its offset in the text. */
+  /** Maps each character index that the parser reports to the offset in the original text. */
   private final int[] places;
 
-  /** Parses what {@link YamlReader} accepts. */
+  /** Parses the text, accepting the same input as {@link YamlReader}. */
   YamlText(String text) {
     this.text = text;
     Matcher first = LINE_END.matcher(text);
@@ -49,7 +49,7 @@ final class YamlText {
     this.root = YamlReader.compose(parsed.toString());
   }
 
-  /** Empty if the document has no keys. */
+  /** Returns the top-level mapping; empty if the document has no keys. */
   Optional<MappingNode> root() {
     return root instanceof MappingNode mapping ? Optional.of(mapping) : Optional.empty();
   }
@@ -63,8 +63,8 @@ final class YamlText {
   }
 
   /**
-   * Returns the end of a node's own text. The parser ends a block only at the next token, after any
-   * comments.
+   * Returns the offset at which a node's own text ends. The parser's end mark is too late for a
+   * block, because it is at the next token, after any comments.
    */
   private int end(Node node) {
     if (node instanceof MappingNode mapping && !isFlow(node)) {
@@ -84,8 +84,8 @@ final class YamlText {
   }
 
   /**
-   * Whether the value is an alias. The parser then returns the anchor's node, which comes earlier
-   * in the text.
+   * Whether the value is an alias. For an alias, the parser returns the anchor's node, which is
+   * recognized by its position before the key.
    */
   boolean isAlias(NodeTuple pair) {
     return start(pair.getValueNode()) < end(pair.getKeyNode());
@@ -119,7 +119,7 @@ final class YamlText {
     if (!lead.isBlank()) {
       return splice(end, end, ", " + element);
     }
-    // Each element has its own line, which may end with a comment about it.
+    // The elements are on separate lines. Keep a trailing comment on the line of its element.
     String rest = text.substring(end, lineEnd(end));
     if (rest.matches("\\s*,\\s*(#.*)?")) {
       return splice(lineEnd(end), lineEnd(end), lineEnd + lead + element + ",");
@@ -130,8 +130,8 @@ final class YamlText {
   }
 
   /**
-   * Adds lines to a block, with its indentation. Lines for the root block go to the end of the
-   * document.
+   * Appends lines to a block, indented like its elements. Lines for the root block go to the end of
+   * the document.
    */
   String appendLines(CollectionNode<?> to, List<String> lines) {
     int at = lineEnd(end(to));
@@ -163,7 +163,7 @@ final class YamlText {
         at, at, lines.stream().map(l -> lineEnd + indentation + l).collect(Collectors.joining()));
   }
 
-  /** One level of indentation, as the document has it. */
+  /** Returns one level of the indentation that the document uses. */
   String step() {
     for (NodeTuple pair : root().map(MappingNode::getValue).orElse(List.of())) {
       if (pair.getValueNode() instanceof MappingNode below && !isFlow(below) && !isAlias(pair)) {
@@ -201,7 +201,7 @@ final class YamlText {
         : removeLine(text, start, end);
   }
 
-  /** Removes a part, and its line if nothing else is left there. A comment stays. */
+  /** Removes a range of text, and its line if that becomes blank. A trailing comment stays. */
   private static String removeLine(String from, int start, int end) {
     String before = from.substring(0, start);
     String after = from.substring(end);

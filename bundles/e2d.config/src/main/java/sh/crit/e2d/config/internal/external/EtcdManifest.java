@@ -10,7 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the manifest of a static pod on the host network: etcd, or an API server. */
+/**
+ * Reads etcd's settings from the manifest of a static pod on the host network. The pod runs either
+ * etcd or a Kubernetes API server.
+ */
 final class EtcdManifest {
   private static final String SERVERS = "etcd-servers";
   private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
@@ -66,8 +69,9 @@ final class EtcdManifest {
   }
 
   /**
-   * Returns the settings of etcd's configuration file, which replace all others. Falls back to the
-   * flags, because the Helm chart's pod may not have that file mounted.
+   * Returns the settings in etcd's configuration file, if it has one, because etcd then ignores its
+   * flags. If the file is not found, returns the flags, because the pod of e2d's Helm chart may not
+   * have the file mounted.
    */
   private static Map<String, String> configured(
       ExternalFiles files, Map<String, String> flags, Path directory, Map<Path, Path> mounts) {

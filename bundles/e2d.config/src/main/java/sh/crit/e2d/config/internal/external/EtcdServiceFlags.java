@@ -14,7 +14,9 @@ import sh.crit.e2d.internal.cluster.MemberUrls;
 final class EtcdServiceFlags {
   private static final String PREFIX = "ETCD_";
 
-  /** The sections of the configuration file, and the prefix of the corresponding flags. */
+  /**
+   * The TLS sections of etcd's configuration file, each with the prefix of its equivalent flags.
+   */
   private static final Map<String, String> SECTIONS =
       Map.of("client-transport-security", "", "peer-transport-security", "peer-");
 
@@ -31,7 +33,7 @@ final class EtcdServiceFlags {
     return etcd(file, resolved(flags, directory));
   }
 
-  /** Adds etcd's default data directory, and resolves paths against its working directory. */
+  /** Adds etcd's default data directory, and resolves paths against etcd's working directory. */
   static Map<String, String> resolved(Map<String, String> given, Path directory) {
     Map<String, String> flags = new HashMap<>(given);
     flags.putIfAbsent(ExternalEtcd.DATA_DIR, flags.getOrDefault("name", "default") + ".etcd");
@@ -40,7 +42,10 @@ final class EtcdServiceFlags {
     return flags;
   }
 
-  /** Reads an environment file or a configuration file. Both are commonly called etcd.conf. */
+  /**
+   * Reads an environment file or etcd's YAML configuration file. The content decides which it is,
+   * because both are commonly called etcd.conf.
+   */
   static ExternalEtcd ofFile(ExternalFiles files, Path file, String text) {
     Map<String, String> environment = EnvironmentFile.parse(text);
     // Debian's unit passes this variable as etcd's arguments.
@@ -109,8 +114,8 @@ final class EtcdServiceFlags {
   }
 
   /**
-   * Rejects a file without etcd settings. With etcd's defaults for an unrelated file, the companion
-   * could back up the wrong etcd.
+   * Rejects a file without etcd settings. Otherwise an unrelated file would yield etcd's defaults,
+   * and the companion could back up the wrong etcd.
    */
   private static void requireSettings(Path file, Map<String, String> flags) {
     if (Stream.of(ExternalEtcd.DATA_DIR, ExternalEtcd.LISTEN, ExternalEtcd.ADVERTISE)
@@ -122,9 +127,9 @@ final class EtcdServiceFlags {
   }
 
   /**
-   * Chooses the client URL. With TLS, an advertised URL is preferred, because the certificate may
-   * lack other addresses. Among those, a URL on the member's own hosts is preferred, because
-   * another may be a load balancer's.
+   * Chooses the client URL. With TLS, advertised URLs are preferred, because the certificate may
+   * not cover other addresses. Among them, a URL whose host is also in the member's peer or listen
+   * URLs is preferred, because any other URL may point to a load balancer.
    */
   private static ExternalEtcd etcd(Path file, Map<String, String> flags) {
     flags.putIfAbsent(ExternalEtcd.LISTEN, "http://127.0.0.1:2379");

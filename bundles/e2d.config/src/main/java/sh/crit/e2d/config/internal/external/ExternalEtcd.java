@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * The settings of an etcd that e2d does not run.
  *
- * @param source the file that they were read from
- * @param endpoints the client URLs for this machine
- * @param flags etcd's flags, without their dashes
+ * @param source the file that the settings were read from
+ * @param endpoints the client URLs at which this machine reaches etcd
+ * @param flags etcd's flags, without their leading dashes
  * @param mounts the paths on the host, keyed by the paths that etcd sees
  */
 public record ExternalEtcd(
@@ -37,7 +37,7 @@ public record ExternalEtcd(
     return flags;
   }
 
-  /** The URLs in these flags, without Unix sockets, and with loopback for a wildcard address. */
+  /** Returns the URLs in these flags. Omits Unix sockets, and replaces wildcards with loopback. */
   static Stream<String> urls(Map<String, String> flags, String... names) {
     return Stream.of(names)
         .flatMap(name -> Stream.of(flags.getOrDefault(name, "").split(",", -1)))
@@ -50,12 +50,12 @@ public record ExternalEtcd(
     return Optional.ofNullable(flags.get(name)).filter(value -> !value.isEmpty());
   }
 
-  /** The data directory on the machine; empty if that is unknown. */
+  /** The path of etcd's data directory on the host; empty if it is unknown. */
   public Optional<Path> dataDir() {
     return hostPath(DATA_DIR);
   }
 
-  /** The WAL directory on the machine; empty if that is unknown. */
+  /** The path of etcd's WAL directory on the host; empty if it is unknown. */
   public Optional<Path> walDir() {
     return flag(WAL_DIR)
         .or(() -> flag(DATA_DIR).map(dir -> dir + "/member/wal"))

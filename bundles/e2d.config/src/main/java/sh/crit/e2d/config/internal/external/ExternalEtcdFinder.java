@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds and reads the files that a value of {@code companion.of} stands for. Use one instance per
- * search.
+ * Finds and reads the settings of an etcd that e2d does not run. The value of {@code companion.of},
+ * such as {@code kubeadm} or a path, determines which files are tried. Use one instance per search.
  */
 public final class ExternalEtcdFinder {
   private static final Path MANIFEST = Path.of("/etc/kubernetes/manifests/etcd.yaml");
 
-  /** The path to which the restore steps in the manual move the manifest. */
+  /** Where the manifest is during a restore. The manual tells the operator to move it here. */
   private static final Path STOPPED = Path.of("/etc/kubernetes/stopped/etcd.yaml");
 
   private final Path root;
@@ -27,9 +27,9 @@ public final class ExternalEtcdFinder {
   }
 
   /**
-   * Returns etcd's settings; empty if there is no such file.
+   * Returns etcd's settings; empty if none of the candidate files exists.
    *
-   * @throws IllegalArgumentException with the name of a file and its problem
+   * @throws IllegalArgumentException if a file is unusable; the message gives its name and problem
    */
   public Optional<ExternalEtcd> find(String of) {
     for (Path file : candidates(of)) {
@@ -76,8 +76,8 @@ public final class ExternalEtcdFinder {
   }
 
   /**
-   * Takes the directories from etcd.service if that unit reads the file, because its flags and
-   * working directory also determine where the data is.
+   * If etcd.service reads the file that the settings came from, takes the data and WAL directories
+   * from that unit. The unit's flags and working directory also determine where the data is.
    */
   private ExternalEtcd completed(ExternalEtcd etcd) {
     ExternalEtcdFinder service = new ExternalEtcdFinder(root);
@@ -88,7 +88,7 @@ public final class ExternalEtcdFinder {
           .map(etcd::withDirectoriesOf)
           .orElse(etcd);
     } catch (IllegalArgumentException e) {
-      // The unit is optional here, and may be unreadable or start etcd through a script.
+      // Ignore the unit. It is optional here, and may be unreadable or start etcd through a script.
       return etcd;
     }
   }

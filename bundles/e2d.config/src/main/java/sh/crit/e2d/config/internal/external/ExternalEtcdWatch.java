@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Detects changes of the files that configure an external etcd. It waits until two polls agree, so
- * that a half-written file is ignored. For one thread at a time.
+ * Detects changes to the files that configure an external etcd. A change is reported only when two
+ * consecutive polls agree, so that a half-written file is ignored. Not thread-safe.
  */
 public final class ExternalEtcdWatch {
   private final String companionOf;
@@ -24,8 +24,8 @@ public final class ExternalEtcdWatch {
   }
 
   /**
-   * Checks the files once. A missing file does not count as a change, because a restore moves the
-   * manifest away.
+   * Checks the files once. A missing file is not reported as a change, because etcd's static pod
+   * manifest is moved away during a restore.
    */
   public void poll() {
     List<String> now = stamps();
@@ -36,7 +36,10 @@ public final class ExternalEtcdWatch {
     }
   }
 
-  /** Updates the watched paths, and returns whether there are settings or a problem to report. */
+  /**
+   * Searches for etcd's files again and updates the watched paths. Returns true if the search finds
+   * settings or an unusable file.
+   */
   private boolean search() {
     ExternalEtcdFinder finder = finders.get();
     try {

@@ -24,8 +24,8 @@ import sh.crit.e2d.common.files.SavedText;
 import sh.crit.e2d.config.internal.yaml.YamlReader;
 
 /**
- * Reads the files that configure an external etcd, and remembers which ones it looked for. A
- * failure is an IllegalArgumentException that includes the file's name.
+ * Reads the files that configure an external etcd, and remembers which ones it looked for. On
+ * failure, its methods throw an IllegalArgumentException that includes the file's name.
  */
 final class ExternalFiles {
   private final Path root;
@@ -85,7 +85,7 @@ final class ExternalFiles {
         .toList();
   }
 
-  /** Empty unless the text is a YAML mapping. */
+  /** Parses the text as a YAML mapping; empty if it is not one. */
   static Optional<Map<?, ?>> yaml(String text) {
     try {
       Object document = new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
@@ -99,7 +99,7 @@ final class ExternalFiles {
     try {
       return SavedText.decode(bytes);
     } catch (CharacterCodingException e) {
-      // systemd allows any encoding in comments.
+      // Tolerate invalid bytes, because systemd allows any encoding in comments.
       return new String(bytes, StandardCharsets.UTF_8);
     }
   }

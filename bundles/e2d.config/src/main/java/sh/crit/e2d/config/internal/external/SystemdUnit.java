@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import sh.crit.e2d.common.files.EnvironmentFile;
 
 /**
- * The section {@code [Service]} of a unit with its drop-ins. It is read from the files, because the
- * companion's sandbox hides systemd's sockets.
+ * The {@code [Service]} section of a systemd unit, merged with its drop-ins. It is read from the
+ * unit files, because e2d runs in a sandbox that hides systemd's sockets when it is a companion.
  */
 final class SystemdUnit {
   /** The directories of systemd units, in order of precedence. */
@@ -42,7 +42,7 @@ final class SystemdUnit {
     dropIns().forEach(dropIn -> files.read(dropIn).ifPresent(this::parse));
   }
 
-  /** Returns the drop-ins, sorted by name. Of two with the same name, only the first is used. */
+  /** Returns the drop-ins, sorted by name. If names are equal, the higher precedence wins. */
   private Collection<Path> dropIns() {
     Map<Path, Path> byName = new TreeMap<>();
     for (String prefix : List.of(name + ".", name.replaceFirst("@.*", "@") + ".", "")) {
@@ -127,7 +127,9 @@ final class SystemdUnit {
     return setting.startsWith("-") ? files.read(file).stream() : Stream.of(files.require(file));
   }
 
-  /** The words of the command, or those of its script if it is {@code sh -c SCRIPT}. */
+  /**
+   * Returns the words of {@code ExecStart}. For {@code sh -c SCRIPT}, returns the script's words.
+   */
   List<String> command(Map<String, String> environment) {
     List<String> command =
         values("ExecStart")
@@ -158,7 +160,7 @@ final class SystemdUnit {
             found -> environment.getOrDefault(found.group(1), "")));
   }
 
-  /** The words of the form {@code NAME=value}. */
+  /** Returns the variables that the words of the form {@code NAME=value} assign. */
   static Map<String, String> assignments(Stream<String> words) {
     Map<String, String> variables = new HashMap<>();
     words

@@ -69,7 +69,7 @@ public final class AddressCheck {
       }
       return false;
     } catch (SocketException e) {
-      // The JDK fails where no interface has an address.
+      // The JDK throws this exception if no interface has an address.
       return false;
     }
   }
@@ -89,9 +89,10 @@ public final class AddressCheck {
   }
 
   /**
-   * Reports a problem if nothing can listen on the address.
+   * Reports a problem if the node could not listen on the address.
    *
-   * @param own the processes that release their ports before the address is needed
+   * @param own the node's own processes. Ports that they hold are not a problem, because they are
+   *     released before the address is needed
    */
   public void free(Listener listener, ValueOrigin origin, Supplier<Stream<ProcessHandle>> own) {
     Optional<InetAddress> address = hosts.resolve(listener.bindHost());
@@ -115,7 +116,7 @@ public final class AddressCheck {
       Supplier<Stream<ProcessHandle>> own) {
     HostPort shown = new HostPort(listener.bindHost(), listener.port());
     try (ServerSocket socket = new ServerSocket()) {
-      // Connections of a process that has exited may linger, but they do not block the address.
+      // Lingering connections of a process that has exited must not make the address appear in use.
       socket.setReuseAddress(true);
       socket.bind(address, 1);
     } catch (BindException e) {
@@ -167,7 +168,8 @@ public final class AddressCheck {
     try {
       return NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
-      // If the lookup fails, leave it to the attempt to bind.
+      // If the lookup fails, assume that the address is local. Binding to it will show whether it
+      // is.
       return true;
     }
   }

@@ -11,9 +11,9 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Compares the version of the etcd that would start with that of data that e2d has never run. A
- * start does not need this check, because the node then waits for the operator and reports the same
- * problem.
+ * Checks etcd data that e2d has not managed before: compares its version with that of the etcd
+ * binary that would start on it. A starting node skips this check, because it reports the same
+ * problem itself and waits for the operator.
  */
 record AdoptionCheck(LoadResult.Loaded loaded, EtcdBinaryCheck binaries, Problems problems) {
   void check(NodeFiles files) {
@@ -43,8 +43,8 @@ record AdoptionCheck(LoadResult.Loaded loaded, EtcdBinaryCheck binaries, Problem
   }
 
   /**
-   * Returns the version of the oldest etcd binary that is not older than the data, or else of the
-   * newest.
+   * Returns the version of the oldest etcd binary whose minor version is at least the data's. If
+   * there is none, returns the version of the newest binary.
    */
   private String chosenFor(String data) {
     String version = "";

@@ -10,8 +10,8 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Checks the folder of backups with a {@code file} URL. A node starts even if its store is
- * unusable.
+ * Checks the backup folder if {@code snapshot.file} is a {@code file} URL. A node starts even if
+ * this folder is unusable.
  */
 public final class BackupFolderCheck {
   private final Problems problems;
@@ -23,7 +23,7 @@ public final class BackupFolderCheck {
   /**
    * Reports if backups cannot be written, or would be lost together with the data.
    *
-   * @param required whether a folder that cannot be written is a mistake instead of a warning
+   * @param required whether an unwritable folder is an error rather than a warning
    */
   public void check(Configuration configuration, ValueOrigin origin, boolean required) {
     Optional<Path> folder =
@@ -61,7 +61,7 @@ public final class BackupFolderCheck {
       Path path = url.startsWith("file:") ? Path.of(URI.create(url)) : null;
       return Optional.ofNullable(path).map(file -> url.endsWith("/") ? file : file.getParent());
     } catch (IllegalArgumentException e) {
-      // Not a valid URI; the storage reports that.
+      // The URL is invalid. The storage provider reports that.
       return Optional.empty();
     }
   }

@@ -16,19 +16,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A chain from a certificate to a CA, checked the way that etcd does it in Go. Does not check the
- * first certificate's names, usages and dates.
+ * A chain from a leaf certificate to a CA, checked as etcd's Go TLS library checks it. The leaf's
+ * names, usages and dates are not checked.
  *
- * @param certificates the first certificate, each followed by its signer
+ * @param certificates the chain, starting with the leaf; each certificate is followed by its signer
  */
 record CertificateChain(List<X509Certificate> certificates) {
   private static final int MAX_LENGTH = 8;
   private static final int SIGN_CERTIFICATES = 5;
 
   /**
-   * Returns all chains from the first certificate to a CA; empty if no CA has signed it.
+   * Returns all chains from {@code first} to one of the CAs; empty if there is none.
    *
-   * @param others may contain intermediate CAs
+   * @param others more certificates, which may include intermediate CAs
    */
   static List<CertificateChain> find(
       X509Certificate first, List<X509Certificate> others, List<X509Certificate> cas) {
@@ -59,7 +59,7 @@ record CertificateChain(List<X509Certificate> certificates) {
       signed.verify(ca.getPublicKey());
       return true;
     } catch (NoSuchAlgorithmException e) {
-      // A signature that the platform cannot verify is not necessarily wrong.
+      // Accept a signature whose algorithm the JDK does not support, because it may well be valid.
       return true;
     } catch (GeneralSecurityException e) {
       return false;
@@ -128,7 +128,7 @@ record CertificateChain(List<X509Certificate> certificates) {
       return List.of("server", "client");
     }
     List<String> lacking = new ArrayList<>();
-    // Without a list every usage is allowed.
+    // A certificate without extended key usages allows every usage.
     if (allowed != null && !allowed.contains(ANY_USAGE)) {
       if (!allowed.contains(SERVER_USAGE)) {
         lacking.add("server");

@@ -29,9 +29,9 @@ import sh.crit.e2d.transport.tls.PrivateKeys;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Checks that certificate files are usable, and that those for TLS belong together. With some
- * mistakes etcd would exit at once, with others it would refuse every client, and only its log
- * would show why.
+ * Checks that certificate files are usable, and that the TLS certificates, private keys and CA
+ * match. Some mistakes would make etcd exit at once, and others would make it reject every client.
+ * Only etcd's log would show why.
  */
 public final class CertificateCheck {
   private final LoadResult.Loaded loaded;
@@ -40,8 +40,8 @@ public final class CertificateCheck {
   private final Problems problems;
 
   /**
-   * @param etcdRuns whether an etcd runs already. Then an expired certificate is only a warning,
-   *     because managing that etcd is better than not starting
+   * @param etcdRuns whether etcd is already running. If so, problems such as an expired certificate
+   *     are only warnings, because it is better for e2d to manage that etcd than to refuse to start
    */
   public CertificateCheck(
       LoadResult.Loaded loaded, Instant now, boolean etcdRuns, Problems problems) {
@@ -67,7 +67,10 @@ public final class CertificateCheck {
     loaded.configuration().get(Keys.S3_CA_CERT).filter(Files::isRegularFile).ifPresent(this::store);
   }
 
-  /** Reports only certificates that lack the advertised address and that the node cannot renew. */
+  /**
+   * Checks only the host names. Reports each certificate that does not cover the advertised
+   * address, unless the node can renew it.
+   */
   public void checkNames() {
     boolean issued = loaded.configuration().certificates().issued();
     for (Key<Optional<Path>> key : List.of(Keys.SERVER_CERT, Keys.PEER_CERT)) {
@@ -92,8 +95,8 @@ public final class CertificateCheck {
   }
 
   /**
-   * Reports a CA that may not sign, because nobody would trust the certificates that the node
-   * issues.
+   * Reports a CA that is not allowed to sign certificates, because nobody would trust those that
+   * the node issues with it.
    */
   private void issuer(Path file, List<X509Certificate> cas) {
     List<Optional<String>> objections = cas.stream().map(CertificateChain::whyCannotSign).toList();
@@ -103,8 +106,8 @@ public final class CertificateCheck {
   }
 
   /**
-   * Checks that the CA key is an RSA key if backups are encrypted in the Go version's format. With
-   * any other key, every backup would fail.
+   * Checks that the CA key is an RSA key if backups are encrypted in the format of e2d's original
+   * Go implementation. With any other key type, every backup would fail.
    */
   private void backups(Path caKey) {
     Configuration read = loaded.configuration();
@@ -122,8 +125,8 @@ public final class CertificateCheck {
   }
 
   /**
-   * Whether the key is not an RSA key. Problems with the file itself are reported with its
-   * certificate.
+   * Whether the private key has a type other than RSA. Returns false for an unreadable file,
+   * because that problem is reported when the key is compared with its certificate.
    */
   private static boolean isOtherThanRsa(Path caKey) {
     try {
@@ -211,8 +214,9 @@ public final class CertificateCheck {
                 + host
                 + "; issue it for that too, or set "
                 + problems.nameOf(Keys.HOST);
-    // Only warn on a single node: it never presents its peer certificate, and Java still accepts a
-    // common name.
+    // In a single-node cluster, two cases are only warnings. The peer certificate is never
+    // presented there. And if a certificate has no alternative names, Java still accepts its common
+    // name.
     boolean common = names.names().isEmpty() && !CertificateNames.isAddress(host);
     if (configuration.requiredClusterSize() == 1 && (peer || common)) {
       problems.warn(origin(certKey), message);
@@ -222,8 +226,9 @@ public final class CertificateCheck {
   }
 
   /**
-   * Whether the certificate covers an address that discovery may still select. A static list is
-   * known at the start, but other discovery types may replace the guessed address.
+   * Whether the certificate covers another address that peer discovery may still select for this
+   * node. Until discovery has run, the advertised address may be only a guess. That does not apply
+   * to static discovery, whose peers are known at startup.
    */
   private boolean mayCoverDiscovered(CertificateNames names, String host) {
     Configuration configuration = loaded.configuration();
@@ -309,8 +314,8 @@ public final class CertificateCheck {
     try {
       return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
     } catch (IOException | UnsupportedOperationException e) {
-      // The system is not POSIX, or the file has disappeared, which is reported when it is
-      // needed.
+      // The file system has no POSIX permissions, or the file has disappeared. A missing file is
+      // reported when it is needed.
       return false;
     }
   }

@@ -23,7 +23,7 @@ record CertificateNames(List<String> names) {
                   .map(name -> name.get(1).toString())
                   .toList());
     } catch (CertificateParsingException e) {
-      // Clients cannot parse the names either.
+      // Treat the certificate as having no names, because clients cannot parse them either.
       return new CertificateNames(List.of());
     }
   }

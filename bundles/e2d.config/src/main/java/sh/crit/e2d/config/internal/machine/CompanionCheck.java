@@ -18,10 +18,11 @@ import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.PrivateKeys;
 
 /**
- * Checks the files with which a companion reaches etcd. Only etcd knows whether it accepts them.
+ * Checks the TLS files with which a companion connects to an etcd that e2d does not run. Only etcd
+ * itself can decide whether it accepts them.
  *
- * @param starts whether the node is about to start. It starts even with an expired certificate,
- *     because it can then send alerts and pick up the renewed file
+ * @param starts whether the node is about to start. If so, an expired certificate is only a
+ *     warning, because a running node can send alerts and pick up the renewed file
  */
 public record CompanionCheck(
     LoadResult.Loaded loaded, Instant now, boolean starts, Problems problems) {
@@ -29,7 +30,7 @@ public record CompanionCheck(
   private static final Comparator<X509Certificate> BY_END =
       Comparator.comparing(each -> each.getNotAfter().toInstant());
 
-  /** Reports the first file that is unusable, because the others usually have the same cause. */
+  /** Reports only the first unusable file, because further problems usually have the same cause. */
   public void check() {
     Configuration read = loaded.configuration();
     Key<Optional<Path>> key = Keys.COMPANION_CA_CERT;

@@ -23,7 +23,9 @@ public final class DataDirCheck {
 
   private static final long MEGABYTE = 1_000_000;
 
-  /** The space that a start needs for OSGi bundles, logs and state files, with some reserve. */
+  /**
+   * The disk space that e2d needs to start: for OSGi bundles, logs and state files, plus a margin.
+   */
   private static final long REQUIRED_BYTES = 12 * MEGABYTE;
 
   /** The space that a new member needs. etcd allocates the first 64 MB of its WAL at once. */
@@ -52,8 +54,8 @@ public final class DataDirCheck {
   }
 
   /**
-   * Checks an existing directory. One that others can read is only a warning, because etcd starts
-   * in it and logs the same warning.
+   * Checks an existing directory. If other users can read it, that is only a warning, because etcd
+   * starts anyway and logs the same warning.
    */
   private void existing(Path dataDir, ValueOrigin origin) {
     if (!Files.isWritable(dataDir) || !Files.isReadable(dataDir) || !Files.isExecutable(dataDir)) {
@@ -126,8 +128,8 @@ public final class DataDirCheck {
   }
 
   /**
-   * Returns the usual remedy, unless the directory is read-only, as systemd can make it. Changing
-   * the owner would not help then.
+   * Returns the advice for an unwritable directory. This is {@code usual}, unless the directory is
+   * mounted read-only, for example by systemd. Changing the owner would not help then.
    */
   private static String remedy(Path directory, String usual) {
     try {
@@ -145,14 +147,14 @@ public final class DataDirCheck {
     try {
       return VIRTUAL.contains(Files.getFileStore(directory).type());
     } catch (IOException e) {
-      // If this cannot be determined, the attempt to create the directory will show it.
+      // Assume an ordinary file system. If that is wrong, creating the directory will fail later.
       return false;
     }
   }
 
   /**
-   * Reports a lack of space for e2d itself; etcd checks its own needs. If etcd runs, this is only a
-   * warning, because e2d should manage that etcd nevertheless.
+   * Reports a lack of disk space for e2d itself; etcd checks its own needs. If etcd is already
+   * running, this is only a warning, because e2d should still start and manage that etcd.
    */
   public void checkSpace(Path dataDir, ValueOrigin origin, boolean etcdRuns) {
     Path nearest = dataDir;

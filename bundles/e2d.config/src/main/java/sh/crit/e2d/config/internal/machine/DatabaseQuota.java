@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 public final class DatabaseQuota {
   private DatabaseQuota() {}
 
-  /** Why etcd would accept no writes; empty if the database has space. */
+  /** Returns why etcd would accept no writes; empty if the database is below the quota. */
   public static Optional<String> problem(Configuration configuration) {
     Path database = new NodeFiles(configuration.dataDir()).member().resolve("snap/db");
     long size = database.toFile().length();
