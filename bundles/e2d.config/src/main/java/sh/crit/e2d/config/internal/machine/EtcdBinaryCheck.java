@@ -19,8 +19,8 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Finds the etcd that would be executed: the configured one, e2d's own, or the one on PATH. Runs a
- * configured one to get its version, because a wrong path is a common mistake.
+ * Finds the etcd binary that the node would run: the configured one, the bundled one, or the one on
+ * PATH. A configured binary is run with --version, because a wrong path is a common mistake.
  */
 public final class EtcdBinaryCheck {
   private static final String NAME = "etcd";
@@ -135,7 +135,7 @@ public final class EtcdBinaryCheck {
         .findFirst();
   }
 
-  /** Ignores invalid entries of PATH, as shells do. */
+  /** Returns the path of etcd in a PATH entry. An invalid entry is ignored, as shells do. */
   private static Optional<Path> candidate(String directory) {
     try {
       return Optional.of(Path.of(directory.isEmpty() ? "." : directory, NAME));

@@ -17,11 +17,11 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Lets the etcd that this node would run check {@code etcd.flags}. */
+/** Checks {@code etcd.flags} by a trial start of the etcd binary that this node would run. */
 public final class FlagCheck {
   /**
-   * The indexes of the lines in {@link NodeFiles#etcdLaunch} that hold etcd.binary, the binary that
-   * ran, and its version.
+   * The indexes of three lines in {@link NodeFiles#etcdLaunch}: the value of etcd.binary, the
+   * binary that was started, and that binary's version.
    */
   private static final int CONFIGURED = 1;
 
@@ -43,8 +43,8 @@ public final class FlagCheck {
   }
 
   /**
-   * Checks the flags only before the first start. A node that has run etcd is never kept from
-   * starting, because it can fall back to its previous flags.
+   * Checks the flags only if the node has never started etcd. Bad flags must not block a later
+   * start, because the node can then fall back to its previous flags.
    */
   public void beforeStart() {
     if (!Files.exists(files.etcdFlags()) && !Files.exists(files.etcdLaunch())) {
@@ -53,8 +53,8 @@ public final class FlagCheck {
   }
 
   /**
-   * Checks the flags with every etcd that may run. At least one must accept them, and a refusal by
-   * another is only a warning.
+   * Checks the flags with every etcd binary that the node may run. At least one binary must accept
+   * them; a refusal by the others is then only a warning.
    */
   public void validate() {
     check(true);
@@ -93,7 +93,8 @@ public final class FlagCheck {
           && mayRun(program)) {
         return List.of(program);
       }
-      // Each bundled etcd but the oldest has a directory that is named after its version.
+      // Find the bundled binary of the version that last ran. Each binary but the oldest is in a
+      // directory that is named after its version.
       return all.stream()
           .skip(1)
           .filter(etcd -> last.get(VERSION).contains(" " + etcd.getParent().getFileName() + "."))
@@ -107,8 +108,8 @@ public final class FlagCheck {
   }
 
   /**
-   * Whether the recorded binary may be run. It must not be run merely because another user has
-   * written its path.
+   * Whether it is safe to run the binary that the launch file lists. Another user must not be able
+   * to get a binary run by writing its path into that file.
    */
   private boolean mayRun(Path program) throws IOException {
     return binaries.found().contains(program)

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 
-/** A certificate and its key that the node may issue and renew automatically. */
+/** Checks a certificate and its private key that the node may issue and renew automatically. */
 final class IssuedPair {
   private IssuedPair() {}
 
@@ -28,9 +28,9 @@ final class IssuedPair {
   }
 
   /**
-   * Why an incomplete pair cannot be completed; empty if it can.
+   * Returns why the node cannot replace a missing certificate or private key; empty if it can.
    *
-   * @param certificates those in the certificate's file; empty if it is missing
+   * @param certificates the certificates in the file {@code cert}; empty if that file is missing
    */
   static Optional<String> obstacle(Path cert, List<X509Certificate> certificates, Path key) {
     boolean both = Files.notExists(cert) == Files.notExists(key);

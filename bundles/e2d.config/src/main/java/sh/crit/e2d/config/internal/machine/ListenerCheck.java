@@ -28,8 +28,8 @@ record ListenerCheck(
         loaded.isHostDetected()
             ? new ValueOrigin("default", 0, Keys.HOST.fullName())
             : loaded.origin(Keys.HOST));
-    // Only ports that e2d holds count as free for e2d's own listeners, because etcd keeps running
-    // when e2d is updated.
+    // For e2d's own listeners, a port counts as free if e2d holds it, but not if etcd does, because
+    // etcd keeps running when e2d is updated.
     Supplier<Stream<ProcessHandle>> e2d = own.e2d()::stream;
     if (!configuration.isCompanion()) {
       etcd(configuration);
@@ -45,14 +45,14 @@ record ListenerCheck(
   private void etcd(Configuration configuration) {
     boolean starts = occasion instanceof Occasion.Start;
     if (starts && own.etcd().isPresent()) {
-      // The starting node adopts the running etcd, which keeps its ports.
+      // Skip etcd's ports: the starting node adopts the running etcd, which keeps them.
       return;
     }
     Supplier<Stream<ProcessHandle>> holders = own::all;
     free(Keys.LISTEN_CLIENT, configuration.network().client(), holders, true);
     free(Keys.LISTEN_PEER, configuration.network().peer(), holders, true);
-    // On other occasions a port in use is only a warning, because a node falls back to the last
-    // flags that worked.
+    // A port in use is an error only in a validation or if a command sets etcd.flags. Otherwise it
+    // is a warning, because the node can fall back to the last flags that worked.
     boolean required = occasion instanceof Occasion.Validation || occasion.sets(Keys.ETCD_FLAGS);
     for (String flag : EtcdFlags.LISTENING) {
       EtcdFlags.listeners(configuration.get(Keys.ETCD_FLAGS), flag)
@@ -61,8 +61,8 @@ record ListenerCheck(
   }
 
   /**
-   * Checks a web address. It is required only if a command sets it, because a node also serves
-   * without its metrics and status page.
+   * Checks that a web address is free. A conflict is an error only if a command sets the address,
+   * because a node can run without its metrics and status page.
    */
   private void web(Key<?> key, HostPort at, Supplier<Stream<ProcessHandle>> holders) {
     free(key, new Listener(at.host(), at, false), holders, occasion.sets(key));

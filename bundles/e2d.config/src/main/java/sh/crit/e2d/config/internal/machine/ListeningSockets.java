@@ -41,7 +41,8 @@ final class ListeningSockets {
   }
 
   /**
-   * Returns the sockets that conflict with an address, as they appear among a process's open files.
+   * Returns the listening sockets that conflict with an address, in the form socket:[inode] that
+   * /proc uses for a process's open files.
    */
   private static List<Path> blocking(InetSocketAddress wanted) throws IOException {
     List<Path> sockets = new ArrayList<>();

@@ -12,7 +12,7 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** The list of all checks of a configuration against this machine. */
+/** Runs all checks of a configuration against this machine. */
 public record MachineChecks(
     LoadResult.Loaded loaded,
     Occasion occasion,
@@ -23,15 +23,15 @@ public record MachineChecks(
   /**
    * Runs all checks.
    *
-   * @param current the files that the node has now, which differ from the configured ones after a
-   *     change of {@code dataDir}
+   * @param current the files that the node uses now. They differ from the configured files after a
+   *     change of {@code dataDir}.
    */
   public void run(NodeFiles current) {
     NodeFiles files = new NodeFiles(loaded.configuration().dataDir());
     ValueOrigin origin = loaded.origin(Keys.DATA_DIR);
     DataDirCheck directory = new DataDirCheck(problems);
     directory.check(files.dataDir(), origin);
-    // An unusable directory has no pid files, and its free space does not matter.
+    // If the directory is unusable, skip its pid files and the check of its free space.
     boolean usable = problems.errors().isEmpty();
     RecordedProcesses there =
         usable ? RecordedProcesses.in(files, origin, problems) : RecordedProcesses.NONE;
@@ -56,7 +56,8 @@ public record MachineChecks(
     }
     new CertificateCheck(loaded, Instant.now(), adoptsEtcd, problems).check();
     backupFolder();
-    // A start adopts an etcd that was left running in the configured directory.
+    // If nothing runs in the current directory, use the processes of the configured one, because a
+    // start adopts an etcd that was left running there.
     RecordedProcesses holders = own.equals(RecordedProcesses.NONE) ? there : own;
     new ListenerCheck(loaded, occasion, holders, hosts, problems).check();
   }
@@ -95,8 +96,8 @@ public record MachineChecks(
   }
 
   /**
-   * Returns the path through which another user could control what root runs to check a
-   * configuration. Flags count too, because etcd writes to the files that they specify.
+   * Returns a path that another user can change, and so control what root would run during this
+   * check. etcd.flags is a risk too, because etcd writes to the files that flags specify.
    */
   private Optional<Path> chosenByOthers() {
     Configuration configuration = loaded.configuration();
@@ -109,8 +110,8 @@ public record MachineChecks(
   }
 
   /**
-   * Checks the quota against the database size. It is an error only if the quota is being lowered,
-   * because a database that is already full must not block changes of other keys.
+   * Checks the quota against the database size. A quota that is too small is an error only if it is
+   * being lowered, because a database that is already full must not block changes of other keys.
    */
   private void quota() {
     Configuration now = loaded.configuration();
@@ -121,8 +122,8 @@ public record MachineChecks(
   }
 
   /**
-   * Checks the backup folder. A change of other keys skips this, because the folder's file server
-   * may hang.
+   * Checks the backup folder. This is skipped if only other configuration keys change, because the
+   * folder's file server may hang.
    */
   private void backupFolder() {
     boolean set = occasion.sets(Keys.SNAPSHOT_FILE);

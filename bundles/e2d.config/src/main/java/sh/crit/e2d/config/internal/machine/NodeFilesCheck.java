@@ -15,7 +15,7 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Checks that the files of a node fit its user and its configuration. */
+/** Checks that a node's files are usable by the current user and match the configuration. */
 public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Problems problems) {
   private static final String SERVICE_USER = "e2d";
 
@@ -23,8 +23,8 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
     ValueOrigin origin = loaded.origin(Keys.DATA_DIR);
     socket(files).ifPresent(why -> problems.error(ErrorCode.STORAGE_UNUSABLE, origin, why));
     owner(files).ifPresent(why -> problems.add(!isValidatedForOwner(files), origin, why));
-    // e2d starts despite the following problems, and its status then reports that etcd does not
-    // start.
+    // At a start, the following problems are only warnings: e2d starts anyway, and its status then
+    // reports that etcd does not start.
     boolean refused = !(occasion instanceof Occasion.Start);
     Stream.of(files.home(), files.e2dLock(), files.member(), files.database())
         .filter(file -> Files.exists(file) && !Files.isWritable(file))
@@ -83,7 +83,7 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
     }
   }
 
-  /** Why the control socket cannot be created. No command works without it. */
+  /** Returns why the control socket, which commands need, cannot be created; empty if it can. */
   public static Optional<String> socket(NodeFiles files) {
     Path socket = files.controlSocket();
     if (Files.isDirectory(socket) || Files.isRegularFile(socket) || Files.isSymbolicLink(socket)) {
@@ -98,8 +98,8 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
   }
 
   /**
-   * Returns a problem if root starts a node in another user's data directory, because root would
-   * create files that this user cannot read. For other users, the file system prevents that.
+   * Returns a problem if root starts a node in another user's data directory, because the owner
+   * could not read the files that root creates. Other users are stopped by file permissions.
    */
   public static Optional<String> owner(NodeFiles files) {
     if (!isOwnedByRoot(Path.of("/proc/self")).orElse(false)

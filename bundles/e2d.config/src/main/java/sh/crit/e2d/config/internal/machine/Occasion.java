@@ -6,8 +6,8 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 
 /**
- * The reason why a configuration is checked. A value that a start refuses is refused on every
- * occasion.
+ * The reason why a configuration is checked. A value that would be refused at a start is also
+ * refused on every other occasion.
  */
 public sealed interface Occasion {
   /**
@@ -24,7 +24,8 @@ public sealed interface Occasion {
   }
 
   /**
-   * The node starts now. It tolerates some problems, so that an etcd that is serving stays managed.
+   * The node is starting. Some problems are tolerated, so that an etcd that is already running is
+   * not left unmanaged.
    */
   record Start() implements Occasion {}
 

@@ -35,7 +35,7 @@ public final class OtherWriters {
       }
       return Optional.empty();
     } catch (IOException e) {
-      // The path is being changed right now, so treat it as unsafe.
+      // Part of the path is probably being changed right now, so treat the file as unsafe.
       return Optional.of(file);
     }
   }

@@ -31,10 +31,10 @@ record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> et
   }
 
   /**
-   * Returns the recorded process, unless it belongs to another data directory: a copied directory
-   * has the pid files of its original.
+   * Returns the running process that a pid file refers to. A process of another data directory is
+   * ignored, because a copied directory contains the pid files of the original.
    *
-   * @param open a file that the process has open
+   * @param open a file that the process is expected to have open
    */
   private static Optional<ProcessHandle> alive(
       Path record, Path open, ValueOrigin dataDir, Problems problems) {
@@ -53,8 +53,9 @@ record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> et
   }
 
   /**
-   * Returns the process with this pid if it has the file open. This is needed in a container, where
-   * a sandboxed service sees another boot ID than commands do, so that its pid file does not match.
+   * Returns the process with this pid if it has the file open. This fallback is needed in
+   * containers, where a sandboxed service and a command see different boot IDs, so the boot ID in
+   * the pid file does not match.
    */
   private static Optional<ProcessHandle> holding(long pid, Path open) {
     try {

@@ -19,9 +19,9 @@ import sh.crit.e2d.config.internal.values.Address;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The addresses of an etcd that has outlived the previous e2d. They stay in force until the node is
+ * Keeps the addresses of an etcd that the previous e2d process left running, until the node is
  * stopped. Otherwise an update of e2d would apply a pending change of {@code listen.peer} or {@code
- * listen.client}, and announce ports on which nothing listens.
+ * listen.client}, and advertise ports on which nothing listens.
  */
 public final class RunningListeners {
   private RunningListeners() {}
@@ -53,8 +53,8 @@ public final class RunningListeners {
   }
 
   /**
-   * Whether this etcd has a launch record. The temporary etcd of an interrupted recovery or upgrade
-   * has none.
+   * Whether the launch file refers to this etcd process. It does not refer to the temporary etcd of
+   * an interrupted recovery or upgrade.
    */
   private static boolean isLaunched(NodeFiles files, ProcessHandle etcd) {
     try {
@@ -66,7 +66,8 @@ public final class RunningListeners {
 
   private static Listener listener(
       Listener configured, Optional<HostPort> bound, Optional<HostPort> advertised) {
-    // A read-only etcd listens on a private port, behind a proxy that follows the configuration.
+    // If the ports differ, keep the configured listener: a read-only etcd listens on a private
+    // port, behind a proxy that uses the configured one.
     if (bound.isEmpty() || advertised.isEmpty() || bound.get().port() != advertised.get().port()) {
       return configured;
     }
@@ -80,8 +81,8 @@ public final class RunningListeners {
   }
 
   /**
-   * Returns the address in a flag's URLs; empty unless there is exactly one, as in the flags that
-   * e2d writes.
+   * Returns the address in a flag's URLs; empty unless they contain exactly one address, which is
+   * always so if e2d wrote the flag.
    */
   private static Optional<HostPort> address(List<String> line, String flag) {
     List<String> all =

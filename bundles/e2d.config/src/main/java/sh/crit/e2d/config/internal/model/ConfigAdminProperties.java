@@ -23,11 +23,11 @@ import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * Converts the configuration to properties for Config Admin. Every property is always present, and
- * "" means not set. The defaults in the annotations of components only serve other writers, which
- * have always been allowed to leave properties out. A new property needs no such default.
+ * "" means not set. The defaults in the components' annotations exist only for other code that
+ * writes to Config Admin, which may omit properties. A new property needs no such default.
  */
 public final class ConfigAdminProperties {
-  /** PIDs that exist only if a key is set. */
+  /** The PIDs that are published only if a configuration key is set, each with that key. */
   private static final Map<Pid, Key<? extends Optional<?>>> NEEDS =
       Map.of(
           Pid.CERTIFICATES,
@@ -38,8 +38,8 @@ public final class ConfigAdminProperties {
           Keys.SNAPSHOT_FILE);
 
   /**
-   * The PIDs that a companion lacks, so that no component that manages etcd or writes to it ever
-   * starts there.
+   * The PIDs that are not published on a companion, so that no component that manages etcd or
+   * writes to it ever starts there.
    */
   private static final Set<Pid> OF_OWN_ETCD =
       Set.of(Pid.CORE, Pid.GOSSIP, Pid.STATIC_DISCOVERY, Pid.VITALS, Pid.DB, Pid.RECOVERY);
@@ -67,12 +67,12 @@ public final class ConfigAdminProperties {
     put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());
     put(Pid.VITALS, "electionMillis", timers.electionMillis());
     put(Pid.ETCD, "certificatesIssued", from.certificates().issued());
-    // The endpoint applies only to the service of snapshot.file (S3 or Spaces), because a copy may
-    // go to the other service.
+    // The endpoint applies only to the service that snapshot.file uses (S3 or DigitalOcean Spaces),
+    // because backups may be copied to the other service.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
-    // Nothing reads this property. A change of it restarts the backups, because another endpoint is
-    // another store.
+    // Nothing reads this property. It exists so that a change of the endpoint, which means another
+    // backup store, restarts the backup components.
     put(Pid.SNAPSHOT, "storeEndpoint", from.get(Keys.S3_ENDPOINT));
     if (from.isCompanion()) {
       putCompanion(from);
@@ -95,8 +95,8 @@ public final class ConfigAdminProperties {
   }
 
   /**
-   * Adds the properties of a companion. Only a companion has {@code companion} and {@code
-   * database}.
+   * Adds the properties of a companion. Other nodes lack the properties {@code companion} and
+   * {@code database}.
    */
   private void putCompanion(Configuration from) {
     Optional<Path> database =
@@ -112,14 +112,17 @@ public final class ConfigAdminProperties {
     put(Pid.ETCD, "caCert", from.get(Keys.COMPANION_CA_CERT));
     put(Pid.ETCD, "serverCert", from.get(Keys.COMPANION_CERT));
     put(Pid.ETCD, "serverKey", from.get(Keys.COMPANION_KEY));
-    // The node has no etcd of its own, and must not mistake another etcd at these addresses for its
-    // own.
+    // Clear the client URLs. A companion has no etcd of its own, and must not treat an etcd at
+    // these addresses as its own.
     put(Pid.ETCD, "advertiseClientUrl", "");
     put(Pid.SNAPSHOT, "clientUrl", "");
     put(Pid.CERTIFICATES, "clientUrl", "");
   }
 
-  /** The properties for a process that only reads the store, like a companion without a cluster. */
+  /**
+   * Returns the properties for a process that only reads the backup store. It is configured like a
+   * companion without a cluster.
+   */
   public static Map<String, Map<String, Object>> ofStore(Configuration from) {
     ConfigAdminProperties properties = new ConfigAdminProperties(from);
     properties.putCompanion(from);
@@ -134,8 +137,8 @@ public final class ConfigAdminProperties {
   }
 
   /**
-   * The properties by PID, in the order of publication. They are those that the keys declare, and
-   * those that are computed from several keys.
+   * Returns the properties by PID, in the order of publication. They include both the properties
+   * that the keys declare and the ones that are computed from keys.
    */
   public static Map<String, Map<String, Object>> of(Configuration from) {
     return new ConfigAdminProperties(from).all;

@@ -23,8 +23,8 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
- * Decides which parts of a configuration may be shown to outsiders. Text is withheld unless it is
- * listed here.
+ * Decides which parts of a configuration may be shown to outsiders. A text value is withheld unless
+ * this class lists it as safe.
  */
 public final class Discloser {
   private static final List<Class<?>> OPEN_TYPES =
@@ -50,7 +50,7 @@ public final class Discloser {
           Keys.S3_REGION,
           Keys.S3_ENCRYPTION);
 
-  /** The flags of etcd that are switches, amounts or choices, as {@code name=value}. */
+  /** Matches an etcd flag, as {@code name=value}, whose value is a boolean, amount or choice. */
   private static final Pattern OPEN_FLAG =
       Pattern.compile(
           "[^=]*=(true|false)|(auto-compaction-mode|log-level|metrics|tls-m..-version)=[\\w.]+"
@@ -65,8 +65,8 @@ public final class Discloser {
   private Discloser() {}
 
   /**
-   * Divides the values in force into shown and withheld ones. Until a restart, the values in force
-   * may differ from the loaded ones.
+   * Divides the values in force into shown and withheld ones. They may differ from the loaded
+   * values while a change waits for a restart.
    */
   public static Disclosure disclose(LoadResult.Loaded loaded, Configuration inForce) {
     Iterator<Setting> settings = Setting.of(loaded.with(inForce)).iterator();
@@ -98,8 +98,8 @@ public final class Discloser {
   }
 
   /**
-   * Whether a flag of etcd is a switch, an amount or a choice, and so contains no file name or
-   * secret.
+   * Whether an etcd flag's value is a boolean, an amount or a choice, and so is neither a file name
+   * nor a secret.
    */
   public static boolean isPlainFlag(String name, String value) {
     return OPEN_FLAG.matcher(name + "=" + value).matches();

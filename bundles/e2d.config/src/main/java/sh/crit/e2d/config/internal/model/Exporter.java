@@ -13,7 +13,10 @@ import sh.crit.e2d.config.internal.yaml.DocumentWriter;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
-/** Writes a configuration as one document that needs neither its environment nor its directory. */
+/**
+ * Writes a configuration as one document that depends neither on environment variables nor on the
+ * directory of the original file.
+ */
 public final class Exporter {
   /** The names of the files that are exported with the document, by key. */
   public static final Map<Key<Optional<Path>>, String> FILES =
@@ -44,7 +47,8 @@ public final class Exporter {
   /**
    * Exports the keys that were set. Certificates that the node has issued to itself are left out.
    *
-   * @param inForce provides the files in use, which differ from the loaded ones until a restart
+   * @param inForce the running configuration, which provides the paths of the files in use. These
+   *     differ from the loaded paths while a change waits for a restart.
    */
   public static EffectiveConfiguration.Export export(
       LoadResult.Loaded loaded, Configuration inForce) {
@@ -77,8 +81,9 @@ public final class Exporter {
       draft.set(Keys.DISCOVERY_MATCHES, pairs(inForce.get(Keys.DISCOVERY_MATCHES)));
     }
     if (inForce.certificates().caKey().isPresent() && !inForce.certificates().issued()) {
-      // Disable issuing. Otherwise a cluster that was bootstrapped without TLS would use TLS with
-      // new data, while its clients would not.
+      // This node issues no certificates, so disable issuing in the export. Otherwise a cluster
+      // that was bootstrapped without TLS would switch to TLS when it starts with new data, but its
+      // clients would not.
       draft.set(Keys.CERT_LIFE, text("0"));
     }
     return new EffectiveConfiguration.Export(new DocumentWriter().write(draft), files);
@@ -92,7 +97,7 @@ public final class Exporter {
         MADE);
   }
 
-  /** Creates a value that comes from no source. */
+  /** Creates a value that e2d supplies itself, so its origin is "default". */
   public static GivenValue.Scalar text(Object value) {
     return new GivenValue.Scalar(value.toString(), MADE);
   }

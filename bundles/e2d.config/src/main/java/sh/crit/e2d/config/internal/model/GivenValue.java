@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.config.ValueOrigin;
 
-/** A value as written in its source, which is not interpreted yet. */
+/** A configuration value as it was written in its source, before it is interpreted. */
 public sealed interface GivenValue {
-  /** Where it was written. */
+  /** Where the value was written. */
   ValueOrigin origin();
 
   /** The written value without its origin, for comparisons. */
@@ -19,7 +19,7 @@ public sealed interface GivenValue {
     return this instanceof Scalar one ? one.text() : entries();
   }
 
-  /** Its named values; none unless it is {@link Pairs}. */
+  /** Returns the entries by name; empty unless this value is a {@link Pairs}. */
   default Map<String, String> entries() {
     Map<String, String> entries = new LinkedHashMap<>();
     if (this instanceof Pairs named) {
@@ -31,8 +31,8 @@ public sealed interface GivenValue {
   /**
    * One value.
    *
-   * @param text without quotes and surrounding space
-   * @param origin where it was written
+   * @param text the value, without surrounding quotes and spaces
+   * @param origin where the value was written
    */
   record Scalar(String text, ValueOrigin origin) implements GivenValue {}
 
@@ -42,7 +42,7 @@ public sealed interface GivenValue {
       items = List.copyOf(items);
     }
 
-    /** Separates entries that were written as one text. */
+    /** Creates a list, and splits each text that contains several values into separate items. */
     public static Items of(List<Scalar> written, ValueOrigin origin) {
       List<Scalar> items = new ArrayList<>();
       for (Scalar each : written) {

@@ -39,7 +39,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
   /**
    * A change that takes effect after a restart.
    *
-   * @param key its name in the newest version, or that of a whole section
+   * @param key the name of the key in the newest schema version, or the name of a whole section
    * @param from the active value, for messages
    * @param to the value in the file, for messages
    */
@@ -91,7 +91,10 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
     return new LiveUpdate(new Configuration(values, undecided), waiting);
   }
 
-  /** Replaces a detected address. A listener that is bound to a single address keeps it. */
+  /**
+   * Returns the configuration with a newly detected host address. A listener that is bound to a
+   * specific address is left unchanged.
+   */
   public static Configuration readdressed(Configuration running, String host) {
     Map<Key<?>, Object> values = new HashMap<>(running.values());
     values.put(Keys.HOST, host);
@@ -106,8 +109,8 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
   }
 
   /**
-   * Whether a change of the key needs a restart. Some keys always do, and others only together with
-   * other changes.
+   * Whether a change of the key needs a restart. Some keys always need one, and others only if
+   * certain other keys change too.
    */
   private static boolean needsRestart(Key<?> key, Configuration running, Configuration fresh) {
     if (key.equals(Keys.HOST)) {
@@ -132,8 +135,8 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
   }
 
   /**
-   * Whether both use the same URL schemes. A change between http and https changes the URLs by
-   * which other members know this one.
+   * Whether both TLS settings result in the same URL schemes. A change between http and https
+   * changes the URLs by which other members know this one.
    */
   private static boolean sameSchemes(Certificates running, Certificates fresh) {
     return running.serverCert().isPresent() == fresh.serverCert().isPresent()
@@ -141,7 +144,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         && running.plaintext() == fresh.plaintext();
   }
 
-  /** Replaces the advertised host of a listener, unless the listener has its own. */
+  /** Replaces a listener's advertised host with {@code to}, but only if it is {@code from}. */
   private static Listener withHost(Listener listener, String from, String to) {
     return listener.advertised().host().equals(from)
         ? new Listener(listener.bindHost(), new HostPort(to, listener.port()), listener.tls())

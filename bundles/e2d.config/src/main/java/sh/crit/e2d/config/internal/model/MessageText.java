@@ -6,7 +6,7 @@ public final class MessageText {
 
   private MessageText() {}
 
-  /** The text without control characters, shortened if it is very long. */
+  /** Replaces control characters with question marks, and shortens a very long text. */
   public static String printable(String text) {
     StringBuilder line = new StringBuilder(Math.min(text.length(), MAX_LENGTH + 1));
     for (int i = 0; i < text.length(); i++) {
@@ -19,7 +19,7 @@ public final class MessageText {
     return line.toString();
   }
 
-  /** Like {@link #printable}, but in quotes if it is empty or has spaces at an end. */
+  /** Like {@link #printable}, but quotes a text that is empty or begins or ends with a space. */
   public static String quoted(String text) {
     boolean bare = !text.isEmpty() && text.strip().equals(text);
     return bare ? printable(text) : "\"" + printable(text) + "\"";

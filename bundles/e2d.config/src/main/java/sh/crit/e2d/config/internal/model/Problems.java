@@ -10,11 +10,13 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
 /**
- * Collects all mistakes, so that the user can correct them at once. For one load and one thread.
+ * Collects all errors and warnings of one configuration load, so that the user can correct them
+ * together. Not thread-safe.
  */
 public final class Problems {
   /**
-   * Limits the messages, because a file that is not a configuration has a mistake in every line.
+   * The maximum number of errors listed. A file that is not a configuration at all has an error in
+   * every line.
    */
   private static final int MAX = 50;
 
@@ -23,15 +25,15 @@ public final class Problems {
   private final List<ConfigurationProblem> errors = new ArrayList<>();
   private final List<ConfigurationProblem> warnings = new ArrayList<>();
 
-  /** For a document whose version was not read yet. */
+  /** Creates a collector for a document whose schema version has not been read yet. */
   public Problems() {}
 
-  /** For a document of this version. */
+  /** Creates a collector for a document of this schema version. */
   public Problems(SchemaVersion version) {
     this.version = version;
   }
 
-  /** Sets the version as soon as it was read. Messages then use its names. */
+  /** Sets the document's schema version. Later messages use that version's key names. */
   public void setVersion(SchemaVersion known) {
     version = known;
   }

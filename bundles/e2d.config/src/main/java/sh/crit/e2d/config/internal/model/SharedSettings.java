@@ -13,7 +13,7 @@ import sh.crit.e2d.config.Setting;
 
 /** The settings that must be the same on all nodes of a cluster. */
 public final class SharedSettings {
-  /** The keys that nodes compare by querying each other. */
+  /** The keys that nodes compare by asking each other for their values. */
   private static final List<Key<?>> COMPARED =
       List.of(
           Keys.HEALING,
@@ -25,7 +25,10 @@ public final class SharedSettings {
 
   private SharedSettings() {}
 
-  /** Whether the key must be the same on all nodes. Size and token are compared through gossip. */
+  /**
+   * Whether the key must be the same on all nodes. The cluster size and token must be too, but are
+   * compared through gossip.
+   */
   public static boolean isShared(Key<?> key) {
     return COMPARED.contains(key)
         || key.equals(Keys.CLUSTER_SIZE)
@@ -33,8 +36,8 @@ public final class SharedSettings {
   }
 
   /**
-   * Returns the values that a node reports to others, by key name. Of a URL, only the digest is
-   * reported.
+   * Returns the values that this node reports to other nodes, by key name. The backup store's URL
+   * is reported only as a digest.
    */
   public static Map<String, String> of(Configuration configuration) {
     Map<String, String> shared = new TreeMap<>();
@@ -44,8 +47,8 @@ public final class SharedSettings {
         shared.put(key.fullName(), Setting.text(configuration.get(key)));
       }
     }
-    // Directories are not compared, because each node may have its own, or mount the same one
-    // elsewhere.
+    // The path of a local backup directory is not compared, because each node may have its own
+    // directory, or mount a shared one at another path.
     shared.put(
         Keys.SNAPSHOT_FILE.fullName(),
         store

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Cleans up values as people type, paste and template them: with nested quotes, with the quotes and
- * spaces of a word processor, and with several values in one text. No configuration value begins or
- * ends with a quote.
+ * Cleans up configuration values that were typed, pasted or generated from templates. They may have
+ * nested quotes, a word processor's quotes and spaces, or several values in one text. No valid
+ * value begins or ends with a quote.
  */
 public final class TypedText {
   private static final String QUOTES =
@@ -21,14 +21,14 @@ public final class TypedText {
 
   private static final String NOTHING = "\u200b\u2060\ufeff";
 
-  /** The brackets of a list in JSON, not those of an IPv6 address. */
+  /** Matches the brackets around a JSON list, but not those around an IPv6 address. */
   private static final Pattern JSON = Pattern.compile("^\\[\\s*(?=[\"'])|(?<=[\"'])\\s*]$");
 
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\s]+");
 
   /**
-   * The separator of paths. A path may contain commas and spaces, so these separate only where the
-   * next path begins.
+   * Matches the separator in a list of paths. A path may contain commas and spaces, so they count
+   * as a separator only where the next absolute path begins.
    */
   private static final Pattern PATH_SEPARATOR =
       Pattern.compile("(?<![,;\\s])[,;\\s]++(?=[" + QUOTES + "]?/|$)|\\R");
@@ -68,7 +68,7 @@ public final class TypedText {
     return Character.isWhitespace(c) || QUOTES.indexOf(c) >= 0;
   }
 
-  /** The values of a list in one text; empty for a text without any. */
+  /** Splits a text that contains a list into its values, and drops the empty ones. */
   public static List<String> values(String text) {
     List<String> values = new ArrayList<>();
     String list = JSON.matcher(spaced(text)).replaceAll("");

@@ -36,8 +36,9 @@ import sh.crit.e2d.config.internal.model.LiveUpdate;
 import sh.crit.e2d.config.internal.schema.Pid;
 
 /**
- * Decides which configuration is in force, from the file and the direct changes in Config Admin,
- * and publishes it. One thread at a time, unless a method says otherwise.
+ * Decides which configuration is in force, and publishes it. It combines the configuration file
+ * with the direct changes, which are those that others make in Config Admin. Not thread-safe,
+ * unless a method says otherwise.
  */
 final class ActiveConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);
@@ -59,8 +60,8 @@ final class ActiveConfiguration {
   private DirectChanges direct = DirectChanges.NONE;
 
   /**
-   * The last accepted content of the file: {@code stored} without the direct changes, {@code
-   * applied} with them.
+   * The last accepted file. {@code stored} excludes the direct changes, and {@code applied}
+   * includes them.
    */
   private LoadResult.Loaded stored;
 
@@ -82,7 +83,7 @@ final class ActiveConfiguration {
 
   private record TakenBack(String line, long nanos) {}
 
-  /** Continues with what the previous version of this bundle has applied in this node, if any. */
+  /** Takes over the active configuration if this bundle was updated while the node runs. */
   ActiveConfiguration(
       BundleContext context,
       ConfigurationAdmin admin,
@@ -109,7 +110,10 @@ final class ActiveConfiguration {
     loader = fresh;
   }
 
-  /** Changes only the detected address, so it also works while the file is invalid or missing. */
+  /**
+   * Publishes a newly detected address. This does not read the file, so it also works while the
+   * file is invalid or missing.
+   */
   void readdress(String host) throws IOException {
     Configuration changed = LiveUpdate.readdressed(inForce, host);
     publish(changed);
@@ -158,9 +162,10 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Returns the loader, which checks the available providers only after the start. At the start the
-   * launcher has already checked the configuration, and a plugin that fails to install must not
-   * leave a node that has data without a configuration.
+   * Returns the loader. Once a configuration is in force, the loader also checks that bundles
+   * provide the discovery type and storage scheme. The first load skips this: the launcher has
+   * already checked it, and a plugin that fails to install must not leave a node with data
+   * unconfigured.
    */
   private ConfigurationLoader loader() {
     return inForce == null
@@ -171,7 +176,7 @@ final class ActiveConfiguration {
             PLUGIN);
   }
 
-  /** Checks the given file content, in which these changes have been made. */
+  /** Checks edited file content, which already contains the given changes. */
   LoadResult check(ConfigurationSource content, List<SettingChange> changes) {
     LoadResult result = loader().load(content, environment);
     return result instanceof LoadResult.Loaded file
@@ -190,8 +195,8 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Rejects an edit with which the next start would fail. The launcher has checked the first
-   * configuration, and a newly detected address is not an edit.
+   * Rejects an edit with which the next start would fail. The first configuration is skipped,
+   * because the launcher has checked it. A newly detected address does not count as an edit.
    */
   private LoadResult runnable(LoadResult result) {
     if (inForce == null || !(result instanceof LoadResult.Loaded loaded)) {
@@ -204,8 +209,8 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Reloads the file. The file overrides the direct changes of the {@code decided} keys, and of all
-   * keys that were edited in it.
+   * Reloads the file. A direct change is dropped if its key was edited in the file, or is among the
+   * {@code decided} changes, which a command has just written to the file.
    */
   void reload(ConfigurationSource source, List<SettingChange> decided) {
     Optional<byte[]> content = content(source);
@@ -226,7 +231,7 @@ final class ActiveConfiguration {
         }
         acceptedFile = Optional.empty();
         apply(file, accepted, both instanceof LoadResult.Loaded ? left : DirectChanges.NONE);
-        // The file may have been edited while it was loaded.
+        // Keep the content only if the file was not edited while it was being loaded.
         acceptedFile =
             content(source)
                 .filter(now -> problems.isEmpty() && Arrays.equals(now, content.orElse(null)));
@@ -249,7 +254,7 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Returns the last accepted content of the file, unless a value waits for a restart or was
+   * Returns the last accepted content of the file; empty if a value waits for a restart or was
    * changed in Config Admin. Any thread may call this.
    */
   Optional<byte[]> fileInForce() {
@@ -257,9 +262,9 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Accepts another party's write to a PID, or restores the previous values.
+   * Reviews a write that other code has made to a PID, and accepts or reverts it.
    *
-   * @param factoryPid null for an ordinary configuration
+   * @param factoryPid null unless this is a factory configuration
    */
   void review(String pid, String factoryPid) throws IOException {
     if (inForce == null) {
@@ -267,7 +272,8 @@ final class ActiveConfiguration {
     }
     String base = (factoryPid == null ? pid : factoryPid).split("\\|", 2)[0];
     if (!base.equals(pid) && Pid.of(base).isPresent() && writer.delete(pid)) {
-      // Components would use this configuration instead of the checked one, or alongside it.
+      // A targeted or factory configuration is deleted, because components would use it instead of
+      // the checked configuration, or alongside it.
       reportReverted(pid, "e2d supports neither targeted nor factory configurations");
       return;
     }
@@ -330,7 +336,7 @@ final class ActiveConfiguration {
   /**
    * Checks the plugin settings, and that the node does not switch to or from being a companion. An
    * invalid plugin value that is already in force is only a warning, so that it does not block
-   * other keys.
+   * changes of other keys.
    */
   private LoadResult withPluginAndModeChecks(LoadResult result) {
     if (!(result instanceof LoadResult.Loaded loaded)) {
@@ -458,7 +464,7 @@ final class ActiveConfiguration {
     return successor.afterDelivery(inForce, direct);
   }
 
-  /** Logs the warnings if they have changed. */
+  /** Stores the warnings about the file, and logs them if they have changed. */
   private void logIfChanged(List<String> now, Level level) {
     if (!now.isEmpty() && !now.equals(ofFile)) {
       now.forEach(line -> LOG.atLevel(level).log("{}", line));

@@ -23,7 +23,10 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.DiscoveredAddress;
 import sh.crit.e2d.internal.node.NodeAddress;
 
-/** Applies the address that discovery selects to the running node. Thread-safe. */
+/**
+ * Selects this node's address from the discovered peers, and applies it while the node runs.
+ * Thread-safe.
+ */
 final class AddressFollower implements NodeAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AddressFollower.class);
 
@@ -54,8 +57,8 @@ final class AddressFollower implements NodeAddress {
   }
 
   /**
-   * Selects the address for these peers and applies it. Components get a new address one at a time,
-   * so callers block until all have it.
+   * Selects this node's address for these peers, and applies it. Components receive a new address
+   * one at a time, so this blocks until all of them have it.
    */
   @Override
   public synchronized void follow(List<HostPort> peers) throws E2dException {
@@ -92,8 +95,8 @@ final class AddressFollower implements NodeAddress {
   }
 
   /**
-   * Selects the address. A failure to save it is only logged, because a full disk must not make
-   * discovery fail.
+   * Selects and saves the address. A failure to save it is only logged, because a full disk must
+   * not make discovery fail.
    */
   private static Optional<String> select(LoadResult.Loaded loaded, List<HostPort> peers) {
     try {
@@ -116,8 +119,8 @@ final class AddressFollower implements NodeAddress {
   }
 
   /**
-   * Checks that the operator's certificates cover the selected address, which the check at the
-   * start did not know yet.
+   * Checks that the certificates that the operator supplied cover the selected address. The check
+   * at startup could not, because the address was not known yet.
    */
   private void checkCertificates(LoadResult.Loaded loaded) {
     boolean supplied =

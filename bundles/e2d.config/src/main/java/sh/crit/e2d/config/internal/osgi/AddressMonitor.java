@@ -20,11 +20,11 @@ import sh.crit.e2d.config.internal.values.Address;
 /**
  * Detects that this machine's address was replaced, for example by a new DHCP lease.
  *
- * <p>If a machine had only loopback, its first network is the replacement. A new address on the
- * same interface is accepted at once. An address that already existed may be about to move to
- * another machine, and one on another interface may belong to another network. So those two kinds
- * are accepted only when the old address has been gone for a while, and never if they are floating
- * or internal to this machine.
+ * <p>If the machine had only loopback, the first network that comes up provides the replacement.
+ * Otherwise a new address on the same interface is accepted at once. Two other kinds are accepted
+ * only after the old address has been gone for a while: an address that existed before, which may
+ * be about to move to another machine, and an address on another interface, which may belong to
+ * another network. Neither is accepted if it is a floating IP or internal to this machine.
  */
 final class AddressMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
@@ -51,16 +51,16 @@ final class AddressMonitor {
   }
 
   /**
-   * Monitors the given address; null for none. Host names and the addresses of other machines are
-   * not monitored.
+   * Monitors the given address, or nothing if it is null. Host names and the addresses of other
+   * machines are not monitored.
    */
   synchronized void follow(String host) {
     try {
       InetAddress literal =
           host == null || !Address.isLiteral(host) ? null : InetAddress.getByName(host);
       if (literal != null && literal.equals(address)) {
-        // Keep the current state: the address may be gone already, and its interface could then not
-        // be found again.
+        // This address is already monitored, so keep the state. If the address is gone, its
+        // interface could not be looked up again.
         return;
       }
       address = null;
@@ -107,8 +107,8 @@ final class AddressMonitor {
         device = now.get(address).device();
         seenNanos = nanos.getAsLong();
         warning = Optional.empty();
-        // If the network came up late, this address may have been chosen only for lack of a better
-        // one.
+        // A floating or internal address may have been chosen only because the network came up
+        // late, so replace it when a network appears.
         return !now.get(address).lasting() && hasNewNetwork(now, before);
       }
       boolean away = nanos.getAsLong() - seenNanos > AWAY_NANOS;
@@ -144,7 +144,8 @@ final class AddressMonitor {
   /**
    * The interface of an address.
    *
-   * @param lasting whether the address has a network of its own, to which other machines belong
+   * @param lasting whether the address is in a network shared with other machines, and so is
+   *     neither a floating IP (/32 or /128) nor internal to this machine
    */
   private record Place(String device, boolean lasting) {}
 

@@ -26,10 +26,11 @@ import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 
 /**
- * Updates Config Admin where it differs from the configuration. A PID whose settings have not
- * changed since they were last published is left alone until its {@link #changes} were read,
- * because it may hold another thread's change that has not been reviewed yet. Of two simultaneous
- * writes to one PID, Config Admin itself keeps only the later.
+ * Updates Config Admin where it differs from the configuration.
+ *
+ * <p>A PID may hold another thread's write that has not been reviewed yet. So a PID whose settings
+ * are the same as at the last publication is not rewritten until {@link #changes} has read it. Of
+ * two simultaneous writes to one PID, Config Admin itself keeps only the later.
  */
 final class ConfigAdminWriter {
   /** The properties that Config Admin sets itself. */
@@ -38,10 +39,10 @@ final class ConfigAdminWriter {
 
   private final ConfigurationAdmin admin;
 
-  /** The declared properties that the PIDs of plugins were last given. */
+  /** The declared plugin settings that were last written, by PID. */
   private Map<String, Map<String, Object>> ofPlugins = Map.of();
 
-  /** The settings that each PID was last published with, unless somebody has written it since. */
+  /** The properties last published for each PID. An entry is removed when others write the PID. */
   private final Map<String, Map<String, Object>> published = new HashMap<>();
 
   ConfigAdminWriter(ConfigurationAdmin admin) {
@@ -81,7 +82,7 @@ final class ConfigAdminWriter {
       }
     }
     for (Map.Entry<String, Map<String, Object>> pid : wanted.entrySet()) {
-      // "?" allows bundles of any location to use it.
+      // The location "?" allows any bundle to use the configuration.
       Configuration configuration = admin.getConfiguration(pid.getKey(), "?");
       if (!same(configuration.getProperties(), pid.getValue())) {
         configuration.update(FrameworkUtil.asDictionary(pid.getValue()));
@@ -91,7 +92,9 @@ final class ConfigAdminWriter {
     return written;
   }
 
-  /** Writes the declared settings of plugins, and leaves their other properties alone. */
+  /**
+   * Writes the settings that plugins declare, and leaves the other properties of their PIDs alone.
+   */
   Set<String> writePlugins(sh.crit.e2d.config.Configuration from, Supplier<PluginSettings> declared)
       throws IOException {
     Map<String, Map<String, Object>> wanted =
@@ -107,7 +110,8 @@ final class ConfigAdminWriter {
           .filter(id -> !own.containsKey(id))
           .forEach(properties::remove);
       own.forEach((id, value) -> {
-        // Leave an equal value alone, because a plugin that has written it may rely on its type.
+        // Keep a value whose text is the same, because a plugin that wrote it may rely on its Java
+        // type.
         if (!PropertyChanges.text(properties.get(id)).equals(PropertyChanges.text(value))) {
           properties.put(id, value);
         }
@@ -123,10 +127,11 @@ final class ConfigAdminWriter {
   }
 
   /**
-   * Returns the changes that another party has made in a PID. The next write reverts those that are
-   * not accepted.
+   * Returns the changes that other code has made to a PID. The next write reverts any that are not
+   * accepted.
    *
-   * @throws IllegalArgumentException with the reason why no key can express a change
+   * @throws IllegalArgumentException if no configuration key can express a change; the message says
+   *     why
    */
   List<SettingChange> changes(
       String pid, sh.crit.e2d.config.Configuration inForce, Supplier<PluginSettings> declared)
@@ -154,8 +159,8 @@ final class ConfigAdminWriter {
   }
 
   /**
-   * Reads the properties of a PID. This lists configurations, because getting one by its PID would
-   * create it.
+   * Reads the properties of a PID. Uses listConfigurations, because getConfiguration would create a
+   * missing configuration.
    */
   private Optional<Map<String, Object>> read(String pid) throws IOException {
     try {
@@ -174,8 +179,8 @@ final class ConfigAdminWriter {
   }
 
   /**
-   * Deletes a configuration. One without properties is left alone, because its creator may be about
-   * to fill it.
+   * Deletes a configuration, and returns whether it did. A configuration without properties is left
+   * alone, because its creator may be about to fill it.
    */
   boolean delete(String pid) throws IOException {
     boolean there = read(pid).isPresent();

@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.config.internal.yaml.YamlReader;
 
 /**
- * Detects changes of a file's content, however they are made: by overwriting it, by a rename, or by
- * a symbolic link in its path that changes its target. It reads and compares the file at intervals,
- * because the file is small and every other method misses one of the three.
+ * Detects changes of a file's content, whether the file is overwritten, replaced by a rename, or
+ * reached through a symbolic link whose target changes. The file is small, so it is simply read and
+ * compared at intervals; every other technique misses one of these cases.
  *
  * <p>A change is reported only if two consecutive reads agree, so that a half-written file is
  * ignored.
@@ -39,8 +39,8 @@ final class ConfigFilePoller {
   }
 
   /**
-   * Returns why the file had no usable content at the last check; empty if it had. Any thread may
-   * call this.
+   * Returns why the file was unusable at the last poll; empty if it was usable. Any thread may call
+   * this.
    */
   Optional<String> problem() {
     return problem;
@@ -54,8 +54,8 @@ final class ConfigFilePoller {
   }
 
   /**
-   * Reports the next stable content even if it equals the last reported one, because another
-   * content has been applied since. Any thread may call this.
+   * Makes the poller report the next stable content even if it has not changed. This is needed
+   * after other content was applied without the poller. Any thread may call this.
    */
   void reportAgain() {
     again = true;
@@ -74,8 +74,9 @@ final class ConfigFilePoller {
   }
 
   /**
-   * Returns the content, or the last known content if the file is unreadable. An empty file is
-   * treated as one that is being replaced, because a running node must not switch to the defaults.
+   * Returns the content, or the last known content if the file is unreadable. A file that has
+   * become empty is assumed to be in the middle of a rewrite, because a running node must not
+   * switch to the defaults.
    */
   private byte[] read() {
     try {

@@ -52,13 +52,13 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Publishes the configuration to Config Admin and follows the file while the node runs. Activation
- * overwrites everything that Config Admin has stored in an earlier run, before it returns.
+ * Publishes the configuration to Config Admin, and watches the file while the node runs. Before
+ * activation returns, it overwrites everything that Config Admin stored in an earlier run.
  *
- * <p>It also reviews what others write to Config Admin, on their thread and so before Config Admin
- * announces it to any component.
+ * <p>This component also reviews what others write to Config Admin. The review runs on the writer's
+ * thread, and so before any component is notified of the write.
  *
- * <p>Warns as long as the file and the active configuration differ.
+ * <p>It reports a warning as long as the file and the active configuration differ.
  */
 @Component(
     immediate = true,
@@ -115,7 +115,7 @@ public final class ConfigurationPublisher
         source instanceof ConfigurationSource.File file
             ? Optional.of(new ConfigFilePoller(file.path(), this::reload))
             : Optional.empty();
-    // Registered first, because the published configuration starts discovery.
+    // Register this service first, because publishing the configuration starts discovery.
     this.nodeAddress = context.registerService(NodeAddress.class, follower, null);
     reload();
     context.addBundleListener(bundles);
@@ -130,7 +130,8 @@ public final class ConfigurationPublisher
 
   private ConfigurationLoader loader() {
     ConfigurationLoader loader = new ConfigurationLoader(knownTypes(context), scheme -> true);
-    // A running node keeps its remembered settings while a change of dataDir waits for a restart.
+    // While a change of dataDir waits for a restart, keep reading the remembered settings of the
+    // directory that is in use.
     return NodeMemory.ofNode(context::getProperty)
         .map(own -> loader.remembering(configured -> own))
         .orElse(loader);
@@ -153,8 +154,8 @@ public final class ConfigurationPublisher
   }
 
   /**
-   * Returns the configuration in force. Empty while a change of dataDir is pending, because a
-   * reload reads the saved address from there.
+   * Returns the configuration in force. Empty while a change of dataDir waits for a restart,
+   * because a reload would look for the saved address in the new directory.
    */
   private synchronized Optional<LoadResult.Loaded> inForce() {
     return active
@@ -177,8 +178,8 @@ public final class ConfigurationPublisher
       readdress();
       delivered = active.delivery();
     }
-    // Wait without a timeout, because the node could otherwise bootstrap or join with a mix of both
-    // addresses.
+    // Wait indefinitely, because the node could otherwise bootstrap or join while some components
+    // have the old address and others the new one.
     while (!deactivated && !delivered.await(DELIVERY.toSeconds(), TimeUnit.SECONDS)) {
       LOG.warn("a bundle is still applying the address {}", host);
     }
@@ -222,8 +223,8 @@ public final class ConfigurationPublisher
   }
 
   /**
-   * Reviews a write to Config Admin. This bundle's own writes arrive here too, and are recognized
-   * by the lock that the thread holds.
+   * Reviews a write to Config Admin. This bundle's own writes arrive here too; they are skipped,
+   * and are recognized because their thread holds this object's lock.
    */
   private void written(ConfigurationEvent event) {
     if (Thread.holdsLock(this) || event.getType() == ConfigurationEvent.CM_LOCATION_CHANGED) {
@@ -239,8 +240,8 @@ public final class ConfigurationPublisher
   }
 
   /**
-   * Checks a rejected configuration again when a bundle changes, because it may refer to a plugin
-   * that was missing.
+   * Checks a rejected configuration again when a bundle changes, because the configuration may need
+   * a plugin that was missing.
    */
   private void changed(BundleEvent event) {
     if (rejected && (event.getType() & MAY_PROVIDE) != 0) {
@@ -262,7 +263,10 @@ public final class ConfigurationPublisher
     poller.close();
   }
 
-  /** Returns the warnings. While the file is missing, that is the only warning about the file. */
+  /**
+   * Returns the warnings. While the file is missing, empty or unreadable, that problem replaces all
+   * other warnings about the file.
+   */
   @Override
   public List<Notice> notices() {
     List<Notice> ofFile =

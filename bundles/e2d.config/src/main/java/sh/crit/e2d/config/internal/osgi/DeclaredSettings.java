@@ -43,8 +43,8 @@ final class DeclaredSettings {
   }
 
   /**
-   * Returns the declared settings. This also reads the jars, because a starting node installs its
-   * plugins only later.
+   * Returns the declared settings. Besides the installed bundles, this reads the jars in the plugin
+   * directory, because a starting node has not installed its plugins yet.
    */
   synchronized PluginSettings get() {
     if (known == null) {

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Remembers since when the settings of other nodes have differed from this node's. Not thread-safe.
- */
+/** Tracks how long the other nodes' settings have differed from this node's. Not thread-safe. */
 final class Differences {
   /**
    * The time that an operator needs to change all nodes, or that Kubernetes needs to update the
@@ -26,9 +24,9 @@ final class Differences {
   }
 
   /**
-   * Returns a line for each key that has differed for longer than a rolling change takes.
+   * Returns a warning for each key that has differed for longer than a rolling change takes.
    *
-   * @param answers the {@link #text} of the other nodes, by their names
+   * @param answers the settings of the other nodes in the format of {@link #text}, by node name
    */
   List<String> warnings(Map<String, String> own, Map<String, String> answers, long nanos) {
     Map<String, List<String>> nodes = new TreeMap<>();

@@ -54,8 +54,8 @@ record DirectChanges(List<SettingChange> all) {
   }
 
   /**
-   * Returns a warning with the command that saves these changes. That command reads a secret from
-   * standard input.
+   * Returns a warning that includes the command to save these changes. A secret is shown as "-",
+   * which makes the command read it from standard input.
    */
   Optional<String> warning(Predicate<SettingChange> secret) {
     List<String> set = new ArrayList<>();

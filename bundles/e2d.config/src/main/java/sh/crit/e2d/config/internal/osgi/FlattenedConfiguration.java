@@ -27,8 +27,8 @@ import sh.crit.e2d.config.Keys;
  */
 final class FlattenedConfiguration {
   /**
-   * The path prefixes that are stored under another name, because released versions of this bundle
-   * read and write them there. The first match is used. A new key needs no entry.
+   * Maps path prefixes to the names under which they are stored, because released versions of this
+   * bundle read and write those names. The first match is used. A new key needs no entry.
    */
   private static final List<Map.Entry<String, String>> RENAMED =
       List.of(
@@ -68,10 +68,10 @@ final class FlattenedConfiguration {
   }
 
   /**
-   * Restores the configuration.
+   * Rebuilds a configuration from its flattened form.
    *
-   * @param defaults used for keys and enum values that only one of the writing and the reading
-   *     bundle version knows
+   * @param defaults provides the value if another version of this bundle wrote the map, and a key
+   *     is missing or an enum value is unknown
    */
   static Configuration read(Map<String, Object> texts, Configuration defaults) {
     FlattenedConfiguration flat = new FlattenedConfiguration(texts);
@@ -82,7 +82,7 @@ final class FlattenedConfiguration {
             .collect(Collectors.toSet()));
   }
 
-  /** The type argument of the constant that declares the key. */
+  /** Returns the type of a key's value, read from the declaration of its constant in Keys. */
   private static Type typeOf(Key<?> key) {
     try {
       for (Field constant : Keys.class.getFields()) {

@@ -22,9 +22,9 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.internal.edit.EditRequest;
 
 /**
- * Stores the active configuration in Config Admin, for the next version of this bundle if it is
- * updated while the node runs. Otherwise that version would load the file as at a start, and apply
- * changes that need a restart or were rejected.
+ * Stores the active configuration in Config Admin, so that the next version of this bundle can take
+ * it over after an update in a running node. Otherwise that version would load the file as at
+ * startup, and apply changes that need a restart or were rejected.
  */
 final class HandoverState {
   private static final String PID = "sh.crit.e2d.config";
@@ -42,7 +42,7 @@ final class HandoverState {
   }
 
   /**
-   * @throws IOException if Config Admin cannot store it
+   * @throws IOException if Config Admin cannot store the configuration
    */
   void save(Configuration inForce, DirectChanges direct) throws IOException {
     Map<String, Object> all = FlattenedConfiguration.of(inForce);
@@ -55,12 +55,12 @@ final class HandoverState {
   }
 
   /**
-   * The configuration that the previous version has stored. Empty at the start of a node, whatever
-   * an earlier run has stored.
+   * Returns the configuration that the previous version of this bundle has stored. Empty when the
+   * node starts, because what an earlier run of the framework stored is ignored.
    *
    * @param loader provides the defaults for keys that the previous version did not have
-   * @throws IOException if Config Admin cannot read it
-   * @throws E2dException if there are no defaults
+   * @throws IOException if Config Admin cannot read the configuration
+   * @throws E2dException if the defaults cannot be loaded
    */
   Optional<Configuration> find(ConfigurationLoader loader) throws IOException, E2dException {
     Dictionary<String, Object> left = admin.getConfiguration(PID, "?").getProperties();
@@ -76,7 +76,8 @@ final class HandoverState {
   }
 
   /**
-   * The changes in Config Admin that the previous version has accepted. Call {@link #find} first.
+   * Returns the changes that others made in Config Admin, and that the previous version of this
+   * bundle accepted. Call {@link #find} first.
    */
   DirectChanges directChanges() throws IOException, E2dException {
     return admin.getConfiguration(PID, "?").getProperties().get(DIRECT) instanceof String[] words

@@ -54,7 +54,7 @@ final class MemoryKeeper {
     }
   }
 
-  /** Reloads the configuration once when an undecided key has got a value. */
+  /** Reloads the configuration once after a value has been detected for an undecided key. */
   void poll() {
     if (memory.isEmpty()) {
       return;

@@ -25,9 +25,9 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Adopts the other nodes' values for keys that were never set on this node. So a cluster keeps its
- * size and its encryption when its machines are replaced by ones whose configuration lacks these
- * keys.
+ * Adopts the other nodes' values for keys that were never set on this node. This way a cluster
+ * keeps its size and its backup encryption when its machines are replaced by ones whose
+ * configuration lacks these keys.
  */
 @Component(immediate = true)
 public final class PeerSettings {
@@ -37,7 +37,7 @@ public final class PeerSettings {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration PRESENCE = Duration.ofSeconds(10);
 
-  /** A node that does not encrypt is asked again after this time. */
+  /** How long to wait before asking a node again whether it encrypts its backups. */
   private static final Duration ANSWER_LIFETIME = Duration.ofMinutes(1);
 
   private final Settings settings;
@@ -47,7 +47,7 @@ public final class PeerSettings {
   private final Loop loop =
       new Loop("the adoption of other nodes' settings", Loop.BRIEF, LOG::error);
 
-  /** When each instance of another node last answered. */
+  /** When each peer last answered, by the instance ID that identifies its e2d process. */
   private final Map<String, Long> answeredNanos = new HashMap<>();
 
   @Activate
@@ -104,9 +104,9 @@ public final class PeerSettings {
   }
 
   /**
-   * Returns the size above 1 on which the peers agree. A size of 1 is ignored, because it may be
-   * their default. A node with data trusts only the members of its own cluster, and a node without
-   * discovery could not start with a larger size.
+   * Returns the cluster size on which the peers agree, if any. A size of 1 is ignored, because it
+   * may only be a peer's default. A node with data trusts only the members of its own cluster. A
+   * node without discovery adopts no size, because it could not start with a size above 1.
    */
   static Optional<Integer> size(Configuration own, NodeInfo self, List<NodeInfo> peers) {
     boolean discovers =

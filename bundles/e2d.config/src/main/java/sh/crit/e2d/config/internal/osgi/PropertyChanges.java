@@ -23,9 +23,12 @@ import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 import sh.crit.e2d.config.internal.values.Syntax;
 
-/** Translates another party's writes to Config Admin into changes of keys. */
+/** Translates what others write to Config Admin into changes of configuration keys. */
 final class PropertyChanges {
-  /** The properties that are computed from one key, in addition to those that the keys declare. */
+  /**
+   * Maps each property that is computed from a single key, as "PID name", to that key. Properties
+   * that the keys declare themselves are not listed.
+   */
   private static final Map<String, Key<?>> COMPUTED =
       Map.of(
           Pid.SNAPSHOT.id() + " intervalAuto", Keys.SNAPSHOT_INTERVAL,
@@ -35,8 +38,8 @@ final class PropertyChanges {
           Pid.WEB.id() + " port", Keys.LISTEN_WEB);
 
   /**
-   * The change that disables backups. It sets the key to off, because with the key unset the node
-   * would keep the store that it remembers.
+   * The change that disables backups. It sets the key to off, because a node whose key is merely
+   * unset keeps using the backup store that it remembers.
    */
   private static final SettingChange NO_STORE =
       new SettingChange(Keys.SNAPSHOT_FILE, "", Optional.of("off"));
@@ -44,11 +47,11 @@ final class PropertyChanges {
   private PropertyChanges() {}
 
   /**
-   * Returns the changes in one of e2d's own configurations. A property that is left out has not
-   * changed.
+   * Returns the changes in one of e2d's own PIDs. An omitted property counts as unchanged.
    *
-   * @param actual empty if the configuration was deleted
-   * @throws IllegalArgumentException with the reason why no key can express a change
+   * @param actual the properties in Config Admin; empty if the configuration was deleted
+   * @throws IllegalArgumentException if no configuration key can express a change; the message says
+   *     why
    */
   static List<SettingChange> of(
       Pid pid, Optional<Map<String, Object>> actual, Configuration inForce) {
@@ -77,9 +80,7 @@ final class PropertyChanges {
     return changes.stream().distinct().toList();
   }
 
-  /**
-   * Returns the changes in the PID of a plugin, where a property that is left out has its default.
-   */
+  /** Returns the changes in a plugin's PID. An omitted property is reset to its default. */
   static List<SettingChange> of(
       String pid,
       Map<String, Object> actual,

@@ -11,8 +11,8 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 
 /**
- * The discovery types and storage schemes that the installed bundles provide or that are already in
- * use. A live change must pass the same checks as a start.
+ * Lists the discovery types and storage schemes that the installed bundles provide or that are
+ * already in use, so that a change in a running node is checked as it would be at a start.
  */
 final class Providers {
   private static final String DISCOVERY = "E2D-Discovery-Types";
@@ -25,9 +25,9 @@ final class Providers {
   }
 
   /**
-   * Returns the available discovery types; empty if no bundle declares any. The environment
-   * requirements of the active type are dropped: the node was started without them, and no change
-   * of the file could fix that.
+   * Returns the available discovery types; empty if no bundle declares any. The active type's
+   * required environment variables are dropped from its entry: the node already runs, and no edit
+   * of the file could add a missing variable.
    */
   Set<String> discoveryTypes(Configuration inForce) {
     String type = inForce.get(Keys.DISCOVERY_TYPE);
@@ -45,7 +45,7 @@ final class Providers {
     return entry.replaceAll(";\\s*env[a-z-]*=[^;]*", "");
   }
 
-  /** The schemes besides the built-in ones. */
+  /** Returns the available storage schemes, in addition to the built-in ones. */
   Set<String> storageSchemes(Configuration inForce) {
     Set<String> schemes = declared(STORAGE, "e2d.available.storage");
     inForce
@@ -56,7 +56,8 @@ final class Providers {
   }
 
   /**
-   * @param available the framework property with the entries of plugins that are loaded on demand
+   * @param available the name of the framework property that lists the header entries of plugins
+   *     that are loaded on demand
    */
   private Set<String> declared(String header, String available) {
     Set<String> all = new TreeSet<>();

@@ -24,14 +24,14 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Warns while other nodes differ from this one in a setting that has to be the same. */
+/** Warns while this node and others differ in a setting that must be the same on all nodes. */
 @Component(immediate = true, service = WarningSource.class)
 public final class SettingsComparison implements WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsComparison.class);
 
   /**
-   * The topic has the version 2, because nodes with version 1 have other defaults and would seem to
-   * differ during an upgrade.
+   * The topic of the request to other nodes. It has version 2, because nodes that use version 1
+   * have other defaults, and would seem to differ during an upgrade.
    */
   private static final String TOPIC = "settings-2";
 
@@ -67,7 +67,7 @@ public final class SettingsComparison implements WarningSource {
   }
 
   /**
-   * Compares the settings with those of the peers. A node of version 1.1.0 does not support the
+   * Compares the settings with those of the peers. A node that runs e2d 1.1.0 does not support the
    * request, and is skipped.
    */
   private void compare() {

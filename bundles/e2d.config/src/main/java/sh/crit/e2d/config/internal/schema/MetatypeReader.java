@@ -19,8 +19,8 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
- * Reads the Metatype documents of a plugin. The Metatype service cannot do that for the command
- * line, which has no framework, nor for a node before its plugins are installed.
+ * Reads the OSGi Metatype documents of a plugin. The Metatype service cannot be used, because the
+ * command line has no OSGi framework, and a node needs them before its plugins are installed.
  */
 public final class MetatypeReader {
   /** The folder of these documents in a bundle. */
@@ -35,7 +35,7 @@ public final class MetatypeReader {
   /**
    * Returns the settings of the PIDs that the document designates, except for e2d's own.
    *
-   * @throws IOException if it is not such a document
+   * @throws IOException if the input is not a valid Metatype document
    */
   public static List<PluginSetting> read(InputStream in) throws IOException {
     List<PluginSetting> all = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class MetatypeReader {
         ad.getAttribute("id"),
         ad.getAttribute("type"),
         value(ad, "cardinality").map(Integer::valueOf).orElse(0),
-        // Metatype escapes commas and spaces in a default.
+        // Remove the backslashes with which Metatype escapes commas and spaces in a default.
         value(ad, "default").map(text -> text.replaceAll("\\\\(.)", "$1")),
         !ad.getAttribute("required").equals("false"),
         below(ad, "Option").stream().map(option -> option.getAttribute("value")).toList(),

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The configurations in Config Admin, in the order of publication. CORE is last, because it needs
- * the others.
+ * The PIDs of e2d's configurations in Config Admin, in the order of publication. CORE is last,
+ * because it needs the others.
  */
 public enum Pid {
   CERTIFICATES("sh.crit.e2d.certificates"),

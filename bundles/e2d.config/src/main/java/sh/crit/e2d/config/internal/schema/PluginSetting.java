@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import sh.crit.e2d.config.internal.values.Syntax;
 
 /**
- * A setting that a plugin declares with Metatype.
+ * A setting that a plugin declares with OSGi Metatype.
  *
  * @param id the name of its property in Config Admin
  * @param type the Metatype name of its type, such as {@code Integer} or {@code Password}
- * @param cardinality 0 for one value; otherwise the maximum number of values of an array, or of a
- *     list if negative
+ * @param cardinality 0 for a single value. Otherwise its absolute value is the maximum number of
+ *     values, which form an array if it is positive and a list if it is negative.
  * @param fallback its default; empty for none
  * @param options the allowed values; empty for any
  * @param min the minimum of a number, or the minimum length of a text; empty for no limit
@@ -30,8 +30,9 @@ public record PluginSetting(
     Optional<BigDecimal> max) {
 
   /**
-   * Returns the setting's name within {@code plugins.settings}. A leading dot of the ID only marks
-   * the property as private in OSGi, and is not repeated.
+   * Returns the setting's name within {@code plugins.settings}: the PID and the ID, joined by a
+   * dot. If the ID begins with a dot, which marks a private property in OSGi, no second dot is
+   * added.
    */
   public String name() {
     return pid + (id.startsWith(".") ? "" : ".") + id;
@@ -49,7 +50,7 @@ public record PluginSetting(
   /**
    * Converts a text to the declared type. Several values are separated by commas.
    *
-   * @throws IllegalArgumentException with the problem, which does not repeat the value
+   * @throws IllegalArgumentException if the text is invalid; the message does not contain the text
    */
   public Object parse(String text) {
     if (cardinality == 0) {

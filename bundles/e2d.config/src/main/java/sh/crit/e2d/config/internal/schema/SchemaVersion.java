@@ -5,7 +5,7 @@ import java.util.Map;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 
-/** A version of the configuration, with its keys and their names. */
+/** A version of the configuration file's schema, with its keys and their names. */
 public enum SchemaVersion {
   /** The schema version of e2d's Go implementation, and of a file without a version. */
   V1ALPHA1("e2d.crit.sh/v1alpha1"),
@@ -40,8 +40,8 @@ public enum SchemaVersion {
   }
 
   /**
-   * The name of a key in this version, nested keys joined by dots. If this version does not have
-   * the key, it can still come from the environment; then this is its newest name.
+   * Returns the name of a key in this version, with nested keys joined by dots. A key that this
+   * version lacks can still be set in the environment, and gets its name from the newest version.
    */
   public String nameOf(Key<?> key) {
     return this == V1ALPHA1 ? key.alphaName().orElse(key.fullName()) : key.fullName();
@@ -84,8 +84,8 @@ public enum SchemaVersion {
   }
 
   /**
-   * Returns the new name of a key, and mentions the previous section if only the section has
-   * changed.
+   * Returns the new name of a key for a hint. If the key has only moved to another section, the
+   * hint also mentions the previous section.
    */
   private static String moved(String from, String to) {
     int dot = from.lastIndexOf('.');

@@ -6,7 +6,7 @@ public enum ValueShape {
   TEXT,
   /** A scalar with its own syntax: durations, addresses, and words that may look like booleans. */
   LITERAL,
-  /** Text that is taken as it is, with all quotes and spaces. */
+  /** Text that is used verbatim, including all quotes and spaces. */
   SECRET,
   /** A whole number. */
   NUMBER,
@@ -14,14 +14,14 @@ public enum ValueShape {
   FLAG,
   /** A list of {@link #TEXT}. */
   LIST,
-  /** Names with values, both {@link #TEXT}. */
+  /** A map whose names and values are both {@link #TEXT}. */
   PAIRS,
-  /** Names with values, each a {@link #LITERAL}: numbers and booleans are taken as written. */
+  /** A map whose values are each a {@link #LITERAL}: numbers and booleans are taken as written. */
   OPTIONS,
-  /** Names with values, each a {@link #SECRET}. Nested names are joined by dots. */
+  /** A map whose values are each a {@link #SECRET}. Nested names are joined by dots. */
   SETTINGS;
 
-  /** Whether it has names with values. */
+  /** Whether a value of this shape is a map. */
   public boolean hasEntries() {
     return this == PAIRS || this == OPTIONS || this == SETTINGS;
   }

@@ -8,7 +8,7 @@ import sh.crit.e2d.config.internal.model.MessageText;
 /**
  * A {@code host:port} as users write it.
  *
- * @param host empty if there was none
+ * @param host the host; empty if only a port was written
  * @param port 1 to 65535
  */
 public record Address(String host, int port) {
@@ -36,7 +36,7 @@ public record Address(String host, int port) {
   /**
    * Parses the address of another node. Also accepts a URL, because etcd uses URLs for its peers.
    *
-   * @throws IllegalArgumentException as {@link #parse}
+   * @throws IllegalArgumentException in the same cases as {@link #parse}
    */
   static Address ofPeer(String text, int defaultPort) {
     return parse(URL.matcher(text).replaceFirst("$1"), defaultPort);
@@ -57,8 +57,8 @@ public record Address(String host, int port) {
    * Parses {@code host:port}, {@code :port}, {@code host}, {@code [v6]:port} or {@code [v6]}. An
    * IPv6 address without brackets is refused, because it does not show where the port begins.
    *
-   * @throws IllegalArgumentException with the problem and a correct example, to continue a sentence
-   *     after the value
+   * @throws IllegalArgumentException if the text is invalid. The message is worded to follow the
+   *     value, as in "is not an address", and gives a correct example.
    */
   public static Address parse(String text, int defaultPort) {
     String sample = "write host:port, for example 10.0.2.15:" + defaultPort;
@@ -114,12 +114,12 @@ public record Address(String host, int port) {
     return !numeric || isIpv4(text);
   }
 
-  /** Whether the host means every interface. */
+  /** Whether the host is empty or a wildcard address, and so stands for all interfaces. */
   public static boolean isUnspecified(String host) {
     return host.isEmpty() || host.equals(ANY) || isAnyV6(host);
   }
 
-  /** Whether the host is a loopback address or the usual name of it. */
+  /** Whether the host is a loopback address or localhost. */
   public static boolean isLoopback(String host) {
     return host.startsWith("127.") || host.equals("::1") || host.equals("localhost");
   }
@@ -143,7 +143,7 @@ public record Address(String host, int port) {
     return host.indexOf(':') >= 0 ? isIpv6(host) : isIpv4(host);
   }
 
-  /** Whether the text is an IPv6 address. The brackets prevent a DNS lookup. */
+  /** Whether the text is an IPv6 address. It is put in brackets to prevent a DNS lookup. */
   private static boolean isIpv6(String text) {
     try {
       return InetAddress.getByName("[" + text + "]") != null;

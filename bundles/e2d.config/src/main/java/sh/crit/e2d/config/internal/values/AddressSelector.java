@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
 
 /**
- * Chooses the advertised address. It must stay on this machine: an address that keepalived or
- * kube-vip moves to another machine would lead peers to the wrong etcd.
+ * Chooses the address that this node advertises. The address must stay on this machine: one that
+ * keepalived or kube-vip moves to another machine would lead peers to the wrong etcd.
  */
 final class AddressSelector {
   private static final Comparator<Candidate> BEST =
@@ -27,9 +27,10 @@ final class AddressSelector {
   /**
    * Chooses the address to advertise.
    *
-   * @param candidates in each interface's own order
-   * @param onRoute whether the route to a peer begins at this address
-   * @param cloud whether the peers will be known by private addresses
+   * @param candidates this machine's addresses, with each interface's primary address first
+   * @param onRoute tests whether an address is the source of a route to a peer
+   * @param cloud whether the peers are discovered through a cloud API, which lists private
+   *     addresses
    */
   static Optional<AdvertisedAddress> choose(
       List<Candidate> candidates, Predicate<Candidate> onRoute, boolean cloud) {
@@ -68,7 +69,7 @@ final class AddressSelector {
         .toList();
   }
 
-  /** The addresses on the routes to the peers, the best first. */
+  /** Returns this machine's addresses on the routes to the peers, the best first. */
   static List<String> routed(List<Candidate> all, Set<InetAddress> sources) {
     return all.stream()
         .filter(each -> sources.contains(each.address()))
@@ -88,8 +89,8 @@ final class AddressSelector {
   }
 
   /**
-   * Replaces a floating or temporary source address with a permanent one of the same network. The
-   * kernel prefers such addresses as the source.
+   * Replaces a floating or temporary source address with a permanent one of the same network. This
+   * is needed because the kernel prefers floating and temporary addresses as a route's source.
    */
   private static Candidate staying(Candidate source, List<Candidate> candidates) {
     return candidates.stream()
@@ -100,8 +101,8 @@ final class AddressSelector {
   }
 
   /**
-   * Returns the address that earlier versions chose: the first IPv4 address of the first interface,
-   * in the order in which the JDK lists them.
+   * Returns the address that earlier versions of e2d chose: the IPv4 address that the JDK lists
+   * first for the first interface.
    */
   static Optional<Candidate> ofEarlierVersions(List<Candidate> candidates) {
     List<Candidate> ipv4 =

@@ -8,7 +8,7 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueTypes.AlertFormat;
 
-/** Reads the keys of alerts. Messages never repeat the webhook's URL, because it is a secret. */
+/** Reads the alert settings. Messages never contain the webhook's URL, because it is a secret. */
 public final class AlertValues {
   private AlertValues() {}
 

@@ -13,7 +13,7 @@ import sh.crit.e2d.config.ValueTypes.BackupInterval;
 import sh.crit.e2d.config.ValueTypes.Compression;
 import sh.crit.e2d.config.ValueTypes.Format;
 
-/** Finds settings of backups that contradict each other or have no effect. */
+/** Finds backup settings that contradict each other or have no effect. */
 final class BackupContradictions {
   private static final Duration MAX_AUTO_DELTA = Duration.ofHours(1);
 

@@ -27,14 +27,15 @@ final class BackupUrl {
   private static final String S3_SECTION = "snapshot.s3.";
 
   /**
-   * The S3 keys. The query of an {@code s3://} URL may contain the same settings, and a profile.
+   * The configuration keys below {@code snapshot.s3}. The query of an {@code s3://} URL may contain
+   * the same settings, and also {@code profile}.
    */
   static final List<Key<?>> S3_KEYS =
       Keys.all().stream().filter(key -> key.fullName().startsWith(S3_SECTION)).toList();
 
   private static final String SPACES = ".digitaloceanspaces.com";
 
-  /** A name that is valid in every kind of storage. */
+  /** Matches a backup name that is valid in every kind of storage. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]*");
 
   private static final Pattern SIGNED =
@@ -43,7 +44,7 @@ final class BackupUrl {
   private static final String RIGHT =
       "write file:///path, s3://bucket/path or https://REGION" + SPACES + "/space/path";
 
-  /** The URL forms that other tools use. */
+  /** Matches URL forms for Google Cloud Storage that other tools use, but e2d does not support. */
   private static final Pattern OF_GOOGLE =
       Pattern.compile(
           "gcs://|gs://[^/]*[A-Z]|https://([^/]*\\.)?storage\\.(googleapis|cloud\\.google)\\.com/");
@@ -63,7 +64,7 @@ final class BackupUrl {
     this.provided = values.provided();
   }
 
-  /** The URL as written. */
+  /** Checks the URL and returns it in its standard form; empty if it is unset or off. */
   Optional<String> url() {
     Optional<Scalar> given =
         draft
@@ -89,8 +90,8 @@ final class BackupUrl {
   }
 
   /**
-   * Checks the names of the URL's settings; the store checks the values. Messages repeat no value,
-   * because it may be a secret.
+   * Checks the names of the settings in the URL's query; the backup store checks their values.
+   * Messages never contain a value, because it may be a secret.
    */
   private boolean hasValidSettings(Scalar url) {
     List<String> names =
@@ -125,9 +126,9 @@ final class BackupUrl {
   }
 
   /**
-   * Whether two URLs refer to the same store, however they are spelt.
+   * Whether two URLs refer to the same backup store, however they are spelt.
    *
-   * @param configured the S3 server of a URL without settings; empty for Amazon's
+   * @param configured the S3 endpoint that applies to a URL without a query; empty for Amazon's
    */
   static boolean isSame(String one, String other, Optional<URI> configured) {
     return canonical(withoutSettings(one)).equals(canonical(withoutSettings(other)))
@@ -167,7 +168,7 @@ final class BackupUrl {
     int slash = rest.indexOf('/');
     String authority = slash < 0 ? rest : rest.substring(0, slash);
     if (authority.indexOf('@') >= 0) {
-      // Does not repeat the value, because it contains a password.
+      // The message omits the URL, because it contains a password.
       values.refuse(
           key,
           url.origin(),
@@ -216,15 +217,15 @@ final class BackupUrl {
   }
 
   /**
-   * Whether the URL has another tool's form. It is accepted if one of the user's plugins serves its
-   * scheme.
+   * Whether the URL must be refused because it has another tool's form. Such a URL is accepted if a
+   * plugin provides its scheme, unless the scheme is gs.
    */
   private boolean isMisspelt(Pattern spelling, String text, String scheme) {
     return spelling.matcher(text).lookingAt()
         && (scheme.equals("gs") || !provided.storageSchemes().test(scheme));
   }
 
-  /** Whether the last part of the URL is a valid name for a backup. A folder needs none. */
+  /** Whether the last path segment is a valid backup name. A URL of a folder needs no name. */
   private static boolean isName(String rest) {
     String last = rest.substring(rest.lastIndexOf('/') + 1);
     return rest.indexOf('/') < 0 || last.isEmpty() || NAME.matcher(decoded(last)).matches();

@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Determines the certificates that the node uses, and whether it issues them itself. */
 public final class CertificateValues {
-  /** The minimum validity. A certificate with a shorter one could expire before it is renewed. */
+  /** The minimum certificate lifetime. A shorter one could expire before it is renewed. */
   private static final Duration MIN = Duration.ofMinutes(1);
 
   private CertificateValues() {}
@@ -48,7 +48,7 @@ public final class CertificateValues {
     return names.stream().map(GivenValue.Scalar::text).toList();
   }
 
-  /** The absolute file of each client's certificate, by the client's name. */
+  /** Returns the absolute path of each client's certificate file, by client name. */
   public static Map<String, String> clients(ValueParser values, Key<?> key) {
     Map<String, String> files = new TreeMap<>();
     for (GivenValue.Pair client :
@@ -131,9 +131,9 @@ public final class CertificateValues {
   }
 
   /**
-   * Returns the server or peer certificate for which no files are configured. Data that was created
-   * without TLS continues without it until the operator starts a migration: the members know each
-   * other by http URLs, and clients may have no certificates.
+   * Returns the path of the server or peer certificate that the node issues if none is configured.
+   * Empty if etcd's data was created without TLS and the operator has not started a migration: the
+   * members know each other by http URLs, and clients may have no certificates.
    */
   private static Optional<Path> ownCertificate(ValueParser values, String side) {
     NodeFiles files = new NodeFiles(values.get(Keys.DATA_DIR));
@@ -159,8 +159,8 @@ public final class CertificateValues {
   }
 
   /**
-   * Whether the pair exists, or etcd was last started with it. A pair that was moved away is then
-   * generated again.
+   * Whether the certificate exists, or etcd was last started with it. The second case ensures that
+   * a certificate that was moved away is issued again.
    */
   private static boolean hadPair(NodeFiles files, Path certificate) {
     try {

@@ -13,9 +13,9 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Gives a companion's keys their defaults, from etcd's own configuration or from the usual paths of
- * the tool that runs etcd. The defaults enter the draft like written values, so each is checked and
- * shows its source.
+ * Provides the defaults for a companion's keys, from etcd's own configuration or from the usual
+ * paths of the tool that runs etcd. The defaults are added to the raw values like configured ones,
+ * so each is validated and shows its source.
  */
 final class CompanionDefaults {
 
@@ -62,7 +62,8 @@ final class CompanionDefaults {
             "server-client",
             server.resolve("db/etcd"));
       }
-      // Use the usual paths, because the manifest may have been moved anywhere during a restore.
+      // etcd's manifest was not found, but may only have been moved away during a restore, so use
+      // the usual paths.
       case "kubeadm", "kubespray" ->
           offerFiles(KUBEADM_PKI, "ca.crt", "healthcheck-client", Path.of("/var/lib/etcd"));
       case "systemd" ->
@@ -96,8 +97,8 @@ final class CompanionDefaults {
       offer(Keys.COMPANION_CA_CERT, ca.get().toString());
       Path client = ca.get().resolveSibling("healthcheck-client.crt");
       if (Files.notExists(client)) {
-        // kubeadm's server certificate is also valid for clients, but that of other setups may not
-        // be.
+        // Use etcd's server certificate as the client certificate, which works with kubeadm. In
+        // other setups it may be valid for servers only, so use the peer certificate then.
         String side =
             etcd.hostPath("cert-file").filter(TlsClient::isForServersOnly).isPresent()
                 ? "peer-"
@@ -126,8 +127,8 @@ final class CompanionDefaults {
   }
 
   /**
-   * Offers a pair only if the operator has set neither file, so that the operator's certificate
-   * never gets another certificate's key.
+   * Sets a default client certificate and private key only if the operator has set neither, so that
+   * the operator's certificate is never paired with another certificate's key.
    */
   private void offerPair(Path cert, Path key) {
     if (!values.given(Keys.COMPANION_CERT) && !values.given(Keys.COMPANION_KEY)) {

@@ -16,10 +16,10 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Reads the keys of a companion, and refuses those that would make it interfere with the external
- * etcd.
+ * Reads the configuration keys of a companion, and refuses those that would make it interfere with
+ * the external etcd.
  *
- * <p>The files that the keys refer to need not exist, because they are gone with a lost machine,
+ * <p>The files that the keys refer to need not exist. They are missing after a machine was lost,
  * and the commands that restore the data read the same configuration.
  */
 final class CompanionValues {
@@ -38,8 +38,8 @@ final class CompanionValues {
   private CompanionValues() {}
 
   /**
-   * Whether any companion key is set. An invalid value counts too, so that a mistake never results
-   * in an ordinary node.
+   * Whether any companion key is set. An invalid value counts too, so that a mistake never turns a
+   * companion into a node that runs its own etcd.
    */
   static boolean isCompanion(ValueParser values) {
     return Keys.all().stream()
@@ -52,7 +52,7 @@ final class CompanionValues {
         key, "", text -> text.startsWith("/") ? text : text.toLowerCase(Locale.ROOT));
   }
 
-  /** Each endpoint as a URL with scheme and port. */
+  /** Returns each endpoint as a URL with scheme and port. */
   static List<String> endpoints(ValueParser values, Key<?> key) {
     String usual = values.given(Keys.COMPANION_CA_CERT) ? "https" : "http";
     List<String> urls = new ArrayList<>();
@@ -147,8 +147,8 @@ final class CompanionValues {
   }
 
   /**
-   * Refuses a data directory that belongs to etcd. Commands would treat that etcd as the node's
-   * own, and stop it.
+   * Refuses a data directory that belongs to the external etcd. Otherwise commands would treat that
+   * etcd as the node's own, and stop it.
    */
   private static void requireOwnDirectory(ValueParser values) {
     Path own = values.get(Keys.DATA_DIR);

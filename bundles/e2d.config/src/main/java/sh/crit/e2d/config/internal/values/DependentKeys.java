@@ -9,7 +9,10 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Reads the keys whose value depends on other keys or on the machine. For one load. */
+/**
+ * Reads the configuration keys whose value depends on other keys or on the machine. An instance is
+ * used for a single load.
+ */
 final class DependentKeys {
   private final Map<Key<?>, BiFunction<ValueParser, Key<?>, ?>> readers = new HashMap<>();
   private final HostAddresses hosts;

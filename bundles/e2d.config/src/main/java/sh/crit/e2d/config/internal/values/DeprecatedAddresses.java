@@ -14,8 +14,8 @@ import sh.crit.e2d.common.process.ProgramOutput;
 import sh.crit.e2d.common.process.SearchPath;
 
 /**
- * The deprecated IPv4 addresses, which this machine will give up. Linux reports these only over
- * netlink, so this class runs {@code ip}.
+ * Finds the IPv4 addresses that are marked deprecated, and that this machine will therefore give
+ * up. Linux reports the mark only over netlink, so this class runs {@code ip}.
  */
 final class DeprecatedAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(DeprecatedAddresses.class);

@@ -20,11 +20,10 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 
 /**
- * Compares the current addresses of this machine with the result of discovery.
+ * Selects this node's address by comparing the machine's addresses with the discovered peers.
  *
  * <p>A node starts with a guessed address, because discovery providers run only inside the OSGi
- * framework. The address that discovery selects is saved, so later starts and commands need no
- * discovery.
+ * framework. The selected address is saved, so later starts and commands need no discovery.
  */
 public final class DiscoveredAddress {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveredAddress.class);
@@ -47,7 +46,7 @@ public final class DiscoveredAddress {
     return !isSaved(current) && !alternatives().isEmpty();
   }
 
-  /** The addresses that may still replace the guess of a new node. */
+  /** Returns the addresses that may still replace the guessed address of a new node. */
   public List<String> alternatives() {
     if (!loaded.isHostDetected() || hasData()) {
       return List.of();
@@ -59,14 +58,14 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * Selects the address for these peers, and saves it.
+   * Selects and saves this node's address for these peers.
    *
-   * @return empty if the current address remains
+   * @return the new address; empty if the current one remains
    */
   public Optional<String> select(List<HostPort> peers) throws IOException {
     if (!loaded.isHostDetected()) {
-      // Delete the saved address. If host is unset later, a member must keep the configured
-      // address, and not return to the saved one.
+      // The key host is set, so delete the saved address. If host is unset later, a member must
+      // keep the address that was configured, and not return to the saved one.
       Files.deleteIfExists(files.discoveredAddress());
       return Optional.empty();
     }
@@ -87,8 +86,9 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * Returns the addresses on the routes to the peers, because a peer list may omit this node.
-   * Finding deprecated addresses is slow, so that is done only before a change.
+   * Returns this machine's addresses on the routes to the peers, for the case that the peer list
+   * omits this node. Checking for deprecated addresses is slow, so it is done only if the address
+   * would change.
    */
   private List<String> routed(List<Candidate> all, Set<InetAddress> sources)
       throws SocketException {
@@ -99,9 +99,9 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * Selects the address of a node that is already a member, which keeps its address. If the node
-   * had to start without that address, it returns to it when the interface comes up, or else takes
-   * the address that discovery lists.
+   * Selects the address of a node that is already a member, and so should keep its address. If the
+   * node had to start with another one, it returns to its own as soon as the machine has it again,
+   * and otherwise takes an address that discovery lists.
    */
   private Optional<String> forMember(List<String> named) {
     Optional<String> saved = read(files.discoveredAddress());
@@ -118,7 +118,10 @@ public final class DiscoveredAddress {
         : addresses.stream().filter(this::listensAt).findFirst();
   }
 
-  /** Explains why the node does not advertise an address of this machine that discovery lists. */
+  /**
+   * Explains the mismatch if discovery lists this machine under an address that the node does not
+   * advertise.
+   */
   public Optional<Mismatch> mismatch(List<HostPort> peers) {
     Set<InetAddress> named = named(peers);
     return candidates().stream()
@@ -157,8 +160,8 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * Returns the peers' IP addresses. Names are skipped: discovery has already resolved all but
-   * those that nodes advertise or that failed to resolve.
+   * Returns the peers' IP addresses. Host names are skipped, because discovery has already resolved
+   * all names except those that nodes advertise and those that failed to resolve.
    */
   private static List<String> literals(Stream<HostPort> peers) {
     return peers.map(HostPort::host).filter(Address::isLiteral).toList();
@@ -170,8 +173,8 @@ public final class DiscoveredAddress {
   }
 
   /**
-   * Whether this node is a member. It remains one during a restore, or if its files were deleted
-   * under a running etcd.
+   * Whether this node is an etcd member. It still counts as one during a restore, and if its files
+   * were deleted while etcd was running.
    */
   public boolean hasData() {
     return !Files.notExists(files.member()) || Files.exists(files.address());

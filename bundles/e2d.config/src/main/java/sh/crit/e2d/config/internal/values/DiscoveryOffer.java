@@ -35,7 +35,10 @@ record DiscoveryOffer(
   private static final String ANY = "*";
   private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)*");
 
-  /** The declarations by type. If a type has two, the one with requirements wins. */
+  /**
+   * Parses the declarations, and returns them by type. If a type is declared twice, a declaration
+   * with attributes wins over one without.
+   */
   static Map<String, DiscoveryOffer> byType(Collection<String> entries) {
     Map<String, DiscoveryOffer> offers = new TreeMap<>();
     for (String entry : entries) {
@@ -76,7 +79,7 @@ record DiscoveryOffer(
     return equals(parse(type));
   }
 
-  /** The known keys; empty if any key is accepted. */
+  /** Returns the keys that discovery.matches may contain; empty if any key is accepted. */
   Optional<Set<String>> known() {
     if ((needs.isEmpty() && takes.isEmpty()) || needs.contains(ANY) || takes.contains(ANY)) {
       return Optional.empty();
@@ -86,7 +89,7 @@ record DiscoveryOffer(
     return Optional.of(known);
   }
 
-  /** A missing key, in words; empty if all required keys are present. */
+  /** Describes a required key that is missing, for a message; empty if none is missing. */
   Optional<String> missing(Set<String> given) {
     if (needs.contains(ANY)) {
       return given.isEmpty() ? Optional.of("at least one name to match") : Optional.empty();
@@ -94,7 +97,7 @@ record DiscoveryOffer(
     return needs.stream().filter(key -> !given.contains(key)).findFirst();
   }
 
-  /** What is missing in the environment, in words; empty if no problem is known. */
+  /** Describes what the environment lacks, for a message; empty if no problem is known. */
   Optional<String> missing(Map<String, String> variables) {
     Predicate<String> set = name -> !variables.getOrDefault(name, "").isBlank();
     if (!environment.isEmpty() && environment.stream().noneMatch(set)) {
@@ -105,7 +108,7 @@ record DiscoveryOffer(
       return Optional.of(
           String.join(" with ", together) + " in the environment; set both, or neither");
     }
-    // The first variable that is set counts.
+    // Check only the first variable that is set, because only that one is used.
     return names.stream()
         .filter(set)
         .limit(1)

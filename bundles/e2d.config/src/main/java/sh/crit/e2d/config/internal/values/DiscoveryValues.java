@@ -27,7 +27,7 @@ public final class DiscoveryValues {
   private static final String FILE = "file";
   private static final String PATH = "path";
 
-  /** Maps the discovery types of the Go version's first releases to the current ones. */
+  /** Maps the discovery type names of early releases of e2d's Go implementation to current ones. */
   private static final Map<String, String> OLDER_TYPES =
       Map.of(
           "aws-autoscaling-group", "aws/autoscaling-group",
@@ -154,8 +154,9 @@ public final class DiscoveryValues {
   }
 
   /**
-   * Returns the absolute path of the discovery file. While no discovery types are known, an invalid
-   * path is accepted, because a node with data must be able to start.
+   * Returns the absolute path of the file that the discovery type "file" reads. If the available
+   * discovery types are not known, an invalid path is accepted, because a node with data must be
+   * able to start.
    */
   private String file(Scalar written) {
     try {
