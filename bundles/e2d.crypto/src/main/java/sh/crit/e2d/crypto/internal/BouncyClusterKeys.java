@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.crypto.ClusterKeys;
 public final class BouncyClusterKeys implements ClusterKeys {
   private static final byte[] SALT = "e2d cluster keys 1".getBytes(StandardCharsets.US_ASCII);
 
-  /** Separates the TLS key from other secrets of the same purpose. */
+  /** Appended to the purpose, so that the TLS key differs from other secrets of that purpose. */
   private static final String TLS = "/tls-p256";
 
   private static final int MAX = 255 * 32;

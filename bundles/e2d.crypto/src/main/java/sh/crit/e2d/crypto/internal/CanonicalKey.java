@@ -15,16 +15,16 @@ import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 
 /**
- * A private key as bytes that depend only on the key, not on the encoding of its file, on whether a
- * curve is named or given by parameters, on the order of the primes, or on which of the equivalent
- * RSA private exponents was stored.
+ * Encodes a private key as bytes that depend only on the key itself. They do not depend on the
+ * file's encoding, on whether a curve is named or given by parameters, on the order of the RSA
+ * primes, or on which of the equivalent RSA private exponents was stored.
  *
- * <p>Secrets of running clusters are derived from these bytes, so they must never change.
+ * <p>The encoding must never change, because running clusters derive their secrets from it.
  */
 final class CanonicalKey {
   private CanonicalKey() {}
 
-  /** Empty for a type of key that is not supported. */
+  /** Returns the key's canonical bytes; empty if its type is not supported. */
   static Optional<byte[]> of(AsymmetricKeyParameter key) {
     if (key instanceof RSAPrivateCrtKeyParameters rsa) {
       return Optional.of(

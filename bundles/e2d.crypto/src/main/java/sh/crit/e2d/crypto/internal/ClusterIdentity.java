@@ -27,14 +27,14 @@ import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * A P-256 key pair that is derived from a seed, and a certificate for it, which is only needed
+ * A P-256 key pair that is derived from a seed, with a certificate. The certificate is needed only
  * because TLS transfers public keys in certificates.
  *
- * @param privateKey proves that a node has the seed
- * @param certificate self-signed
+ * @param privateKey the key with which a node proves that it has the seed
+ * @param certificate a self-signed certificate for the public key
  */
 record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
-  /** Extra bytes in the seed, so that all scalars are practically equally likely. */
+  /** Extra seed bytes that make the modulo bias of the derived private key negligible. */
   private static final int SPARE_BYTES = 16;
 
   /** The length of a seed. */
@@ -47,7 +47,10 @@ record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
 
   private static final Date UNTIL = Date.from(Instant.parse("9999-12-31T23:59:59Z"));
 
-  /** The same seed gives the same key pair; certificates differ only in their signature. */
+  /**
+   * Derives the identity. The same seed always gives the same key pair, and certificates that
+   * differ only in their signature.
+   */
   static ClusterIdentity of(byte[] seed) {
     if (seed.length != SEED_BYTES) {
       throw new IllegalArgumentException("a seed of " + seed.length + " bytes");
@@ -72,8 +75,8 @@ record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
   }
 
   /**
-   * Computes the public key. The point is normalized manually, because Bouncy Castle would use
-   * random numbers for that, which would slow down e2d's start.
+   * Computes the public key. The curve point is normalized here, because Bouncy Castle's
+   * normalization uses random numbers, which would slow down e2d's start.
    */
   private static SubjectPublicKeyInfo publicKey(X9ECParameters curve, BigInteger scalar) {
     ECPoint product = new FixedPointCombMultiplier().multiply(curve.getG(), scalar);

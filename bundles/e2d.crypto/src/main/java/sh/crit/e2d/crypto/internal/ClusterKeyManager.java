@@ -8,7 +8,7 @@ import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Uses the current identity for client and server connections. */
+/** Presents the cluster's current TLS certificate on both client and server connections. */
 final class ClusterKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "e2d";
   private static final String TYPE = "EC";

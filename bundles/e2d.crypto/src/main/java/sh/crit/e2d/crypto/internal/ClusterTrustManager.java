@@ -10,11 +10,11 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts certificates with one of the cluster's public keys; TLS ensures that the other side has
- * the private key. Names, issuers and dates are ignored: a certificate issued by the CA is
- * rejected, and a wrong clock has no effect.
+ * Trusts only certificates that contain one of the cluster's public keys; TLS ensures that the
+ * other side has the private key. Names, issuers and dates are ignored, so even a certificate
+ * issued by the cluster's CA is rejected, and a wrong clock has no effect.
  *
- * <p>Earlier versions than TLS 1.3 are always rejected, whatever the caller's sockets allow.
+ * <p>TLS versions before 1.3 are always rejected, even if the caller's sockets allow them.
  */
 final class ClusterTrustManager extends X509ExtendedTrustManager {
   private static final String PROTOCOL = "TLSv1.3";

@@ -15,8 +15,9 @@ final class E2dKey {
   private E2dKey() {}
 
   /**
-   * Returns SHA-512/256 of the CA key in PKCS#1. The Go version hashes the content of its file and
-   * only supports PKCS#1; this method gives the same result for the key in any encoding.
+   * Returns the SHA-512/256 hash of the CA key in PKCS#1 encoding. The Go version hashes the key as
+   * it is stored in the file, and supports only PKCS#1. This method gives the same result for a key
+   * file in any encoding.
    */
   static byte[] of(Path caKey) throws E2dException {
     AsymmetricKeyParameter key = PrivateKeyFile.read(caKey);

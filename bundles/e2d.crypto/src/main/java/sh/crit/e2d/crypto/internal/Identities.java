@@ -10,9 +10,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The TLS identities derived from the keys in a file. This node presents the first and trusts all.
- * A change of the file takes effect with the next connection, so that the CA can be replaced on
- * running nodes; if the file cannot be read, the previous identities stay valid. Thread-safe.
+ * The TLS identities that are derived from the keys in the CA key file. This node presents the
+ * first identity and trusts all of them. A change of the file takes effect with the next
+ * connection, so that the CA can be replaced on running nodes. If the file cannot be read, the
+ * previous identities stay valid. Thread-safe.
  */
 final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);
@@ -35,7 +36,7 @@ final class Identities {
     this.identities = List.copyOf(first);
   }
 
-  /** Reads the file, which must be valid the first time. */
+  /** Loads the identities. Unlike a later reload, this fails if the file is invalid. */
   static Identities of(Path file, Source source) throws E2dException {
     String version = version(file);
     return new Identities(file, source, version, source.load());

@@ -8,7 +8,7 @@ import java.security.Signature;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.operator.ContentSigner;
 
-/** Signs with the JDK, whose classes TLS needs anyway. */
+/** A Bouncy Castle signer that uses the JDK's signature classes, which TLS needs anyway. */
 public final class PlatformSigner implements ContentSigner {
   private final PrivateKey key;
   private final String algorithm;

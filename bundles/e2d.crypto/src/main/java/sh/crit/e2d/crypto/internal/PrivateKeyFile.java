@@ -25,11 +25,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.transport.tls.PemFile;
 
-/** Reads the private keys of {@code caKey}. */
+/** Reads the private keys from the file that the {@code caKey} setting specifies. */
 public final class PrivateKeyFile {
   private static final String OPERATION = "crypto.read-key";
 
-  /** The most keys that are read. Fewer are ever valid at a time, even while a CA is replaced. */
+  /** The maximum number of keys to read. Even replacing a CA needs fewer keys at a time. */
   private static final int MAX_KEYS = 8;
 
   private PrivateKeyFile() {}
@@ -47,7 +47,7 @@ public final class PrivateKeyFile {
     return read(file, MAX_KEYS);
   }
 
-  /** Returns the first private key for Java's signatures. */
+  /** Returns the first private key in the form that the JDK's signature classes need. */
   public static PrivateKey forSigning(Path file) throws E2dException {
     try {
       return PemFile.read(file).privateKey();
@@ -56,7 +56,7 @@ public final class PrivateKeyFile {
     }
   }
 
-  /** Returns the public key of the first private key; empty unless that is for ECDSA or RSA. */
+  /** Returns the public key of the first private key; empty unless it is an ECDSA or RSA key. */
   public static Optional<PublicKey> publicKey(Path file)
       throws IOException, GeneralSecurityException {
     PrivateKey key = PemFile.read(file).privateKey();
@@ -102,8 +102,8 @@ public final class PrivateKeyFile {
   }
 
   /**
-   * Builds an RSA key without Bouncy Castle's factory, which searches for small factors with random
-   * numbers and takes too long while e2d starts.
+   * Builds an RSA key without Bouncy Castle's factory. The factory's randomized search for small
+   * factors would slow down e2d's start.
    */
   private static AsymmetricKeyParameter rsa(RSAPrivateKey key) throws IOException {
     if (!key.getPrime1().multiply(key.getPrime2()).equals(key.getModulus())) {

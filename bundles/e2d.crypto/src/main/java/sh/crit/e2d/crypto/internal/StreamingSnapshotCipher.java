@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 
 /**
- * Encrypts and decrypts backups by combining formats and keys. The purpose strings for key
- * derivation must never change, because stored backups depend on them.
+ * Encrypts and decrypts backups in the supported formats, with keys derived from the CA key. The
+ * purpose strings for key derivation must never change, because stored backups depend on them.
  */
 @Component(service = SnapshotCipher.class)
 public final class StreamingSnapshotCipher implements SnapshotCipher {
@@ -36,7 +36,7 @@ public final class StreamingSnapshotCipher implements SnapshotCipher {
   private final ClusterKeys keys;
   private final SecureRandom random = new SecureRandom();
 
-  /** Used by the framework. */
+  /** Called by the OSGi framework. */
   @Activate
   public StreamingSnapshotCipher(@Reference ClusterKeys keys) {
     this.keys = keys;

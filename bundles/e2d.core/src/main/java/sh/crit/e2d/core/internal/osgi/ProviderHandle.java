@@ -32,7 +32,7 @@ final class ProviderHandle {
   private final Semaphore turn = new Semaphore(1);
   private final Semaphore noticeTurn = new Semaphore(1);
 
-  /** Notices are polled so often that their thread is reused. It exits when idle. */
+  /** Reuses a thread for termination notices, which are polled often. It exits when idle. */
   private final Executor noticeThread =
       Executors.newCachedThreadPool(DaemonThreads.named("e2d-notice"));
 
@@ -60,12 +60,12 @@ final class ProviderHandle {
     return ask(query, wait, asked -> asked.discover(query));
   }
 
-  /** Calls any other method of the provider in the same way. */
+  /** Calls another method of the provider on a separate thread, as for discovery. */
   <T> T ask(Query query, Duration wait, Request<T> request) throws E2dException {
     return call(turn, this::startThread, query, wait, request);
   }
 
-  /** Asks for this machine's notice, without waiting for calls of the provider's other methods. */
+  /** Requests this machine's termination notice, without waiting for other calls to finish. */
   MachineNotice notice(Query query) throws E2dException {
     return call(noticeTurn, noticeThread, query, query.deadline(), asked -> asked.notice(query));
   }
@@ -87,7 +87,7 @@ final class ProviderHandle {
   }
 
   /**
-   * Lets the provider watch for changes. Returns at once, whatever the provider does.
+   * Starts the provider's watch for changes. Returns at once, even if the provider hangs.
    *
    * @return a handle that stops the watch
    */
@@ -110,8 +110,8 @@ final class ProviderHandle {
   }
 
   /**
-   * Starts the work on its thread. The next request waits until the provider has finished, even
-   * after a timeout.
+   * Runs the work on the executor. The work holds the semaphore until it has finished, so the next
+   * request has to wait even if this one has timed out.
    *
    * @param now whether the caller has already acquired the semaphore, so that the work may run at
    *     once

@@ -22,19 +22,19 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Advice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 
-/** Asks the selected discovery provider about machines. Safe for several threads. */
+/** Asks the configured discovery provider about the platform's machines. Thread-safe. */
 final class ProviderPlatform implements Platform {
   private static final Duration NOTICE_DEADLINE = Duration.ofSeconds(2);
 
   /**
-   * The deadline for a provider's findings. A call may take twice this long, and other nodes wait
-   * 25 seconds for the findings.
+   * The deadline for a provider's {@code e2d doctor} checks. Waiting for an earlier call may double
+   * the time, and other nodes wait only 25 seconds for the result.
    */
   private static final Duration DOCTOR_DEADLINE = Duration.ofSeconds(10);
 
   /**
-   * How long a lookup waits for the provider. Hanging lookups must not block discovery, which waits
-   * 20 seconds for the provider.
+   * How long a lookup of a machine's state waits for an earlier call to finish. Hanging lookups
+   * must not block discovery, which waits 20 seconds for the provider.
    */
   private static final Duration LOOKUP_WAIT = Duration.ofSeconds(12);
 
@@ -58,7 +58,7 @@ final class ProviderPlatform implements Platform {
     }
   }
 
-  /** Finds the provider that is selected now, and fails if it is missing. */
+  /** Returns the currently configured provider, or fails if that provider is missing. */
   interface Selector {
     Target selected() throws E2dException;
   }
@@ -144,7 +144,7 @@ final class ProviderPlatform implements Platform {
         });
   }
 
-  /** Makes the provider check its platform now, even during a backoff. */
+  /** Runs the provider's checks for {@code e2d doctor}, even during a backoff. */
   List<Finding> findings(String node) {
     try {
       Target target = selector.selected();
@@ -170,8 +170,8 @@ final class ProviderPlatform implements Platform {
   }
 
   /**
-   * Backs off after failures. Each method has its own backoff, because it may need other
-   * permissions or services than the rest.
+   * Calls a provider method, and backs off after failures. Each method has its own backoff, because
+   * the methods may need different permissions or services.
    */
   private final class PacedCall {
     private Target last;

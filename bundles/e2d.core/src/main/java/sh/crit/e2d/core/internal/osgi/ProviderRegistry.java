@@ -26,7 +26,7 @@ final class ProviderRegistry {
     return providers.getOrDefault(type, List.of()).stream().findFirst();
   }
 
-  /** The types that are provided now, sorted. */
+  /** Returns the types that currently have a provider, sorted. */
   List<String> types() {
     return providers.entrySet().stream()
         .filter(each -> !each.getValue().isEmpty())

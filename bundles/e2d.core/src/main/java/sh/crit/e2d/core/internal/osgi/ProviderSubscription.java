@@ -8,15 +8,15 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 
 /**
- * The watch of a discovery provider. Starting and stopping it runs a plugin's code, which may hang,
- * so neither blocks the caller forever. Thread-safe.
+ * A discovery provider's watch for changes. Starting and stopping the watch runs plugin code that
+ * may hang, so neither blocks the subscriber indefinitely. Thread-safe.
  */
 final class ProviderSubscription implements Watching {
   private static final Logger LOG = LoggerFactory.getLogger(ProviderSubscription.class);
 
   /**
-   * How long to wait for the watch to stop. The provider may be about to disappear, and its watch
-   * should have stopped before that.
+   * How long to wait for the watch to stop. Closing waits because the provider may be about to be
+   * unregistered, and its watch should stop first.
    */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 

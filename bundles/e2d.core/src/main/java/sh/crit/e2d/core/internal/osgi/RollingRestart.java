@@ -19,15 +19,15 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.operation.Operation;
 
 /**
- * Restarts the cluster's etcds one at a time. Each node restarts its own, after checking that the
- * others can serve without it.
+ * Restarts the cluster's members one at a time. Each node restarts its own etcd, after checking
+ * that the other members can serve without it.
  */
 final class RollingRestart {
   static final String TOPIC = "restart";
 
   /**
-   * Effectively unlimited, because the other node gives up when it makes no progress, and the
-   * request ends if that node stops.
+   * The timeout of a restart request. It is effectively unlimited, because the restarting node
+   * gives up if it makes no progress, and the request ends if that node stops.
    */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
@@ -79,7 +79,8 @@ final class RollingRestart {
   }
 
   /**
-   * Refuses to start if not all members can be restarted. Without a quorum no members are known.
+   * Refuses the restart unless every member's node responds. An empty list means that the cluster
+   * has no quorum, so its members are unknown.
    */
   private void requireReached(List<KnownNodes.Node> members) throws E2dException {
     if (members.isEmpty()) {

@@ -19,8 +19,9 @@ import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Selects this node's address from each discovery answer, before the engine acts on that answer.
- * Reports a mismatch if the node's address still differs from the discovered address. Thread-safe.
+ * Wraps discovery, and selects this node's address from each answer before returning that answer.
+ * Reports a mismatch if discovery still lists the node under an address that the node does not use.
+ * Thread-safe.
  */
 final class SelfDiscovery implements Discovery {
   private static final Logger LOG = LoggerFactory.getLogger(SelfDiscovery.class);
@@ -29,7 +30,7 @@ final class SelfDiscovery implements Discovery {
   private final Supplier<Optional<NodeAddress>> address;
   private final Supplier<List<HostPort>> advertised;
 
-  /** The last complete answer. */
+  /** The addresses in the last complete answer from discovery. */
   private volatile List<HostPort> named = List.of();
 
   private volatile Optional<Mismatch> mismatch = Optional.empty();
@@ -60,8 +61,8 @@ final class SelfDiscovery implements Discovery {
   }
 
   /**
-   * Confirms this node's address. If discovery fails, the network route to the other nodes
-   * determines the address, so that this node can still join.
+   * Confirms this node's address against the discovered peers. If discovery fails, the network
+   * route to the other nodes determines the address, so that this node can still join.
    */
   @Override
   public void confirmAddress() throws E2dException {

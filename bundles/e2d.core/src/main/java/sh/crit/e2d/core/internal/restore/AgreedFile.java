@@ -23,19 +23,22 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * A file that the initial members of a restore agree on. The ballot, their proposal for the
- * restore, contains only its hash. Each initial member stores the file on disk before it votes, so
- * the restore does not depend on the file's source staying available. Thread-safe.
+ * A file that the initial members of a restored cluster agree on. Their ballot (the proposal for
+ * the restore) contains only the file's hash. Each member saves the file before it votes, so the
+ * restore does not depend on the file's source staying available. Thread-safe.
  */
 final class AgreedFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgreedFile.class);
 
   private static final Duration PIECE = Duration.ofSeconds(10);
 
-  /** The size limit, far above the size of the longest list of leases. */
+  /** The download limit, far above the size of the largest such file, the list of etcd leases. */
   private static final int MAX_BYTES = 8 << 20;
 
-  /** The topic for requesting a chunk of the file by hash and offset. A short chunk is the last. */
+  /**
+   * The gossip topic for requesting a chunk of the file by hash and offset. A chunk that is shorter
+   * than the maximum is the last one.
+   */
   private final String topic;
 
   private final Path file;
@@ -57,23 +60,24 @@ final class AgreedFile implements AutoCloseable {
     this.answering = questions.answerWithBytes(topic, asker, (from, text) -> piece(text));
   }
 
-  /** Whether these nodes and this one may request the file from each other. */
+  /** Whether each of these nodes can exchange the file with this node. */
   boolean reaches(List<NodeInfo> nodes) {
     return nodes.stream()
         .allMatch(
             node -> questions.ask(node, topic, "", PIECE).join().outcome() == Outcome.ANSWERED);
   }
 
-  /** Keeps the content for a ballot that is being made, and returns its hash. */
+  /** Keeps the content in memory for other nodes to download, and returns its hash. */
   String offer(byte[] bytes) {
     offered = bytes;
     return Sha256.of(bytes);
   }
 
   /**
-   * Returns the content with this hash, and ensures that it is on disk. Empty if the hash is empty.
+   * Returns the content with this hash, after downloading and saving it if necessary. Returns empty
+   * if the hash is empty.
    *
-   * @throws E2dException UNREACHABLE if no node provides it
+   * @throws E2dException UNREACHABLE if no node provides the content
    */
   Optional<byte[]> obtain(String hash) throws E2dException {
     if (hash.isEmpty()) {
@@ -102,9 +106,7 @@ final class AgreedFile implements AutoCloseable {
     return Optional.of(bytes);
   }
 
-  /**
-   * Frees the memory. The file stays, because an initial member that is late may still ask for it.
-   */
+  /** Drops the content from memory. The file stays, because a slower member may request it. */
   void release() {
     offered = new byte[0];
   }

@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Records where a restored cluster comes from, so that its backups replace those of the previous
- * cluster.
+ * Records which backup and cluster a restored cluster comes from, so that its backups can replace
+ * those of the previous cluster.
  */
 final class OriginMarker {
   private static final String VOLATILE = "/_e2d";
@@ -41,8 +41,8 @@ final class OriginMarker {
   }
 
   /**
-   * Writes the marker into a data directory, because clients are served before the marker is
-   * written to etcd as a key.
+   * Writes the marker as a file into a data directory. The file is needed because etcd serves
+   * clients before the marker is stored as an etcd key.
    */
   void writeTo(Path dataDir) throws E2dException {
     Path file = new NodeFiles(dataDir).restoreMarker();
@@ -54,7 +54,8 @@ final class OriginMarker {
   }
 
   /**
-   * Replaces the cluster's volatile keys with the marker. Returns false if that was done before.
+   * Deletes the etcd keys under {@code /_e2d} and writes the marker key. Returns false if an
+   * earlier call has already done so.
    */
   boolean putInto(EtcdContent content, List<String> endpoints, Duration deadline)
       throws E2dException {

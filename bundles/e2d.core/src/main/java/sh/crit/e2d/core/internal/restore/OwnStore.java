@@ -10,8 +10,8 @@ import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /**
- * Fetches a database from this node's own store, by the rules that the initial members have agreed
- * on.
+ * Fetches a database from this node's own backup store, and replays incremental backups in the way
+ * that the restored cluster's initial members have agreed on.
  */
 record OwnStore(Supplier<Optional<Backups>> backups, RunningRestores running, EtcdRestore etcd)
     implements SharedDatabase.Source {

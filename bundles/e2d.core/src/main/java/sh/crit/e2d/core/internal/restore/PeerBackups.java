@@ -39,15 +39,15 @@ import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /**
- * Downloads backups that other nodes can read and this one cannot. They serve them through {@link
- * SharedDatabase}.
+ * Downloads a backup from another node when this node cannot read it from the backup store. The
+ * other node serves it through {@link SharedDatabase}.
  */
 final class PeerBackups {
   private static final Logger LOG = LoggerFactory.getLogger(PeerBackups.class);
 
   /**
-   * The timeout of one request. A node that is reading a backup answers only when it is done, and
-   * is asked again until then.
+   * The timeout of a request for a backup's description. The other node can describe the backup
+   * only after reading all of it, so the request is repeated until then.
    */
   private static final Duration READING = Duration.ofSeconds(20);
 
@@ -72,12 +72,12 @@ final class PeerBackups {
   }
 
   /**
-   * Makes a node that can read a backup read and verify all of it.
+   * Has another node read and verify a whole backup.
    *
-   * @param own why this node cannot read it
-   * @return its storage version; empty if unknown
-   * @throws E2dException REFUSED_FOR_NOW while a node is reading it, UNREACHABLE while a node that
-   *     may have it is unreachable, otherwise this node's own failure
+   * @param own the reason why this node cannot read the backup
+   * @return the backup's etcd storage version; empty if unknown
+   * @throws E2dException REFUSED_FOR_NOW while a node is reading the backup, UNREACHABLE while a
+   *     node that may have it is unreachable, otherwise the error of {@code own}
    */
   String prove(String backup, E2dException own) throws E2dException {
     Holder holder = find(backup, own, database -> true);
@@ -99,8 +99,7 @@ final class PeerBackups {
     Description database = holder.database();
     LOG.info("downloading backup {} from {}: {}", backup, holder.node().name(), own.getMessage());
     RestoreSpace.require(to, database.bytes(), backup);
-    // No time is expected for applying incremental backups: the other node has already applied
-    // them.
+    // The time estimate omits applying incremental backups, which the other node has already done.
     progress.expect(Map.of(Phase.CREATING, RestoreMeter.usualCreation(database.bytes())));
     progress.begin(Phase.DOWNLOADING, database.bytes());
     boolean whole = false;
@@ -116,8 +115,8 @@ final class PeerBackups {
   }
 
   /**
-   * Finds a node that can provide the backup. Nodes that do not announce it are asked last; they
-   * may have it too, because a node whose etcd runs announces no backup.
+   * Finds a node that can provide the backup, starting with the nodes that announce it by gossip.
+   * The others may have it too, because a node announces no backup once its etcd is running.
    */
   private Holder find(String backup, E2dException own, Predicate<Description> fits)
       throws E2dException {
@@ -168,8 +167,8 @@ final class PeerBackups {
               node.name()
                   + " would send a different database from the one that the initial members agreed on");
         } catch (RuntimeException e) {
-          // Leave out the parser's message, because it quotes the peer's text, including the
-          // control characters that were escaped there.
+          // Omit the parser's message, because it may quote control characters from the peer's
+          // answer without escaping them.
           refusals.add(node.name() + " gave an unreadable answer");
         }
       } else if (reply.outcome() == Outcome.ANSWERED) {
@@ -186,7 +185,7 @@ final class PeerBackups {
     return Optional.empty();
   }
 
-  /** What other nodes announce about a backup. They announce it only until their etcd runs. */
+  /** Returns what another node gossips about a backup. Nodes stop that once their etcd runs. */
   Optional<BackupState.Offer> announced(String backup) {
     return knownNodes.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
   }
@@ -246,7 +245,7 @@ final class PeerBackups {
     return questions.ask(node, SharedDatabase.READ, Gsons.COMPACT.toJson(piece), PIECE);
   }
 
-  /** Returns the content of a piece, and requests it again if it was lost or came too late. */
+  /** Returns the content of a piece, and retries the request if it fails or times out. */
   private ByteBuffer content(Holder holder, Piece piece, CompletableFuture<Reply> first)
       throws E2dException {
     String name = holder.node().name();

@@ -25,8 +25,9 @@ import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Backups.LastEtcd;
 
 /**
- * Finds the etcd version that a lost cluster ran. This is the version of its last backup in any
- * node's store, whichever backup is restored. A store that fails does not prevent the restore.
+ * Finds the etcd version that a lost cluster ran. This is the version of the cluster's last backup
+ * in any node's backup store, even if an older backup is restored. A failing store does not prevent
+ * the restore.
  */
 final class PreviousVersion implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PreviousVersion.class);
@@ -39,8 +40,8 @@ final class PreviousVersion implements AutoCloseable {
   private final Gossip.Subscription answering;
 
   /**
-   * Allows one read at a time, because a store may hang, and other requests to this node still need
-   * a thread.
+   * Allows one read of the backup store at a time, so that a hanging store cannot block all threads
+   * that answer other nodes.
    */
   private final Semaphore readings = new Semaphore(1);
 
@@ -50,7 +51,7 @@ final class PreviousVersion implements AutoCloseable {
     this.answering = peers.questions().answer(TOPIC, Asker.ANYBODY, this::answer);
   }
 
-  /** Returns the version; empty if it is unknown. */
+  /** Returns the etcd version that the lost cluster ran; empty if it is unknown. */
   String of(Ballot ballot) {
     Optional<BackupState> own = peers.seen().get().flatMap(seen -> seen.backup().value());
     Optional<LastEtcd> here = mayHold(own) ? inOwnStore(ballot.backup()) : Optional.empty();
@@ -74,8 +75,8 @@ final class PreviousVersion implements AutoCloseable {
   }
 
   /**
-   * Whether a node's store may have backups. This is assumed for a node whose etcd already runs,
-   * because such a node announces nothing about its store.
+   * Whether a node's backup store may contain backups. True if the store's state is unknown,
+   * because a node announces nothing about its store once its etcd is running.
    */
   private static boolean mayHold(Optional<BackupState> store) {
     return store

@@ -25,38 +25,42 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Asks nodes whether they could restore a backup, before any of them moves its data aside for it.
- * Each node has its own access to the store, its own encryption key and its own disk.
+ * Asks the nodes whether they could restore a backup, before any node moves its data aside for the
+ * restore. The answers may differ, because each node has its own access to the backup store,
+ * encryption key and disk.
  *
- * <p>Each node must have space for at least four times the backup, because it does not know the
- * unpacked size of the incremental backups yet.
+ * <p>Each node needs free space of at least four times the backup's size, because the unpacked size
+ * of the incremental backups is not known yet.
  */
 public final class RestoreReadiness implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreReadiness.class);
   private static final String TOPIC = "restorable";
 
-  /** The topic that requests the ID and the time of the newest backup that a node sees. */
+  /** The gossip topic that requests the ID and time of the newest backup that a node sees. */
   private static final String NEWEST = "newest-backup";
 
   /** The topic that asks whether a node has space for a backup that the asking node sends. */
   private static final String RECEIVE = "receivable";
 
-  /** The topic that asks whether a node's etcd starts on a database of a storage version. */
+  /** The topic that asks whether a node's etcd supports a given etcd storage version. */
   private static final String SUPPORT = "storage-version";
 
   /** The timeout of a request. Reading a store with a long history takes some seconds. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** A shorter timeout, for information that is useful but not required. */
+  /** The timeout of a request for the newest backup. It is shorter, as the answer is optional. */
   private static final Duration NEWEST_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * Limits the concurrent checks, because a store may hang, and other requests to this node still
-   * need a thread.
+   * Limits the concurrent checks, so that a hanging backup store cannot block all threads that
+   * answer other nodes.
    */
   private static final int MAX_CHECKS = 2;
 
-  /** Matches the last revision in the ID of a full backup, or of a later state (ID@REVISION). */
+  /**
+   * Matches the revision in a backup ID. The ID is either that of a full backup, or has the form
+   * ID@REVISION if it includes incremental backups.
+   */
   private static final Pattern REVISION = Pattern.compile("(?:@|Z-)(\\d{1,18})(?:-\\w{8})?$");
 
   private final Questions questions;
@@ -76,7 +80,7 @@ public final class RestoreReadiness implements AutoCloseable {
     void at(String backup) throws E2dException;
   }
 
-  /** Refuses a storage version on which this node's etcd does not start. */
+  /** Throws if this node's etcd cannot start on a database with the given storage version. */
   interface Support {
     void require(String storageVersion) throws E2dException;
   }
@@ -92,10 +96,10 @@ public final class RestoreReadiness implements AutoCloseable {
   }
 
   /**
-   * Starts to answer the other nodes.
+   * Starts answering the other nodes' requests.
    *
-   * @param asker which nodes may send a backup to this one
-   * @param own this node's check
+   * @param asker decides which nodes may send a backup to this node
+   * @param own checks whether this node could restore a backup
    * @param newest finds the newest backup
    * @param received where a received backup would be written
    */
@@ -126,9 +130,7 @@ public final class RestoreReadiness implements AutoCloseable {
             _ -> checked("", () -> newest.get().map(o -> o.id() + " " + o.time()).orElse("")));
   }
 
-  /**
-   * Returns the ID of the newest backup of each node that has a later state than the chosen one.
-   */
+  /** Returns the nodes that see a newer backup than the chosen one, each with that backup's ID. */
   Map<NodeInfo, String> newerThan(Restorer.Known chosen, List<NodeInfo> others) {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
     others.forEach(o -> replies.put(o, questions.ask(o, NEWEST, "", NEWEST_TIMEOUT)));
@@ -147,8 +149,8 @@ public final class RestoreReadiness implements AutoCloseable {
   }
 
   /**
-   * Compares by time, or by revision if incremental backups are involved, because those can extend
-   * a day beyond the time of their full backup.
+   * Whether a backup is newer than the chosen one. If either includes incremental backups,
+   * revisions are compared, because the time is that of the full backup and may be a day too early.
    */
   private static boolean isNewer(String id, long millis, Restorer.Known chosen) {
     Matcher named = REVISION.matcher(id);
@@ -187,10 +189,11 @@ public final class RestoreReadiness implements AutoCloseable {
   }
 
   /**
-   * Asks all nodes at once whether they could restore the backup. A node that cannot read it passes
-   * if it has enough space, because this node has read the backup and will send it.
+   * Asks all nodes in parallel whether they could restore the backup. A node that cannot read the
+   * backup passes if it has enough disk space, because this node has read the backup and will send
+   * it.
    *
-   * @throws E2dException PRECONDITION_FAILED with the nodes that could not restore it, and why
+   * @throws E2dException PRECONDITION_FAILED with the first node that could not restore it, and why
    */
   void require(List<NodeInfo> others, String backup, Size size) throws E2dException {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
@@ -211,8 +214,8 @@ public final class RestoreReadiness implements AutoCloseable {
   }
 
   /**
-   * Asks whether the other nodes' etcds would start on the backup with their flags. If not,
-   * receiving the backup from this node would not help.
+   * Checks that each other node's etcd, with its flags, supports the backup's storage version. If
+   * it does not, receiving the backup from this node would not help.
    */
   void requireSupport(List<NodeInfo> others, String backup, String storageVersion)
       throws E2dException {

@@ -12,8 +12,8 @@ import sh.crit.e2d.common.files.DiskReserve;
 final class RestoreSpace {
 
   /**
-   * The space needed, in multiples of the database: the received file, and twice as much while
-   * expired leases are removed from it.
+   * The space needed, in multiples of the database size: one for the received file, and two more
+   * while expired leases are removed from the database.
    */
   private static final int COPIES = 3;
 

@@ -33,23 +33,22 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
- * Collects what the nodes and their backup stores know, to decide the terms of a restore: the
- * settings that affect the restored database. Also answers these requests from other nodes.
- * Thread-safe.
+ * Collects what the nodes and their backup stores know, so that the settings of a restore, such as
+ * its revision, can be decided. Also answers the same requests from other nodes. Thread-safe.
  */
 final class RestoreSurvey implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSurvey.class);
 
-  /** The topic that requests the highest revision that a node has seen. */
+  /** The gossip topic that requests the highest etcd revision that a node has seen. */
   private static final String SEEN = "restore-revision";
 
   /**
-   * The text of the revision request, and the prefix of its answer. Without this marker, e2d 1.1.0
-   * would not raise the Raft index.
+   * The text of the revision request, and the prefix of its answer. It signals to e2d 1.1.0 that
+   * this node can raise the Raft index in a restore; otherwise 1.1.0 would not raise the index.
    */
   private static final String INDEX = "+";
 
-  /** The topic that requests the {@link Finding} in a node's store for a ballot. */
+  /** The topic that requests a node's {@link Finding} for a ballot (a proposed restore). */
   private static final String STORE = "restore-basis";
 
   private static final Duration QUICK = Duration.ofSeconds(5);
@@ -64,8 +63,8 @@ final class RestoreSurvey implements AutoCloseable {
   private final AtomicLong highestSeen = new AtomicLong();
 
   /**
-   * Allows one read at a time, because a store may hang, and other requests to this node still need
-   * a thread.
+   * Allows one read of the backup store at a time, so that a hanging store cannot block all threads
+   * that answer other nodes.
    */
   private final Semaphore readings = new Semaphore(1);
 
@@ -73,14 +72,14 @@ final class RestoreSurvey implements AutoCloseable {
   private final Gossip.Subscription reading;
 
   /**
-   * What one store knows.
+   * What one backup store knows.
    *
-   * @param highest the highest revision
-   * @param state null if the store does not have the backup
+   * @param highest the highest revision that the store knows of
+   * @param state the details of the backup to restore; null if the store does not have it
    */
   record Finding(long highest, State state) {}
 
-  /** See {@link Backups.Basis}. The leases are identified by their hash. */
+  /** The details of a backup, as in {@link Backups.Basis}, but with only a hash of the leases. */
   record State(
       long revision, long ageMillis, String leases, long leasesSeen, boolean formerUsers) {}
 
@@ -88,8 +87,9 @@ final class RestoreSurvey implements AutoCloseable {
    * What all nodes and stores know together.
    *
    * @param highest the highest revision of any node or store
-   * @param state from the store with the latest record of leases; empty if none has the backup
-   * @param failure why no store has answered; empty if one has
+   * @param state the backup's details from the store that recorded the leases most recently; empty
+   *     if no store has the backup
+   * @param failure the error of this node's store, if no store has answered; otherwise empty
    */
   record Result(long highest, Optional<State> state, Optional<E2dException> failure) {}
 
@@ -137,8 +137,9 @@ final class RestoreSurvey implements AutoCloseable {
   }
 
   /**
-   * Reads each store that is known to have backups, once. The other stores, which may take long to
-   * fail, are tried only if none of those has this backup.
+   * Combines what the nodes and their stores know. Each store that is known to contain backups is
+   * read once. The other stores may take long to fail, so they are tried only if the ballot's
+   * backup was not found.
    *
    * @param greeted the result of {@link #greet}
    */

@@ -15,8 +15,8 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.cluster.Ballot;
 
 /**
- * Holds the files of a restore until they are complete. Leftovers of an earlier attempt can be
- * recreated at any time, so they may be deleted.
+ * The directory that holds the files of a restore until they are complete. Leftovers of an earlier
+ * attempt may be deleted, because they can be recreated.
  */
 final class RestoreWorkspace {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreWorkspace.class);
@@ -27,7 +27,7 @@ final class RestoreWorkspace {
     this.root = root;
   }
 
-  /** Where the data for a ballot is prepared. */
+  /** Returns the directory in which etcd's data is prepared for a ballot (a proposed restore). */
   Path prepared(Ballot ballot) {
     return root.resolve(digest(ballot.token()));
   }
@@ -50,7 +50,7 @@ final class RestoreWorkspace {
     }
   }
 
-  /** Deletes what it can, and only logs a failure. */
+  /** Empties the directory. A failure is only logged. */
   void tidy() {
 
     if (Files.notExists(root)) {

@@ -14,13 +14,13 @@ import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
-/** The restores that this node works on for its cluster. Safe for several threads. */
+/** Tracks the progress of the restores that this node runs for its cluster. Thread-safe. */
 final class RunningRestores {
   private static final Logger LOG = LoggerFactory.getLogger(RunningRestores.class);
 
   /**
-   * A restore that begins this soon after a search for the newest backup continues that search's
-   * progress.
+   * If a restore begins within this time after a search for the newest backup, the search is
+   * reported as part of that restore.
    */
   private static final long SAME_RESTORE = Duration.ofMinutes(1).toNanos();
 
@@ -42,8 +42,8 @@ final class RunningRestores {
   }
 
   /**
-   * Tracks the progress of the search for the newest state, which has to check all incremental
-   * backups.
+   * Runs the search for the newest backup and tracks its progress. The search has to check all
+   * incremental backups.
    */
   <T> T search(Work<T> work) throws E2dException {
     RestoreMeter progress = create("");
@@ -56,8 +56,9 @@ final class RunningRestores {
   }
 
   /**
-   * Tracks the progress of work that ends with the given phase. All work on one backup counts as
-   * one restore, because a peer's request may start the download that this node needs too.
+   * Runs work that ends with the given phase, and tracks its progress. All work on one backup
+   * counts as one restore, because another node's request may start a download that this node needs
+   * too.
    */
   <T> T follow(String backup, Phase last, Work<T> work) throws E2dException {
     return shown(join(backup, last), work);
@@ -101,8 +102,8 @@ final class RunningRestores {
   }
 
   /**
-   * Returns the restore that has progressed furthest, because the search is repeated concurrently
-   * with a restore.
+   * Returns the progress of the work that is in the latest phase. There may be several, because the
+   * search for the newest backup is repeated during a restore.
    */
   Optional<RestoreView> view() {
     return running.stream()

@@ -34,16 +34,16 @@ import sh.crit.e2d.internal.gossip.Questions.Responder;
 import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
- * The database of a backup that this node can read. It is unpacked and verified once, for this
- * node's restore and for other nodes that take part in the restore but cannot read the backup. They
- * download it in pieces, and the file is deleted when their requests stop.
+ * Unpacks and verifies a backup's database once, both for this node's restore and for other nodes
+ * that take part in the restore but cannot read the backup. Those nodes download the database in
+ * pieces, and the file is deleted when their requests stop.
  */
 final class SharedDatabase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SharedDatabase.class);
 
   /**
-   * The topic that requests the {@link Description} of a backup by its ID. The answer is empty
-   * until the backup is read.
+   * The gossip topic that requests the {@link Description} of a backup by its ID. The answer is
+   * empty while this node is still reading the backup.
    */
   static final String DESCRIBE = "backup";
 
@@ -70,12 +70,13 @@ final class SharedDatabase implements AutoCloseable {
   private record Demand(String backup, long atNanos) {}
 
   /**
-   * Describes an available backup.
+   * Describes an unpacked database that other nodes can download.
    *
-   * @param asOf see {@link Backups.Fetched}, ISO-8601; empty if unknown
-   * @param sha256 of the whole file
-   * @param storageVersion etcd's; empty if unknown
-   * @param replay how the changes were applied
+   * @param asOf the time of its content as in {@link Backups.Fetched}, in ISO-8601; empty if
+   *     unknown
+   * @param sha256 the hash of the whole file
+   * @param storageVersion etcd's storage version; empty if unknown
+   * @param replay how the incremental backups were applied
    */
   record Description(
       long bytes,
@@ -102,19 +103,19 @@ final class SharedDatabase implements AutoCloseable {
     String storageVersion(Path database) throws E2dException;
   }
 
-  /** Uses a database. */
+  /** An action on an unpacked database. */
   interface Work {
     void on(Path database, Backups.Fetched fetched) throws E2dException;
   }
 
   /**
-   * Answers the other nodes until it is closed.
+   * Starts answering the other nodes' requests.
    *
    * @param file where the database is unpacked; an existing file is replaced
-   * @param asker which nodes may ask: data that etcd serves only with TLS never leaves through
-   *     unsecured gossip
+   * @param asker decides which nodes may request the database, so that data which etcd serves only
+   *     with TLS is never sent over unsecured gossip
    * @param seen this node's last observation
-   * @param clock monotonic, in nanoseconds
+   * @param clock a monotonic clock, in nanoseconds
    */
   SharedDatabase(
       Path file,
@@ -146,12 +147,13 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   /**
-   * Passes a backup's database to the work.
+   * Fetches a backup's database if necessary, and runs the work on it.
    *
-   * @param ballot the proposed bootstrap that the database is for; empty if it is only verified
+   * @param ballot the proposal to bootstrap a cluster from the backup; empty if the backup is only
+   *     verified
    * @return why this node cannot read the backup itself, in which case the work has not run; empty
    *     on success
-   * @throws E2dException from the work, and for problems that no other node can solve
+   * @throws E2dException if the work fails, or for a problem that no other node can solve
    */
   Optional<E2dException> use(String backup, Optional<Ballot> ballot, Work work)
       throws E2dException {
@@ -178,9 +180,7 @@ final class SharedDatabase implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether the failure comes from the local disk that the database is written to, not the store.
-   */
+  /** Whether the failure comes from the local disk rather than from the backup store. */
   private boolean isOfOwnDisk(E2dException e) {
     return e.code() == ErrorCode.STORAGE_UNUSABLE
         && e.subject().startsWith(file.getParent().toString());
@@ -273,8 +273,8 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   /**
-   * Returns the latest ballot in which the requesting node restores this backup, among those that
-   * either node has voted for.
+   * Returns the latest ballot (bootstrap proposal) in which the requesting node restores this
+   * backup. Only the current votes of that node and of this node are considered.
    */
   private Optional<Ballot> ballotOf(Optional<NodeInfo> asker, String backup) {
     Optional<Ballot> own = seen.get().flatMap(s -> s.state().bootstrap().current());
@@ -301,7 +301,7 @@ final class SharedDatabase implements AutoCloseable {
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
       channel.position(piece.offset());
       while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-        // A file may return fewer bytes than requested.
+        // Repeat, because a read may return fewer bytes than requested.
       }
     } catch (IOException | IllegalArgumentException e) {
       throw refused(piece.backup(), "cannot be read again: " + e);
@@ -319,11 +319,11 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   /**
-   * Whether this node has promised to bootstrap a cluster from the backup together with the
-   * requesting node, whose member has not started yet. If this node is not an initial member, it
-   * has made no promise. It then trusts the requester's promise only while it sees no cluster and
-   * offers that backup for a restore itself, because on unsecured gossip anybody can announce a
-   * promise.
+   * Whether the requesting node may download the backup. It may if this node has voted to bootstrap
+   * a cluster from the backup together with the requester, and the requester's member has not
+   * started yet. If this node is not an initial member, it has to rely on the requester's vote,
+   * which anybody can forge on unsecured gossip. It therefore does so only while it sees no cluster
+   * and itself offers that backup for a restore.
    */
   private static boolean isFellowInitialMember(Observation seen, NodeInfo asker, String backup) {
     Ballot.InitialMember initialMember = new Ballot.InitialMember(asker.name(), asker.peerUrl());

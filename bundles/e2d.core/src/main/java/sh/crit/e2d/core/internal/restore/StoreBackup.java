@@ -10,14 +10,14 @@ import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** Makes backups before risky steps. It never replaces a newer backup, and deletes no old one. */
+/** Makes a backup before a risky step, without replacing a newer backup or deleting old ones. */
 public final class StoreBackup implements PreChangeBackup {
   private final BooleanSupplier configured;
   private final Supplier<Optional<Snapshots>> snapshots;
 
   /**
-   * @param configured whether snapshot.file is set now
-   * @param snapshots the current service; empty while no bundle makes backups
+   * @param configured whether snapshot.file is currently set
+   * @param snapshots the backup service; empty while no OSGi bundle provides it
    */
   public StoreBackup(BooleanSupplier configured, Supplier<Optional<Snapshots>> snapshots) {
     this.configured = configured;

@@ -47,7 +47,7 @@ import sh.crit.e2d.internal.standby.Standbys;
 public final class StoreRestorer implements Restorer, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRestorer.class);
 
-  /** The longest time that a recovery waits to read the last known leases from the store. */
+  /** How long a recovery from quorum loss waits for the last known leases from the backup store. */
   private static final long SESSIONS_SECONDS = 5;
 
   private final RestoreWorkspace directory;
@@ -68,19 +68,19 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final Supplier<Optional<Observation>> seen;
   private volatile Optional<BackupState.Offer> announced = Optional.empty();
 
-  /** The storage versions of the backups that were verified. */
+  /** The etcd storage version of each verified backup, by backup ID. */
   private final Map<String, String> versions = new ConcurrentHashMap<>();
 
-  /** Is notified of the backup that this node is about to start with. */
+  /** Is notified of the backup that this node's etcd is about to start from. */
   public interface Listener {
     void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
   }
 
   /**
-   * The connection with the other nodes.
+   * What is needed to communicate with the other nodes.
    *
-   * @param questions sends questions to them, and lets this node answer theirs until it is closed
-   * @param asker decides who may ask for a backup's content
+   * @param questions sends requests to other nodes, and answers their requests
+   * @param asker decides which nodes may request a backup's content
    * @param knownNodes all nodes, including those that are currently unreachable
    * @param seen this node's last observation
    * @param nanos a monotonic clock
@@ -97,8 +97,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   }
 
   /**
-   * @param backups the current service; empty while no bundle makes backups
-   * @param snapshots the current service for backup commands; empty in the same case
+   * @param backups the service that reads backups; empty while no OSGi bundle provides it
+   * @param snapshots the service for backup commands; empty in the same case
    */
   public StoreRestorer(
       NodeFiles files,
@@ -142,8 +142,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   @Override
   public Optional<BackupState.Offer> newest() throws E2dException {
-    // Show no search progress on a node that sees a cluster or has data, because it is unlikely to
-    // restore the backup that it finds.
+    // Do not report the search's progress if this node sees a cluster or has data, because it is
+    // then unlikely to restore the backup that it finds.
     boolean needless =
         seen.get()
             .filter(s ->
@@ -162,7 +162,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return running.view();
   }
 
-  /** Logs the progress of a restore, even while it waits for etcd's tool or for the store. */
+  /** Logs a restore's progress, even while the restore waits for etcd's tool or for the store. */
   public void logProgress() {
     running.logProgress();
   }
@@ -197,7 +197,10 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return terms.decide(ballot);
   }
 
-  /** Reads the backup from this node's store or, if that fails, from a node that can read it. */
+  /**
+   * Prepares a data directory from the ballot's backup. The backup is read from this node's store
+   * or, if that fails, downloaded from another node.
+   */
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
     requireKnownReplay(ballot);
@@ -212,8 +215,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   }
 
   /**
-   * Refuses a ballot that does not say how incremental backups are replayed, because other initial
-   * members may have started with a database that this version cannot write.
+   * Refuses a ballot (a restore proposal) that does not specify how incremental backups are
+   * replayed. Other initial members may already have started with a database that this e2d version
+   * cannot reproduce.
    */
   private static void requireKnownReplay(Ballot ballot) throws E2dException {
     if (ballot.backup().contains("@") && ballot.terms().replay() == RestoreTerms.Replay.UNDECIDED) {
@@ -268,8 +272,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     requireSupported(ballot.backup());
     progress.expectDatabase(fetched.bytes());
     progress.begin(Phase.CREATING, 0);
-    // Skip the hash check, which was done while the database was written. Checking again would cost
-    // as much as all the rest.
+    // Skip etcd's hash check, because the hash was checked while the database was written. A second
+    // check would take as long as the rest of this step.
     restore.restore(
         new EtcdRestore.Request(
             database,
@@ -290,8 +294,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   }
 
   /**
-   * Returns the etcd version to restore with. A running cluster keeps its version, and a lost one
-   * gets the version of its last backup.
+   * Returns the etcd version to restore with. A running cluster that is restored in place keeps its
+   * version. A lost cluster gets the version of its last backup.
    */
   private String etcdVersion(Ballot ballot) {
     String running = ballot.instead() == 0 ? "" : restore.lastVersion();
@@ -339,7 +343,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     return LastSessions.NONE;
   }
 
-  /** Refuses a backup that is known to need a later etcd, so that no retry downloads it again. */
+  /** Refuses a backup that is known to need a newer etcd, so that retries do not download it. */
   private void requireSupported(String backup) throws E2dException {
     if (versions.containsKey(backup)) {
       restore.requireSupported(versions.get(backup));
@@ -419,8 +423,8 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
       versions.put(backup, peers.prove(backup, unreadable.get()));
     }
     requireSupported(backup);
-    // Record the current revision, because the data that is moved aside for the restore may have
-    // revisions that no store knows of.
+    // Record the current revision, because the restored cluster must start above it, and the data
+    // that is moved aside may have revisions that no backup store knows of.
     survey.note(seen.get().map(StoreRestorer::revision).orElse(0L), unreadable.isEmpty());
   }
 
@@ -446,7 +450,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     directory.clear();
   }
 
-  /** Deletes files that other nodes do not need any more. */
+  /** Deletes the unpacked database once other nodes have stopped downloading it. */
   public void tidyShared() {
     shared.tidy();
   }
@@ -471,7 +475,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
 
   /**
    * Returns the ID of the cluster that made a backup. Empty if unknown, as for another tool's
-   * backup; a restore does not depend on it.
+   * backup. A restore also works without the ID.
    */
   private Optional<String> clusterOf(String backup) {
     try {

@@ -33,9 +33,9 @@ record TermsDecider(
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
 
   /**
-   * Returns the ballot that this node votes for. e2d 1.1.0 proposes terms that do not bind all
-   * nodes if an initial member did not support its request. This node's vote then differs from the
-   * proposal, so the proposal is made again.
+   * Returns the ballot that this node votes for, and decides its terms if they are not binding yet.
+   * e2d 1.1.0 proposes non-binding terms if an initial member did not support the request for
+   * terms. This node's vote then differs from the proposal, so the proposal is made again.
    */
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
@@ -63,17 +63,17 @@ record TermsDecider(
             .state()
             .map(s ->
                 new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases(), 0, ""))
-            // Use fallback terms if no store has reported the backup's state, because a node may
-            // still send its database.
+            // If no store has reported on the backup, use fallback terms rather than fail, because
+            // another node may still send the database.
             .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, "", 0, ""));
     return terms.forClients(agreedLogin(ballot, known, initialMembers));
   }
 
   /**
-   * Returns the hash of the etcd login to keep in the restored cluster, or empty. The nodes keep
-   * their password only in a restore that an operator has requested, which is always the case for a
-   * backup with previous users. In an automatic restore, a regenerated secret would otherwise lock
-   * out the clients.
+   * Returns the hash of the nodes' etcd credentials if these are to replace the ones in the backup;
+   * otherwise empty. They do so only in a restore that an operator has requested. A backup with
+   * outdated etcd users is never restored without such a request. In an automatic restore, a
+   * regenerated secret would replace the password and lock out the clients.
    */
   private String agreedLogin(
       Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> initialMembers) {
@@ -87,8 +87,8 @@ record TermsDecider(
   }
 
   /**
-   * Returns this node's etcd login. A failure is only logged, because the cluster must come back
-   * regardless.
+   * Returns this node's etcd credentials. A failure is only logged, because it must not prevent a
+   * restore or recovery.
    */
   Optional<Bytes> ownLogin() {
     try {
@@ -117,8 +117,8 @@ record TermsDecider(
   }
 
   /**
-   * Returns advice for etcd 3.4. Version 3.4.23 refuses a login that carries an old token, which
-   * newer Go clients send.
+   * Returns advice for the operator if the version is etcd 3.4. etcd 3.4.23 refuses a login request
+   * that carries an old auth token, as the requests of newer Go clients do.
    */
   static Optional<String> onOldEtcd(String version) {
     return version.startsWith("3.4")

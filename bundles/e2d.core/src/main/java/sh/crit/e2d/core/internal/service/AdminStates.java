@@ -21,7 +21,7 @@ final class AdminStates {
   private final List<NodeInfo> peers;
 
   /**
-   * @param presenceNanos how long a peer's message counts
+   * @param presenceNanos how long a peer counts as reachable after its last message
    */
   AdminStates(EngineState snapshot, long presenceNanos) {
     this.seen = snapshot.seen();
@@ -37,15 +37,15 @@ final class AdminStates {
             .toList();
   }
 
-  /** Whether {@code other} is a newer instance of the same node, after a restart. */
+  /** Whether {@code other} is a later process of the same node as {@code than}, after a restart. */
   private static boolean succeeds(PeerSighting other, PeerSighting than) {
     return other.info().gossip().equals(than.info().gossip())
         && other.lastSeenNanos() > than.lastSeenNanos();
   }
 
   /**
-   * The state of the node that runs the member. The node is found by its data or, without data, by
-   * its address.
+   * Returns the state of the node that runs the member. The node is identified by the member ID in
+   * its data or, if it has no intact data, by its peer URL.
    */
   Optional<Stance> of(Member member) {
     DataDescriptor own = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
@@ -67,7 +67,7 @@ final class AdminStates {
     return peers;
   }
 
-  /** The names of the paused nodes, this one first. */
+  /** Returns the names of the paused nodes, starting with this node if it is paused. */
   List<String> paused() {
     Stream<String> self =
         seen.state().stance() == Stance.PAUSED ? Stream.of(seen.self().name()) : Stream.empty();

@@ -9,7 +9,7 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
- * The cluster's alarms. While one is active, etcd accepts no writes although all members are
+ * Reports etcd's alarms. While an alarm is active, etcd accepts no writes, even if all members are
  * healthy.
  */
 final class Alarms {
@@ -19,9 +19,9 @@ final class Alarms {
   private final String clientUrl;
 
   /**
-   * The alarms that the local etcd reports.
+   * Creates a reader for the alarms that the local etcd reports.
    *
-   * @param clientUrl where it serves clients
+   * @param clientUrl the client URL of the local etcd
    */
   Alarms(EngineParts parts, String clientUrl) {
     this.parts = parts;
@@ -29,7 +29,8 @@ final class Alarms {
   }
 
   /**
-   * One line for each alarm. Empty where etcd does not run or answer, which other checks report.
+   * Returns one notice for each active alarm. Returns none if the local etcd is stopped or does not
+   * answer, because other checks report that.
    */
   List<Notice> raised() {
     if (!parts.process().state().running()

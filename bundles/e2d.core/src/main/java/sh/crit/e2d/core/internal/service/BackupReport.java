@@ -16,7 +16,7 @@ public final class BackupReport {
   private final Supplier<Optional<Snapshots>> snapshots;
 
   /**
-   * @param snapshots the current service; empty while no bundle makes backups
+   * @param snapshots the backup service; empty while no OSGi bundle provides it
    */
   public BackupReport(BooleanSupplier configured, Supplier<Optional<Snapshots>> snapshots) {
     this.configured = configured;
@@ -33,7 +33,7 @@ public final class BackupReport {
                 b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
   }
 
-  /** Returns the health of the backups of a cluster. The ID is empty if it is unknown. */
+  /** Returns the health of a cluster's backups. Pass an empty ID if the cluster is unknown. */
   public BackupHealth of(String clusterId) {
     if (!configured.getAsBoolean()) {
       return BackupHealth.NOT_CONFIGURED;
@@ -64,7 +64,7 @@ public final class BackupReport {
         .orElse(0L);
   }
 
-  /** Returns the health check of the backups; empty if none are configured. */
+  /** Returns the result of the backup health check; empty if backups are not configured. */
   public Optional<HealthChecksView.Check> health() {
     if (!configured.getAsBoolean()) {
       return Optional.empty();

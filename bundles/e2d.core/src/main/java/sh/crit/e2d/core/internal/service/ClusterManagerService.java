@@ -48,7 +48,7 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
 
-/** e2d's service for commands and monitoring, based on one engine. */
+/** Implements e2d's commands and monitoring on top of the engine that manages this node. */
 public final class ClusterManagerService implements ClusterManager {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterManagerService.class);
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
@@ -84,10 +84,10 @@ public final class ClusterManagerService implements ClusterManager {
   /**
    * Wraps an engine.
    *
-   * @param warnings the problems that other bundles report to the operator
-   * @param discovery asks the configured provider
+   * @param warnings the problems that other OSGi bundles report to the operator
+   * @param discovery queries the configured discovery provider
    * @param lostFiles the files that were deleted while the node runs, one line each
-   * @param snapshots the current service that makes backups
+   * @param snapshots the backup service, if available
    * @param certificates the last state of the certificates that the node depends on
    * @param end stops e2d after its etcd has stopped
    */
@@ -151,9 +151,9 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Builds the status. The engine's reading may be older than a restart of the members, so this
-   * node counts as cut off only if a fresh quorum read succeeds while a majority of the members
-   * still does not answer.
+   * Builds the status. This node counts as cut off if the cluster has a quorum, but a majority of
+   * the members does not answer this node. That is confirmed with a fresh quorum read, because the
+   * engine may have last read the cluster before the members restarted.
    */
   private NodeStatusView status(EngineState snapshot) {
     List<MemberView> listed = listed(snapshot);
@@ -201,9 +201,9 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Returns the health problems. The monitor calls this every few seconds. Each call records the
-   * cluster's revision, so that even an operator's first request has an earlier revision to detect
-   * lagging members with.
+   * Returns the health problems. The monitor calls this every few seconds, and each call records
+   * the cluster's revision. Lagging members are detected by comparison with an earlier revision, so
+   * they show up even in an operator's first request.
    */
   @Override
   public List<HealthProblem> healthProblems() {
@@ -218,9 +218,9 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Whether a report that this node's data differs is unconfirmed. Such a report makes the node
-   * unready, and on unsecured gossip anybody can send one, so the node must have seen a difference
-   * itself.
+   * Whether the problem is an unconfirmed report that this node's data differs from that of other
+   * members. Such a report makes the node unready, and on unsecured gossip anybody can send one, so
+   * the node must have seen a difference itself.
    */
   private boolean isHearsay(HealthProblem healthProblem) {
     return healthProblem.cause() == HealthProblem.Cause.DATA_DIFFERS
@@ -256,7 +256,7 @@ public final class ClusterManagerService implements ClusterManager {
     return discovery.get();
   }
 
-  /** Reads the membership now, because the engine's last reading may be seconds old. */
+  /** Reads the membership from etcd, because the engine's copy may be seconds old. */
   @Override
   public List<MemberView> members() throws E2dException {
     Optional<EngineState> snapshot = engine.snapshot();
@@ -332,8 +332,8 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Maintains the space in etcd's database. Blocks during a defragmentation. Called by one thread
-   * at a time.
+   * Frees space in etcd's database if necessary. Blocks during a defragmentation. Called by one
+   * thread at a time.
    */
   public void lookAfterSpace() {
     space.maintain();
@@ -354,15 +354,13 @@ public final class ClusterManagerService implements ClusterManager {
     return operations.newerBackups(backup);
   }
 
-  /**
-   * Shuts the node down. Waits for the current step first, because that step may be starting etcd.
-   */
+  /** Shuts the node down. First waits for the engine's current step, which may be starting etcd. */
   @Override
   public void shutdown() throws E2dException {
     boolean machineGoes = NodeShutdown.depart(engine);
 
-    // Take the incremental backup first, because a node that reports that it is stopping takes
-    // none.
+    // Take the incremental backup first, because a node takes none once it reports that it is
+    // stopping.
     snapshots.get().ifPresent(Snapshots::storeChanges);
     stopping = true;
     operations.close();
@@ -382,8 +380,8 @@ public final class ClusterManagerService implements ClusterManager {
   }
 
   /**
-   * Whether the member may have writes that are not backed up. A node that has only waited has
-   * accepted no writes, and its data may be outdated.
+   * Whether the member may have writes that are not backed up. If this process has never run etcd,
+   * the node has accepted no writes, and its data may be outdated.
    */
   private boolean mayHaveUnsavedWrites() {
     return parts.process().state().lastExit().isPresent()

@@ -52,11 +52,11 @@ public final class HealthReport {
   }
 
   /**
-   * This node's relation to the others.
+   * This node's relation to the other nodes.
    *
    * @param notices which nodes are paused or leaving, one line each
-   * @param address why the other members cannot reach this one at its listed address; empty when
-   *     they can
+   * @param address why the other members cannot reach this member at its address in etcd's member
+   *     list; empty if they can
    */
   record PeerRelations(List<String> notices, Optional<String> address) {}
 
@@ -92,8 +92,8 @@ public final class HealthReport {
   }
 
   /**
-   * Lists all health problems of the cluster. The check passes despite slowness, warnings and the
-   * problems of other members, because supervisors restart a node that fails a check.
+   * Lists all health problems of the cluster. The check fails only if this node's own member is
+   * disabled, because process supervisors restart a node that fails a check.
    */
   public static HealthChecksView.Check healthProblems(NodeStatusView status) {
     List<String> all = status.ailments().stream().map(HealthProblem::summary).toList();
@@ -112,8 +112,8 @@ public final class HealthReport {
   }
 
   /**
-   * Reports refused flags. Always passes, because all nodes may share the configuration file, and a
-   * restart by a supervisor would not fix it.
+   * Reports flags that etcd has refused. The check always passes, because all nodes may share the
+   * configuration file, and a restart by a process supervisor would not fix the flags.
    */
   private HealthChecksView.Check flags() {
     return new HealthChecksView.Check(
@@ -122,7 +122,7 @@ public final class HealthReport {
         parts.process().binaryManager().refusedFlags().orElse("etcd accepts all flags"));
   }
 
-  /** Asks only the local etcd, because this check is about this node. */
+  /** Checks the quorum through the local etcd only, because the check is about this node. */
   private HealthChecksView.Check quorum() {
     try {
       ClusterReading reading = parts.cluster().read(List.of(clientUrl.get()), DEADLINE);
@@ -180,8 +180,8 @@ public final class HealthReport {
   }
 
   /**
-   * Reports unsaved settings. Always passes, because a restart by a supervisor would lose those
-   * very settings.
+   * Reports settings that could not be saved. The check always passes, because a failure could make
+   * a process supervisor restart the node, which would lose those settings.
    */
   public static Optional<HealthChecksView.Check> settings(NodeStatusView status) {
     return status.warnings().stream()
@@ -226,8 +226,8 @@ public final class HealthReport {
   }
 
   /**
-   * Checks that gossip has joined. Rejected connections of unknown nodes are only warnings in the
-   * status, and do not make this node unhealthy.
+   * Checks that this node has joined the gossip network. Rejected connections from unknown nodes
+   * are only warnings in the status, and do not make this node unhealthy.
    */
   private HealthChecksView.Check gossip(NodeStatusView status) {
     Gossip.State state = parts.gossip().state();

@@ -11,8 +11,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * A request to etcd that an operator is waiting for. Each runs on its own thread and is abandoned
- * at its deadline, because a login or a name lookup may take longer than the call's own deadline.
+ * Runs a request to etcd that an operator is waiting for. Each request gets its own thread and is
+ * abandoned at its deadline, because a login or a DNS lookup may block beyond that deadline.
  */
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
@@ -26,7 +26,7 @@ public final class Inquiry {
     T until(Duration deadline) throws E2dException;
   }
 
-  /** Returns at once. The answer is empty if the call fails or is late. */
+  /** Starts the call without blocking. The result is empty if the call fails or times out. */
   public static <T> CompletableFuture<Optional<T>> start(Duration deadline, Call<T> call) {
     return CompletableFuture.supplyAsync(
             () -> answer(deadline, call), task -> THREADS.newThread(task).start())

@@ -34,8 +34,8 @@ public final class MemberReport {
   }
 
   /**
-   * Lists the members in the cluster's order. Asks all at once, so that one dead member costs
-   * little time.
+   * Returns the members in the order of etcd's member list. They are queried in parallel, so that a
+   * dead member costs little time.
    *
    * @param adminStates the mode that the operator has set on each member's node, where known
    */
@@ -51,7 +51,7 @@ public final class MemberReport {
     return members;
   }
 
-  /** Gives each member its own health problem, or else one that is not tied to a member. */
+  /** Attaches to each member its own health problem, or else one that is not tied to a member. */
   public static List<MemberView> withHealthProblems(
       List<MemberView> members, List<HealthProblem> healthProblems) {
     return members.stream()
@@ -63,7 +63,7 @@ public final class MemberReport {
         .toList();
   }
 
-  /** Gives the members their zones, which are listed by the peer URLs of their nodes. */
+  /** Attaches to each member its zone. The map's keys are peer URLs. */
   static List<MemberView> withZones(List<MemberView> members, Map<String, String> zones) {
     return members.stream().map(member -> member.inZone(zone(member, zones))).toList();
   }
@@ -172,8 +172,8 @@ public final class MemberReport {
   }
 
   /**
-   * Describes the effect on the quorum. On a standby, e2d serves the client port, so a missing
-   * answer there says nothing about the quorum.
+   * Describes how the missing answers affect the quorum. In a standby cluster, e2d rather than etcd
+   * serves the client port, so a missing answer says nothing about the quorum.
    */
   private static String consequence(long answering, long voters, boolean cutOff, boolean standby) {
     if (standby) {

@@ -15,11 +15,14 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 
-/** What a node does before and after the stop of its etcd. */
+/** The steps that a node takes before and after it stops its etcd. */
 final class NodeShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
 
-  /** How long to wait for the node to leave. The engine gives up earlier, unless it hangs. */
+  /**
+   * How long to wait for the node to leave the cluster. Leaving normally times out earlier, so this
+   * limit applies only if the engine hangs.
+   */
   private static final Duration LEAVING = Duration.ofSeconds(40);
 
   private static final Duration READ_DEADLINE = Duration.ofSeconds(2);
@@ -32,7 +35,7 @@ final class NodeShutdown {
 
   private boolean stored;
 
-  /** Leaves the cluster if the machine is being terminated, and returns whether it is. */
+  /** Leaves the cluster if the machine is being terminated. Returns true in that case. */
   static boolean depart(Engine engine) {
     try {
       return engine.depart().get(LEAVING.toSeconds(), TimeUnit.SECONDS);
@@ -73,8 +76,9 @@ final class NodeShutdown {
   }
 
   /**
-   * Backs up the stopped member's last writes, unless the others still have a quorum. In that case
-   * the member that answers has all those writes, and will do the same when it stops.
+   * Backs up the stopped member's last writes, unless the other members still have a quorum. In
+   * that case the member that answers the read has all those writes, and makes the same check when
+   * it stops.
    */
   private static void storeRemains(EngineParts parts, EngineState last) throws E2dException {
     if (!parts.preChangeBackup().configured()

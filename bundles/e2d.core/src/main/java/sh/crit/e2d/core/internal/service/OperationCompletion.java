@@ -27,8 +27,8 @@ final class OperationCompletion {
   private static final long LOOK_MILLIS = 250;
 
   /**
-   * How many polls to wait for the operation to begin. The engine begins it within one round,
-   * unless it was withdrawn.
+   * How many polls to wait for the operation to begin. The engine begins an operation in the next
+   * iteration of its loop, unless the operation was withdrawn.
    */
   private static final int LOOKS_TO_BEGIN = 40;
 
@@ -58,10 +58,10 @@ final class OperationCompletion {
   /**
    * How to detect the end of an operation.
    *
-   * @param begun whether the engine has begun to carry it out
-   * @param done whether it has ended, once it has begun
+   * @param begun whether the engine has begun the operation
+   * @param done whether the operation has ended; tested only after it has begun
    * @param longest how long to wait for the end
-   * @param result builds the final message from the states in which it began and ended
+   * @param result builds the final message from the engine's states at the beginning and the end
    */
   private record Ending(
       Predicate<EngineState> begun, Predicate<EngineState> done, Duration longest, Result result) {}
@@ -98,8 +98,8 @@ final class OperationCompletion {
   }
 
   /**
-   * Returns the final message of a restore. Fails if the nodes have abandoned the restore, so that
-   * the cluster is unchanged.
+   * Returns the final message of a restore. Throws if this node still has the previous cluster's
+   * data, which means that the nodes have abandoned the restore.
    */
   private static String restored(EngineState first, EngineState last) throws E2dException {
     long previous =
@@ -115,7 +115,7 @@ final class OperationCompletion {
     return "this node serves the restored cluster";
   }
 
-  /** Whether the node has neither an etcd nor data. */
+  /** Whether the node has neither a running etcd nor any etcd data. */
   private static boolean isEmpty(EngineState state) {
     return !state.seen().etcd().running()
         && state.seen().etcd().data().value().filter(DataDescriptor::isAbsent).isPresent();
@@ -126,8 +126,8 @@ final class OperationCompletion {
   }
 
   /**
-   * Waits for an accepted operation, and adds its outcome. An unconfirmed plan is returned
-   * unchanged.
+   * Waits for an accepted operation, and adds its outcome to the view. If the operator has not
+   * confirmed the operation, the view is only a plan, and is returned unchanged.
    */
   OperationView await(Operation operation, OperationView accepted, Consumer<String> progress)
       throws E2dException {

@@ -9,15 +9,15 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Checks whether the other members use the right address of this one. etcd takes peer addresses
- * from its member list, so a change in the configuration alone has no effect.
+ * Checks that etcd's member list has this node's configured peer URL. The other members take the
+ * URL from that list, so changing the configuration alone has no effect.
  */
 final class PeerAddressCheck {
   private PeerAddressCheck() {}
 
   /**
-   * Returns the problem in one line. Empty if there is none, or if no etcd runs here: data that was
-   * not started may belong to another node, and then the member list is correct.
+   * Describes a mismatch in one line; empty if there is none. Also empty while etcd is not running,
+   * because the local data may then belong to another node, for which the member list is correct.
    */
   static Optional<String> problem(Observation seen) {
     String configured = seen.self().peerUrl();
@@ -33,7 +33,7 @@ final class PeerAddressCheck {
         .map(m -> line(m, configured));
   }
 
-  /** Returns this member as the cluster lists it or, without a quorum, as the local data does. */
+  /** Finds this member in the cluster's member list or, without a quorum, in the local data. */
   private static Optional<Member> listed(Observation seen, DataDescriptor data) {
     List<Member> members =
         seen.cluster()

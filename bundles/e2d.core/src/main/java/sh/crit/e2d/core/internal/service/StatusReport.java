@@ -33,7 +33,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
-/** Builds the one-screen status from the engine's last observation. */
+/** Builds the node's status summary from the engine's last observation. */
 final class StatusReport {
   private final EngineParts parts;
   private final Engine engine;
@@ -257,8 +257,8 @@ final class StatusReport {
   }
 
   /**
-   * Warns for a day after this member's data differed from the majority's. The data is repaired
-   * within seconds, but the cause remains.
+   * Warns for a day after this member's data differed from the majority's. The warning lasts
+   * because the data is repaired within seconds, but the cause of the corruption remains.
    */
   static Optional<String> healedData(List<ExplanationView> decisions, Instant now) {
     return HealingCause.DATA_DIFFERS

@@ -15,22 +15,22 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 
 /**
- * Finds members that are far behind. It compares only revisions, so it also works for members whose
- * node reports no measurements or is down. The lag is measured in time, because under load a
- * healthy member briefly trails by many revisions. Thread-safe.
+ * Finds members that lag far behind the others. Only etcd revisions are compared, so this also
+ * works if a member's e2d process reports no measurements or is down. The lag is measured in time,
+ * because under load a healthy member briefly trails by many revisions. Thread-safe.
  */
 public final class Stragglers {
   private static final Duration MAX_LAG = Duration.ofSeconds(10);
   private static final long RESOLUTION_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Revisions by the time at which some member was known to have them. */
+  /** Maps a time, in nanoseconds, to a revision that some member had reached by then. */
   private final NavigableMap<Long, Long> reached = new TreeMap<>();
 
   private final String remedy;
   private long clusterId;
   private List<HealthProblem> found = List.of();
 
-  /** For members that are run by e2d. */
+  /** Creates a detector for members that are run by e2d. */
   Stragglers() {
     this(", and that e2d runs there");
   }
@@ -54,20 +54,23 @@ public final class Stragglers {
             && revision > reached.lastEntry().getValue())) {
       reached.put(now, revision);
     }
-    // Keep older entries too, because a request in progress is compared with a revision from before
-    // it began.
+    // Keep entries for twice the maximum lag, because a status request in progress is compared with
+    // a revision from before it began.
     Long needed = reached.floorKey(now - 2 * MAX_LAG.toNanos());
     if (needed != null) {
       reached.headMap(needed).clear();
     }
   }
 
-  /** Evaluates the answers to requests that began at {@code asked} and ended at {@code now}. */
+  /**
+   * Finds the lagging members from their answers to status requests, which began at {@code asked}
+   * and ended at {@code now}.
+   */
   synchronized void judge(ClusterReading reading, List<MemberView> members, long asked, long now) {
     long best =
         members.stream().mapToLong(MemberView::revision).reduce(reading.revision(), Math::max);
-    // Forget higher revisions: a recovered cluster keeps its ID, and may continue from an earlier
-    // revision.
+    // Forget revisions above the current one: after a recovery from quorum loss, a cluster keeps
+    // its ID but may continue from an earlier revision.
     reached.values().removeIf(revision -> revision > best);
     note(reading.clusterId(), best, now);
     Map.Entry<Long, Long> due = reached.floorEntry(asked - MAX_LAG.toNanos());
@@ -91,7 +94,8 @@ public final class Stragglers {
   }
 
   /**
-   * Adds the last findings to other health problems, and keeps the most urgent one of each member.
+   * Merges the lagging members that were last found into the other health problems, and keeps only
+   * the most urgent problem of each member.
    */
   public synchronized List<HealthProblem> addTo(List<HealthProblem> others) {
     if (found.isEmpty()) {

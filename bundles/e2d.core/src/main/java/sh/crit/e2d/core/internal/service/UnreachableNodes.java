@@ -19,8 +19,8 @@ final class UnreachableNodes {
   private UnreachableNodes() {}
 
   /**
-   * Returns one warning for each such member. A node that has just started returns none, because it
-   * has not received gossip from all nodes yet.
+   * Returns a warning for each member whose e2d is unreachable. Returns none just after this node
+   * has started, because it has not received gossip from all nodes yet.
    */
   static List<String> warnings(EngineState snapshot, List<MemberView> members) {
     if (snapshot.atNanos() - snapshot.decision().memory().startedNanos() < GRACE_NANOS) {

@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
  */
 public final class FileStateStore implements StateStore {
   /**
-   * The file's schema version. Older versions only lack fields of ballots: 2 added the time, 3 the
-   * terms, and 4 the index.
+   * The file's schema version. Versions differ only in the fields of a ballot (a bootstrap
+   * proposal): version 2 added the time, 3 the restore terms, and 4 the Raft index.
    */
   private static final int SCHEMA = 4;
 
@@ -95,8 +95,8 @@ public final class FileStateStore implements StateStore {
   }
 
   /**
-   * Parses the node's mode. An unknown value is refused, because it may mean that this node must
-   * not participate.
+   * Parses the node's administrative state. An unknown value is refused, because it may mean that
+   * this node must not take part in the cluster.
    */
   private Stance stance(String word) throws E2dException {
     try {
@@ -122,8 +122,8 @@ public final class FileStateStore implements StateStore {
   /**
    * Writes the last state again if the file was deleted.
    *
-   * @return whether it was missing
-   * @throws E2dException STORAGE_UNUSABLE when it cannot be written
+   * @return whether the file was missing
+   * @throws E2dException STORAGE_UNUSABLE if the file cannot be written
    */
   public synchronized boolean restoreIfLost() throws E2dException {
     if (onDisk.isEmpty() || !Files.notExists(file)) {

@@ -29,16 +29,16 @@ public final class LostFiles {
   private volatile List<String> warnings = List.of();
 
   /**
-   * Whether the data was missing at the last check. A single miss is not a loss, because an etcd
-   * that bootstraps or joins a cluster creates its directory itself.
+   * Whether etcd's data directory was missing at the last check. It counts as lost only after two
+   * such checks, because an etcd that bootstraps or joins a cluster first has to create it.
    */
   private boolean missing;
 
   /**
-   * Does nothing until {@link #check}.
+   * Creates the detector, which does nothing until {@link #check} is called.
    *
-   * @param etcdRuns whether the local etcd runs now
-   * @param space makes space for etcd, and returns a warning if too little is left
+   * @param etcdRuns whether the local etcd is running
+   * @param space frees disk space for etcd, and returns a warning if too little is left
    */
   public LostFiles(
       NodeFiles files,
@@ -51,7 +51,7 @@ public final class LostFiles {
     this.etcdRuns = etcdRuns;
   }
 
-  /** Checks once, and restores the node's state if it is missing. */
+  /** Runs all checks once, and rewrites the node's state file if it is missing. */
   public void check() {
     List<String> found = new ArrayList<>();
     restoreState(found);

@@ -9,8 +9,8 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
- * Keeps {@link NodeState#heldData} outside the data directory too. Otherwise a node whose directory
- * was emptied would consider itself new, and could serve an empty cluster.
+ * Keeps a copy of {@link NodeState#heldData} outside the data directory. Otherwise a node whose
+ * directory was emptied would consider itself new, and could serve an empty cluster.
  */
 public record RememberingStateStore(StateStore store, NodeMemory.Fact data) implements StateStore {
   private static final Logger LOG = LoggerFactory.getLogger(RememberingStateStore.class);

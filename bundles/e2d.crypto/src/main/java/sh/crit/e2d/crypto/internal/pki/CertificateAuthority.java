@@ -46,7 +46,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   /** How far certificates are backdated, because the clocks of other machines may be behind. */
   private static final Duration BEFORE = Duration.ofMinutes(5);
 
-  /** The random bits of a serial number; more than the rules for public CAs require. */
+  /** The number of random bits in a serial number, more than the rules for public CAs require. */
   private static final int SERIAL_BITS = 127;
 
   private static final int SIGNS_LEAVES_ONLY = 0;
@@ -54,7 +54,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   private static final int P256_BITS = 256;
   private static final int P384_BITS = 384;
 
-  /** Creates a CA with a unique name, because CAs of the same name would be confused. */
+  /** Creates a CA with a unique name, so that it cannot be confused with another CA. */
   static CertificateAuthority create(KeyPair keys, Instant now, Duration life) {
     byte[] id = keyId(keys.getPublic()).getKeyIdentifier();
     X500Name name = new X500Name("O=e2d,CN=e2d CA " + HexFormat.of().formatHex(id, 0, NAME_BYTES));
@@ -71,7 +71,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   /**
    * Issues a certificate.
    *
-   * @param hosts its names and addresses; ignored if the profile has none
+   * @param hosts the certificate's DNS names and IP addresses; ignored for a profile without hosts
    * @throws E2dException BAD_USAGE for an invalid host
    */
   X509Certificate issue(
@@ -98,7 +98,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     return signed(builder, key);
   }
 
-  /** Issues a certificate with the key, subject, names and usages of another. */
+  /** Issues a certificate with the same key, subject, names and usages as the old one. */
   X509Certificate renew(X509Certificate old, Instant now, Duration life) {
     X509v3CertificateBuilder builder = leaf(Subjects.of(old), old.getPublicKey(), now, life);
     Extensions had =
@@ -119,10 +119,11 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   }
 
   /**
-   * Bars a client certificate from the peer port by adding the IP address 0.0.0.0, from which
-   * nobody connects. etcd's peer port compares the caller's address with those in its certificate,
-   * but admits a certificate without any. The client port makes no such check. The address is not
-   * added under a CA with name constraints, where it could make the certificate invalid.
+   * Keeps a client certificate from being accepted on etcd's peer port. That port compares the
+   * caller's address with the addresses in the certificate, but accepts a certificate that has
+   * none. This method therefore adds the IP address 0.0.0.0, which matches no caller. The client
+   * port makes no such check. Nothing is added if the CA has name constraints, because the address
+   * could then make the certificate invalid.
    */
   private void barFromPeerPort(X509v3CertificateBuilder builder) {
     if (certificate.getExtensionValue(Extension.nameConstraints.getId()) == null) {
@@ -224,7 +225,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         key, algorithm, new DefaultSignatureAlgorithmIdentifierFinder().find(algorithm));
   }
 
-  /** The signature algorithm for a key, with a hash of at least its strength. */
+  /** Returns the signature algorithm for a key, with a hash at least as strong as the key. */
   static String algorithm(PrivateKey key) {
     if (key instanceof ECKey curve) {
       int bits = curve.getParams().getOrder().bitLength();

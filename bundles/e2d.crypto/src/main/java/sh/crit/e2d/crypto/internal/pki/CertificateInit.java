@@ -86,7 +86,7 @@ public final class CertificateInit implements CertificateFiles {
     return written;
   }
 
-  /** The key is written first, so that there is never a certificate without its key. */
+  /** Writes both files, the key first, so that a certificate never exists without its key. */
   static void write(CertificatePair pair, X509Certificate certificate, byte[] key)
       throws E2dException {
     NewFile.key(pair.key(), key);
@@ -111,8 +111,9 @@ public final class CertificateInit implements CertificateFiles {
   }
 
   /**
-   * Returns the CA of an existing certificate, and fails if the CA is missing. A new CA is not
-   * created, because in the same directory it would be mistaken for the certificate's issuer.
+   * Returns the CA for an existing certificate, and fails if the CA is missing. No new CA is
+   * created in that case, because it would be mistaken for the issuer of the certificate in the
+   * same directory.
    */
   private static CertificateAuthority signer(
       Optional<CertificateAuthority> found, CertificatePair pair, CertificatePair ca)

@@ -17,31 +17,31 @@ import sh.crit.e2d.internal.crypto.CertificateView;
 
 /**
  * Issues and renews the certificates that this node manages, and reports the state of all its
- * certificates. One update at a time; any thread may read the state.
+ * certificates. Updates run one at a time; any thread may read the state.
  *
- * <p>A certificate is also renewed if it lacks an address of the node, if the CA has changed, or if
- * it was issued while the clock was ahead.
+ * <p>A certificate is renewed before it expires, and also if it lacks an address of the node, if
+ * the CA has changed, or if it was issued while the clock was ahead.
  */
 final class CertificateKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateKeeper.class);
 
   /**
-   * A certificate that this node does not renew is reported this long before it expires, or in the
-   * last third of its life.
+   * How long before expiry to warn about a certificate that this node does not renew. The warning
+   * period is at most a third of the certificate's lifetime.
    */
   private static final Duration LEAF_NOTICE = Duration.ofDays(30);
 
   /**
-   * How long before its expiry a CA is reported. This is longer because replacing a CA takes
-   * several steps on all nodes.
+   * How long before expiry to warn about a CA. The period is longer than for other certificates,
+   * because replacing a CA takes several steps on all nodes.
    */
   private static final Duration CA_NOTICE = Duration.ofDays(90);
 
   private static final int PARTS = 3;
 
   /**
-   * The message for a certificate that is not renewed because members and clients would immediately
-   * reject one from the new CA.
+   * The message for a certificate that is not renewed because the CA was replaced, and members and
+   * clients would immediately reject a certificate from the new CA.
    */
   private static final String UNKNOWN_CA =
       "is not renewed, although caKey belongs to another CA: etcd was started without"
@@ -56,10 +56,10 @@ final class CertificateKeeper {
   private volatile List<CertificateView> state = List.of();
 
   /**
-   * Creates a keeper, which does nothing before {@link #update}.
+   * Creates a keeper, which does nothing until {@link #update} is called.
    *
-   * @param caKey empty if this node issues no certificates
-   * @param trusted whether the running etcd trusts a CA of {@code caCert}
+   * @param caKey the CA's key file; empty if this node issues no certificates
+   * @param trusted whether the running etcd trusts a given CA from {@code caCert}
    */
   CertificateKeeper(
       Path caCert,
@@ -78,7 +78,7 @@ final class CertificateKeeper {
     return state;
   }
 
-  /** Issues and renews certificates if necessary, and returns the state of all. */
+  /** Issues and renews certificates if necessary, and returns the state of every certificate. */
   synchronized List<CertificateView> update() {
     List<CertificateView> found = new ArrayList<>();
     Instant now = clock.instant();
@@ -125,8 +125,8 @@ final class CertificateKeeper {
   }
 
   /**
-   * Issues or renews a certificate if necessary. One that cannot be renewed is used until it
-   * expires.
+   * Issues or renews a certificate if necessary. If the renewal fails, the old certificate is used
+   * until it expires.
    */
   private CertificateView issued(
       KeptCertificate leaf, Optional<X509Certificate> found, CertificateAuthority ca, Instant now)

@@ -19,8 +19,8 @@ import sh.crit.e2d.transport.tls.PemFile;
 /**
  * The files of a certificate and its key.
  *
- * @param certificate PEM
- * @param key PEM
+ * @param certificate the PEM file of the certificate
+ * @param key the PEM file of the private key
  */
 record CertificatePair(Path certificate, Path key) {
   private static final int CHALLENGE_BYTES = 32;
@@ -34,9 +34,10 @@ record CertificatePair(Path certificate, Path key) {
   }
 
   /**
-   * Whether both exist. A broken link counts as existing, because its purpose is unknown.
+   * Whether both files exist. A broken symbolic link counts as existing, because its purpose is
+   * unknown.
    *
-   * @throws E2dException BAD_CONFIGURATION if only one exists
+   * @throws E2dException BAD_CONFIGURATION if only one file exists
    */
   boolean exists() throws E2dException {
     boolean first = Files.exists(certificate, LinkOption.NOFOLLOW_LINKS);
@@ -56,9 +57,9 @@ record CertificatePair(Path certificate, Path key) {
   }
 
   /**
-   * Reads the first certificate of the file and its key.
+   * Reads the first certificate in the certificate file, and the private key.
    *
-   * @throws E2dException if one cannot be read or they do not belong together
+   * @throws E2dException if either cannot be read, or if they do not belong together
    */
   Read read() throws E2dException {
     X509Certificate found = readCertificate();
@@ -103,7 +104,7 @@ record CertificatePair(Path certificate, Path key) {
     return new E2dException(code, "certs.read", file.toString(), e.getMessage(), e);
   }
 
-  /** Whether a private and a public key belong together, which a test signature shows. */
+  /** Checks with a test signature whether a private and a public key belong together. */
   static boolean isKeyOf(PrivateKey secret, PublicKey open) {
     String algorithm = CertificateAuthority.algorithm(secret);
     byte[] challenge = new byte[CHALLENGE_BYTES];

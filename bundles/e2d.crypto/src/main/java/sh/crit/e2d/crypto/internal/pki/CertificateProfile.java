@@ -2,11 +2,11 @@ package sh.crit.e2d.crypto.internal.pki;
 
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 
-/** The certificates that a CA issues, and their permitted use. */
+/** The kinds of certificates that a CA issues, and their permitted uses. */
 enum CertificateProfile {
   /**
-   * Also valid for client authentication, because etcd's gateway connects to its own server with
-   * it.
+   * A server certificate. It is also valid for client authentication, because etcd's gRPC gateway
+   * uses it to connect to its own server.
    */
   SERVER("server", true, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
   /** Valid for both server and client authentication, because members connect to each other. */
@@ -20,8 +20,8 @@ enum CertificateProfile {
   private final KeyPurposeId[] purposes;
 
   /**
-   * @param file the name of its files without extension
-   * @param hosts whether it contains names and addresses
+   * @param file the name of the certificate and key files, without extension
+   * @param hosts whether the certificate contains DNS names and IP addresses
    */
   CertificateProfile(String file, boolean hosts, KeyPurposeId... purposes) {
     this.file = file;

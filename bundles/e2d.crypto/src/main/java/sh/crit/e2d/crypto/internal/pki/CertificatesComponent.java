@@ -45,14 +45,14 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
 
   /**
-   * The number of checks in the lifetime of a certificate, so that there are several renewal
-   * attempts in its last third.
+   * The number of checks during a certificate's lifetime. This allows several renewal attempts in
+   * the last third of the lifetime.
    */
   private static final int CHECKS = 15;
 
   /**
-   * This service is registered soon after this component; until then it is unknown which CAs etcd
-   * trusts.
+   * Reports which CAs the running etcd trusts. This service is registered soon after this component
+   * starts; until then, no CA counts as trusted.
    */
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   private volatile EtcdProcess etcd;
