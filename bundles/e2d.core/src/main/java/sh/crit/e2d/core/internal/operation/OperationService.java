@@ -76,7 +76,7 @@ public final class OperationService {
     this(parts, engine, wait, PodSetReader.none());
   }
 
-  /** For simulators of a node that may be a pod. */
+  /** Creates the service for simulators of a node that may run in a Kubernetes pod. */
   public OperationService(EngineParts parts, Engine engine, OperationWait wait, PodSetReader pods) {
     this(parts, engine, wait, Optional.empty(), Optional::empty, pods);
   }
@@ -113,12 +113,12 @@ public final class OperationService {
     this.undelete = new UndeleteOperation(control, this::isStandby, undeletions);
   }
 
-  /** Returns the automatic defragmentation. It never overlaps with an operation. */
+  /** Returns the automatic defragmentation task, which never overlaps with an operation. */
   public SpaceMaintenance space() {
     return space;
   }
 
-  /** Returns the task that automatically disarms etcd's alarm CORRUPT. */
+  /** Returns the task that automatically disarms etcd's CORRUPT alarm. */
   public CorruptionAlarm corruption() {
     return corruption;
   }
@@ -145,7 +145,7 @@ public final class OperationService {
     defragmentation.close();
   }
 
-  /** Plans to replace this cluster's data with a backup from the primary's store. */
+  /** Plans to replace this standby cluster's data with a backup from its primary's backup store. */
   public PreparedOperation restoreFollowed(String backup, PreparedOperation.Action last)
       throws E2dException {
     return restore.prepare(backup, last);
@@ -195,8 +195,9 @@ public final class OperationService {
   }
 
   /**
-   * Plans a recovery, and checks through the backup store whether the cluster has a quorum
-   * elsewhere. That takes half a minute, so the plan is made both before and after the check.
+   * Plans a recovery from quorum loss, and checks through the backup store whether the cluster
+   * still has a quorum elsewhere. The check takes up to half a minute, so the plan is made both
+   * before and after it.
    */
   private PreparedOperation afterAsking(Operation operation, Consumer<String> progress)
       throws E2dException {
@@ -214,8 +215,8 @@ public final class OperationService {
   }
 
   /**
-   * Restarts etcd with the current configuration. It needs no confirmation, because the operator
-   * has changed the configuration on purpose.
+   * Restarts or upgrades etcd to apply the current configuration. The plan is confirmed
+   * automatically, because the operator has changed the configuration on purpose.
    */
   public OperationView applyConfiguration() throws E2dException {
     Operation operation = etcd.forConfiguration().operation();

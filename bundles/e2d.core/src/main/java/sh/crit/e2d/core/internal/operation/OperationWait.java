@@ -5,7 +5,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** How an operation waits. Injected so that a simulator can advance its own time meanwhile. */
+/**
+ * The way in which an operation waits. A simulator injects an implementation that advances the
+ * simulated time instead.
+ */
 public interface OperationWait {
   /** Waits in real time and blocks the calling thread. */
   OperationWait REAL =
@@ -26,6 +29,6 @@ public interface OperationWait {
   void await(CompletableFuture<Void> done, long seconds)
       throws InterruptedException, ExecutionException, TimeoutException;
 
-  /** Waits for this time. */
+  /** Sleeps for the given time. */
   void pause(long millis) throws InterruptedException;
 }

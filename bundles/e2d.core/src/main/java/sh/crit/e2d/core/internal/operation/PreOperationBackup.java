@@ -13,10 +13,10 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Takes the backup before an operation that cannot be undone. The backup is read from the local
- * etcd, even on a follower, because {@code leave} can be requested only on the leaving node. If the
- * backup fails, the operation is refused unless the operator skips the backup: unlike the removal
- * of a dead member, an operation can wait.
+ * Takes a backup before an operation that cannot be undone. The backup is read from the local etcd,
+ * even on a follower, because {@code leave} can be requested only on the leaving node. If the
+ * backup fails, the operation is refused, unless the operator asks to skip the backup. Refusing is
+ * acceptable because an operation can wait, unlike the removal of a dead member.
  */
 final class PreOperationBackup {
   private static final int ATTEMPTS = 10;
@@ -30,7 +30,10 @@ final class PreOperationBackup {
     this.control = control;
   }
 
-  /** Adds the backup to the plan, so that a plan with a backup differs from one without. */
+  /**
+   * Adds a line about the backup to the plan, so that a plan with a backup differs from one
+   * without.
+   */
   PreparedOperation announced(Operation operation, PreparedOperation prepared) {
     Optional<String> effect = effect(operation);
     if (effect.isEmpty()) {
@@ -47,8 +50,7 @@ final class PreOperationBackup {
       return Optional.empty();
     }
     if (!preChangeBackup.configured()) {
-      // Only a backup allows rolling back an etcd upgrade, so the operator must know that there is
-      // none.
+      // Tell the operator that an etcd upgrade has no backup, because a rollback needs one.
       return operation.kind() == Operation.Kind.UPGRADE
           ? Optional.of("no backup is taken first, because snapshot.file is not configured")
           : Optional.empty();
@@ -62,7 +64,7 @@ final class PreOperationBackup {
             : "no backup is taken first, because etcd does not run on this node");
   }
 
-  /** Whether to make a backup. Without a running etcd that is not possible. */
+  /** Whether to take a backup before the operation. A backup needs a running etcd. */
   boolean isDue(Operation operation) {
     return operation.kind().backedUp()
         && !operation.withoutBackup()
@@ -76,15 +78,15 @@ final class PreOperationBackup {
   }
 
   /**
-   * Makes the backup.
+   * Takes the backup.
    *
-   * @return one line about the backup
-   * @throws E2dException why there is none; nothing else was done either
+   * @return one line that describes the backup
+   * @throws E2dException if the backup failed; nothing has been changed in that case
    */
   String make(Operation operation, Consumer<String> progress) throws E2dException {
     try {
-      // A recovery requires no minimum revision: without a quorum, it is unknown how far this etcd
-      // is behind.
+      // The backup must include the cluster's current revision, except before a recovery: without a
+      // quorum, that revision is unknown.
       long revision = operation.kind() == Operation.Kind.RECOVER ? 0 : revision();
       PreChangeBackup.Made made = made(revision, progress);
       return "revision " + made.revision() + " was saved in backup " + made.id();
@@ -102,8 +104,8 @@ final class PreOperationBackup {
   }
 
   /**
-   * Returns advice for a failed backup. The store refuses a backup that is older than its contents,
-   * which would happen if a majority still serves.
+   * Returns advice for a failed backup. The backup store refuses a backup that is older than those
+   * it holds. Before a recovery, this suggests that a majority of the members still serves.
    */
   private static String advice(Operation operation, E2dException failure) {
     return operation.kind() == Operation.Kind.RECOVER
@@ -118,7 +120,7 @@ final class PreOperationBackup {
 
   /**
    * Takes the backup with retries, because the local etcd may briefly lag behind the cluster, and
-   * therefore behind the newest backup.
+   * even behind the newest stored backup.
    */
   private PreChangeBackup.Made made(long revision, Consumer<String> progress) throws E2dException {
     for (int attempt = 1; ; attempt++) {

@@ -13,9 +13,9 @@ import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 
 /**
- * The equivalent forms of an address: a name, what it resolves to, and the ways to write IPv6.
- * Addresses from discovery are converted to the form that the node itself announces, because that
- * is how a node is recognised.
+ * Normalizes addresses from discovery. An address can be written as a host name, as the IP address
+ * that the name resolves to, or in several IPv6 notations. Nodes are recognised by the address that
+ * they announce in gossip, so each address is converted to that form.
  */
 final class AddressForms {
   /** The address to which Debian resolves a machine's own name, even without a network. */
@@ -36,14 +36,14 @@ final class AddressForms {
   }
 
   /**
-   * Converts to the announced form, else to the resolved one. An address that does not resolve
-   * stays unchanged.
+   * Converts each address to the form that its node announces, or else to its resolved form. An
+   * address that does not resolve stays unchanged.
    */
   List<HostPort> of(List<HostPort> found) {
     return found.stream().map(this::of).distinct().toList();
   }
 
-  /** Converts a machine's host in the same way, given the gossip port of its node. */
+  /** Converts a machine's host like any other address, given the gossip port of its node. */
   CloudMachine of(CloudMachine machine, int port) {
     if (machine.host().isEmpty()) {
       return machine;
@@ -62,10 +62,10 @@ final class AddressForms {
   }
 
   /**
-   * Returns the address that this machine announces, if the given loopback address refers to this
-   * machine. On Debian a machine's own name resolves to 127.0.1.1 locally, and on other machines to
-   * its reachable address. On a machine with only loopback, the only announced address with the
-   * same port is returned.
+   * Maps a loopback address to the address that this machine announces, if there is one. This is
+   * needed on Debian, where a machine resolves its own name to 127.0.1.1, while other machines
+   * resolve that name to its real address. If only one announced address has the same port,
+   * 127.0.1.1 maps to it even if the machine has only a loopback interface.
    */
   private Optional<HostPort> here(HostPort resolved) {
     if (!isLoopback(resolved)) {
@@ -97,8 +97,8 @@ final class AddressForms {
   }
 
   /**
-   * Resolves an address. Returns empty instead of failing if the name does not resolve, because
-   * such a peer is still a peer.
+   * Resolves an address. Returns empty instead of failing if the name does not resolve, because the
+   * address must still count as a peer.
    */
   private static Optional<HostPort> resolved(HostPort address) {
     try {

@@ -51,7 +51,7 @@ public final class ClusterNodes implements Nodes {
   }
 
   /**
-   * @param clock the clock on which the times of sightings are based, in nanoseconds
+   * @param clock the clock that gossip uses for the time a node was last seen, in nanoseconds
    */
   ClusterNodes(NodeService nodeService, Gossip gossip, Questions questions, LongSupplier clock) {
     this.nodeService = nodeService;
@@ -71,7 +71,7 @@ public final class ClusterNodes implements Nodes {
     answering.forEach(Gossip.Subscription::close);
   }
 
-  /** This node's health in the form sent to others. Later versions may only add fields. */
+  /** Returns this node's health as JSON for other nodes. Later e2d versions may only add fields. */
   String ownHealth() {
     return Gsons.UNESCAPED.toJson(nodeService.healthChecks());
   }
@@ -124,7 +124,7 @@ public final class ClusterNodes implements Nodes {
           .filter(health ->
               health.checks().stream().allMatch(c -> c.name() != null && c.detail() != null));
     } catch (RuntimeException e) {
-      // The parser also passes on exceptions from the records' constructors.
+      // Gson also throws if a record's constructor rejects the values.
       return Optional.empty();
     }
   }

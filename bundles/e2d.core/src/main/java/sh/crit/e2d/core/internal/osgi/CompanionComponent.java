@@ -46,7 +46,10 @@ import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** Runs a companion. A node is configured either with this component or with core, never both. */
+/**
+ * Runs a companion: an e2d node that monitors an externally managed etcd cluster. A node is
+ * configured either with this component or with CoreComponent, never both.
+ */
 @Component(
     service = {},
     immediate = true,
@@ -191,8 +194,8 @@ public final class CompanionComponent {
   }
 
   /**
-   * Warns if no local etcd is as new as the cluster, because only such an etcd can replay its
-   * incremental backups.
+   * Returns a warning if no local etcd binary is at least as new as the cluster's version. An older
+   * binary cannot replay the cluster's incremental backups.
    */
   private List<String> missingEtcd(String version) {
     EtcdRestore tools = restore;

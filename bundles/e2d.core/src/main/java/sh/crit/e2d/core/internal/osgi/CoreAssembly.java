@@ -43,7 +43,10 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.standby.StandbyControl;
 import sh.crit.e2d.internal.standby.StandbyView;
 
-/** Builds the parts of core from the services and the configuration, and starts and stops them. */
+/**
+ * Builds the parts of the core bundle from the OSGi services and the configuration, and starts and
+ * stops them.
+ */
 final class CoreAssembly implements AutoCloseable {
   private final String instance = UUID.randomUUID().toString();
   private final ThreadScheduler scheduler = new ThreadScheduler();
@@ -100,8 +103,8 @@ final class CoreAssembly implements AutoCloseable {
   }
 
   /**
-   * Creates the restorer. If etcd requires client certificates, it sends backups only to nodes that
-   * prove that they belong to the cluster.
+   * Creates the restorer. If etcd requires client certificates, the restorer sends backups only to
+   * nodes that prove that they belong to the cluster.
    */
   private StoreRestorer restorer(NodeFiles files) {
     Asker asker = EngineConfig.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;

@@ -44,8 +44,9 @@ import sh.crit.e2d.internal.standby.Standbys;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Connects the engine with services and the configuration. A changed configuration is passed to the
- * running engine; a changed service causes a new engine, while etcd keeps serving.
+ * Connects the engine to the OSGi services and the configuration. A changed configuration is passed
+ * to the running engine. If a required service changes, a new engine is created, while etcd keeps
+ * serving.
  */
 @Component(
     service = {},
@@ -182,7 +183,7 @@ public final class CoreComponent {
     core.engine().providersChanged();
   }
 
-  /** Called after the services that are present have been bound. */
+  /** Registers this node's services. Called after all available references have been bound. */
   @Activate
   void register() {
     String[] types = {

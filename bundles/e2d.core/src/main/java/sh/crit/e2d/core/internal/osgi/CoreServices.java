@@ -25,11 +25,11 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
 
 /**
- * The services of other OSGi bundles that core uses. Services behind a supplier may come and go at
- * run time.
+ * The services of other OSGi bundles that the core bundle uses. Services behind a supplier may come
+ * and go at run time.
  *
- * <p>The etcd process is left out on purpose. Core gets it from {@code standbys}, so that it cannot
- * start a writable etcd on the data of a standby or of a fenced primary.
+ * <p>The etcd process is left out on purpose. The core bundle must get it through {@code standbys},
+ * which prevents a writable etcd from starting on the data of a standby or of a fenced primary.
  */
 record CoreServices(
     Standbys standbys,
@@ -50,7 +50,7 @@ record CoreServices(
     Supplier<List<WarningSource>> warnings,
     Supplier<Measurements> measurements) {
 
-  /** The other nodes, with the currently unreachable ones last. */
+  /** Returns the other nodes seen in gossip, the most recently seen first. */
   List<NodeInfo> knownNodes() {
     return gossip.sightings().stream()
         .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos).reversed())

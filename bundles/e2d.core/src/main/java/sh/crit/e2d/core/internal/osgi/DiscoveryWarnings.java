@@ -25,7 +25,7 @@ final class DiscoveryWarnings {
   private DiscoveryWarnings() {}
 
   /**
-   * Returns at most one warning about a provider that is present.
+   * Returns at most one warning about a discovery provider that is registered.
    *
    * @param advertised the addresses that nodes announce, with this node's first
    */
@@ -43,8 +43,8 @@ final class DiscoveryWarnings {
   }
 
   /**
-   * Warns if a cloud provider finds no nodes, because it should find at least this one. A static
-   * list may leave this node out.
+   * Warns if a cloud provider finds no nodes, because it should find at least this node. Static
+   * lists are exempt, because they may leave this node out.
    */
   private static Optional<String> nothingFound(ProviderState now) {
     Selection asked = now.selection();

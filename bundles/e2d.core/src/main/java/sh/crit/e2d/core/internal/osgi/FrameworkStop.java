@@ -6,7 +6,9 @@ import org.osgi.framework.Constants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops the framework on another thread, so that the caller still gets its answer. */
+/**
+ * Stops the OSGi framework on another thread, so that the request to stop still gets a response.
+ */
 final class FrameworkStop {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkStop.class);

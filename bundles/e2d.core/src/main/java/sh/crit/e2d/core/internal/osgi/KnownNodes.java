@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 /** The known nodes: the members of the cluster, and all other recently reachable nodes. */
 final class KnownNodes {
   /**
-   * Peers gossip every second. A peer that has been unreachable for this long may be permanently
-   * gone.
+   * A peer counts as unreachable, and possibly gone permanently, after this long without a message.
+   * Peers gossip every second.
    */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
 
@@ -28,12 +28,12 @@ final class KnownNodes {
   private final long now;
 
   /**
-   * A node.
+   * A known node.
    *
-   * @param name its name; for a member that has never started, its peer URL
+   * @param name the node's name; for a member that has never started, its peer URL
    * @param self whether it is this node
-   * @param member whether the cluster lists it
-   * @param peer its last message; empty if none was received, and for this node
+   * @param member whether it is in the cluster's member list
+   * @param peer its last gossip message; empty if none was received, and for this node
    * @param silent how long it has been unreachable; zero if it was recently reachable
    */
   record Node(
@@ -41,7 +41,7 @@ final class KnownNodes {
 
   /**
    * @param status this node's status
-   * @param clock the clock on which the times of sightings are based, in nanoseconds
+   * @param clock the clock that gossip uses for the time a node was last seen, in nanoseconds
    */
   KnownNodes(NodeStatusView status, List<PeerSighting> sightings, LongSupplier clock) {
     this.status = status;
@@ -73,10 +73,10 @@ final class KnownNodes {
   }
 
   /**
-   * The node with that name.
+   * Finds a node by name.
    *
-   * @return empty for this node
-   * @throws E2dException NOT_FOUND or, if two nodes have that name, PRECONDITION_FAILED
+   * @return the node; empty if it is this node
+   * @throws E2dException NOT_FOUND if no node has that name, PRECONDITION_FAILED if several do
    */
   Optional<Node> find(String name) throws E2dException {
     List<Node> others = others();

@@ -14,9 +14,9 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Creates a provider on first use, on the thread that uses it. Creating it runs a plugin's code,
- * which may be slow or hang, and must not block the node. Two instances for the same service are
- * equal. Thread-safe, because the framework gives all threads the same service.
+ * Creates a discovery provider on first use, on the calling thread. Creating it runs a plugin's
+ * code, which may be slow or hang, and must not block the node. Two instances for the same OSGi
+ * service are equal. Thread-safe, because the framework gives all threads the same service object.
  */
 final class LazyProvider implements DiscoveryProvider {
   private final BundleContext context;
@@ -89,8 +89,8 @@ final class LazyProvider implements DiscoveryProvider {
   }
 
   /**
-   * Gets the service if necessary, and returns whether that succeeded. The service is kept, because
-   * the framework deactivates an unused component, which would lose its caches.
+   * Gets the service if necessary, and returns whether that succeeded. The service is not released,
+   * because the framework would deactivate the unused provider, which would lose its caches.
    */
   private boolean isMade() {
     if (made == null) {
@@ -109,7 +109,7 @@ final class LazyProvider implements DiscoveryProvider {
     return reference.hashCode();
   }
 
-  /** The value of {@code discovery.type} that a provider serves. */
+  /** Returns the value of {@code discovery.type} that selects the provider. */
   static String type(ServiceReference<DiscoveryProvider> reference) {
     return String.valueOf(reference.getProperty(DiscoveryProvider.TYPE_PROPERTY));
   }

@@ -5,14 +5,14 @@ import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.HealthChecksView;
 
 /**
- * The health of one of several nodes.
+ * The health of one node of the cluster.
  *
- * @param node its name
+ * @param node the node's name
  * @param healthy whether it answered and every check passed
  * @param problem why it did not answer, in one line; empty if it did
- * @param checks its checks, in their order; empty without an answer
- * @param sickness as in {@link HealthChecksView}
- * @param assessment as in {@link HealthChecksView}
+ * @param checks its checks, in the order in which they ran; empty if it did not answer
+ * @param sickness the health problem that impairs its member, as in {@link HealthChecksView}
+ * @param assessment what its status means for an operator, as in {@link HealthChecksView}
  */
 public record NodeHealthView(
     String node,
@@ -25,7 +25,7 @@ public record NodeHealthView(
     checks = List.copyOf(checks);
   }
 
-  /** The answer of a node. */
+  /** Creates the view of a node that answered. */
   public static NodeHealthView of(String node, HealthChecksView health) {
     return new NodeHealthView(
         node, health.healthy(), "", health.checks(), health.sickness(), health.assessment());

@@ -6,42 +6,41 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.operation.Operation;
 
 /**
- * The nodes of the cluster, reached through this one. An OSGi service, registered while core and
- * gossip are active.
+ * Checks and restarts the nodes of the cluster, through this node. An OSGi service, registered
+ * while the core and gossip bundles are active.
  *
- * <p>Threading: any thread; blocks until the nodes have answered or timed out.
+ * <p>May be called from any thread. Each call blocks until the nodes have answered or timed out.
  */
 public interface Nodes {
   /**
-   * Runs the checks of all nodes at the same time: all members of the cluster and all nodes that
-   * were recently active, also those that do not answer. This node comes first, then the others by
+   * Runs the health checks concurrently on all members of the cluster and all other recently active
+   * nodes. The result includes nodes that do not answer. This node comes first, then the others by
    * name.
    */
   List<NodeHealthView> health();
 
   /**
-   * Runs the checks of one node.
+   * Runs the health checks of one node.
    *
-   * @param node its name
-   * @throws E2dException NOT_FOUND if there is no such node, PRECONDITION_FAILED if there are
-   *     several
+   * @param node the node's name
+   * @throws E2dException NOT_FOUND if no node has that name, PRECONDITION_FAILED if several do
    */
   NodeHealthView health(String node) throws E2dException;
 
   /**
    * Restarts the etcd of one node, like {@link Operation.Kind#RESTART} on that node. Blocks until
-   * it serves again.
+   * that etcd serves again.
    *
-   * @param node its name
+   * @param node the node's name
    * @return what was done, one line each
    * @throws E2dException as {@link #health(String)}, and if the node refuses, fails or does not
-   *     answer; without an answer it may have restarted etcd nevertheless
+   *     answer. A node that does not answer may still have restarted etcd
    */
   List<String> restart(String node) throws E2dException;
 
   /**
-   * Restarts the etcds of all members, one at a time, the leader's last. Stops at the first
-   * failure; the error lists the nodes that were restarted before.
+   * Restarts etcd on all members, one at a time and the leader last. Stops at the first failure;
+   * the error lists the nodes that were already restarted.
    *
    * @param progress receives a line for each node that is done
    * @return what was done, one line for each node

@@ -6,13 +6,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
- * The backoff after a provider's failures, during which its last failure is rethrown. The pause
- * doubles each time, because a throttled cloud API would otherwise stay throttled.
+ * The backoff after a discovery provider has failed. During the pause, its last failure is
+ * rethrown. The pause doubles with each failure, because a throttled cloud API would otherwise stay
+ * throttled.
  *
  * @param failure the last failure; null for none
- * @param failures how many there were in a row
- * @param untilNanos when the provider may be asked again
- * @param sinceNanos when it first failed
+ * @param failures the number of consecutive failures
+ * @param untilNanos when the provider may be called again
+ * @param sinceNanos when the first of these failures occurred
  */
 record ProviderBackoff(E2dException failure, int failures, long untilNanos, long sinceNanos) {
   private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(4), Duration.ofMinutes(1));
@@ -29,9 +30,9 @@ record ProviderBackoff(E2dException failure, int failures, long untilNanos, long
   }
 
   /**
-   * The pause after one more failure.
+   * Returns the backoff after one more failure.
    *
-   * @param chance random, from 0 to 1
+   * @param chance a random number from 0 to 1, used as jitter
    */
   ProviderBackoff after(E2dException next, long nowNanos, double chance) {
     long pause = PAUSES.after(failures + 1).toNanos();
@@ -42,7 +43,7 @@ record ProviderBackoff(E2dException failure, int failures, long untilNanos, long
         failure == null ? nowNanos : sinceNanos);
   }
 
-  /** The same failures, with a pause that ends at this time. */
+  /** Returns a copy whose pause ends at the given time. */
   ProviderBackoff until(long nanos) {
     return new ProviderBackoff(failure, failures, nanos, sinceNanos);
   }

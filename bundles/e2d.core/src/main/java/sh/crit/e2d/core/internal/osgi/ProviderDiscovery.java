@@ -29,18 +29,22 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Asks the configured discovery provider, if it is available, and lets it watch for changes.
+ * Queries the configured discovery provider, if it is available, and lets it watch for changes.
  *
- * <p>A node asks every few seconds while it looks for a cluster, and every minute once the cluster
- * runs. It honors Retry-After for up to ten minutes. If only part of a cloud fails, the node
- * bootstraps no cluster, but still contacts the peers that were found, and can join their cluster.
+ * <p>A node queries the provider every few seconds while it looks for a cluster, and every minute
+ * once the cluster runs. It honors Retry-After for up to ten minutes. If a cloud's answer is
+ * incomplete because some requests failed, the node does not bootstrap a cluster, but still
+ * contacts the peers that were found, and can join their cluster.
  */
 final class ProviderDiscovery implements Discovery {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
   private static final int CONNECT_MILLIS = 1_000;
   static final String STATIC = "static";
 
-  /** How long a provider may take to register after a change of the configuration or a bundle. */
+  /**
+   * How long a provider may take to register after the configuration or an OSGi bundle has changed,
+   * before a warning reports it as missing.
+   */
   private static final Duration REGISTRATION = Duration.ofSeconds(5);
 
   private final ProviderRegistry providers = new ProviderRegistry();
@@ -94,11 +98,11 @@ final class ProviderDiscovery implements Discovery {
 
   /**
    * @param nanos a monotonic clock
-   * @param chance random, from 0 to 1, so that not all nodes ask again at once
-   * @param news called from any thread when it is time to ask again; must return at once
+   * @param chance supplies random numbers from 0 to 1, so that not all nodes retry at once
+   * @param news called from any thread when discovery should run again; must not block
    * @param advertised the addresses of this node and of the nodes seen in gossip, as they announce
    *     them
-   * @param sightings the sightings of other nodes
+   * @param sightings the last gossip message of each other node
    */
   ProviderDiscovery(
       LongSupplier nanos,
@@ -140,7 +144,7 @@ final class ProviderDiscovery implements Discovery {
     }
   }
 
-  /** Stops watching. */
+  /** Stops the provider's watch for changes. */
   synchronized void close() {
     watching.close();
     watching = () -> {};
@@ -196,9 +200,9 @@ final class ProviderDiscovery implements Discovery {
   }
 
   /**
-   * Returns the backoff after a failure. A missing provider needs no pause. Neither does a provider
-   * that fails slowly before its first answer: it may still be loading, and a pause would use up
-   * the time that a start waits for discovery.
+   * Returns the backoff after a failure. There is no pause if the provider is missing, or if it
+   * fails slowly before its first answer. In the latter case it may still be loading, and a pause
+   * would use up the time for which a starting node waits for discovery.
    */
   private ProviderBackoff backoff(ProviderState before, E2dException failure, long beganNanos) {
     if (failure.code() == ErrorCode.NOT_FOUND

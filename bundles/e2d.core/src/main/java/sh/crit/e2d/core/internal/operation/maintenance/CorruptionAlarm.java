@@ -20,14 +20,15 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.KeysHash;
 
 /**
- * Disarms etcd's alarm CORRUPT when the voters agree again, which etcd never does automatically.
- * Only the leader's node does this. It compares etcd's own hashes, because they raised the alarm.
+ * Disarms etcd's CORRUPT alarm once the voters have the same data again, which etcd never does
+ * automatically. Only the leader's node does this. The data is compared by etcd's own hashes,
+ * because a mismatch of these hashes raised the alarm.
  */
 public final class CorruptionAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionAlarm.class);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** The deadline for a hash. It is long, because the member reads its whole database. */
+  /** The deadline for a hash request. It is long, because the member reads its whole database. */
   private static final Duration HASH_DEADLINE = Duration.ofMinutes(5);
 
   private static final Duration PAUSE = Duration.ofMinutes(1);
@@ -70,8 +71,8 @@ public final class CorruptionAlarm {
   }
 
   /**
-   * Whether this node is responsible for the alarm. It is not while a member is known to differ,
-   * because that member is replaced first.
+   * Whether this node should handle the alarm. No node does while a member's data is known to
+   * differ, because that member must be replaced first.
    */
   private boolean isInCharge() {
     return control.config().spec().heals()
@@ -90,9 +91,9 @@ public final class CorruptionAlarm {
   }
 
   /**
-   * Returns the voters to compare. A voter that is down is left out, so that it does not keep all
-   * clients from writing; it is compared within seconds of its return. The list is empty while a
-   * voter whose etcd is known to run does not answer.
+   * Returns the voters to compare. A voter that is down is left out, because waiting for it would
+   * block all writes; it is compared within seconds of its return. Returns an empty list if a voter
+   * does not answer although its etcd is known to be running.
    */
   private List<Member> answering(CurrentCluster cluster) throws E2dException {
     List<Member> voters = new ArrayList<>();
@@ -138,7 +139,7 @@ public final class CorruptionAlarm {
     }
   }
 
-  /** Why the alarm stays, if the members have been compared. */
+  /** Returns why the alarm cannot be disarmed; empty if no reason is known. */
   public Optional<String> warning() {
     return warning;
   }

@@ -27,10 +27,10 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * The operation to defragment this node's member, or all members with the leader last, so that
- * leadership moves only once. Each node defragments its own member, while the node that received
- * the operation holds the cluster's lock on that member's behalf. On unsecured gossip, this lock
- * proves that the requester has write access to etcd. A member that cannot be stopped is
+ * Defragments this node's member, or all members with the leader last, so that leadership moves
+ * only once. Each node stops and defragments its own member, while the node that received the
+ * command holds the cluster's lock on its behalf. If gossip is not secured, the lock also proves
+ * that the requesting node has write access to etcd. A member that cannot be stopped is
  * defragmented online.
  */
 public final class DefragOperation implements AutoCloseable {
@@ -42,7 +42,7 @@ public final class DefragOperation implements AutoCloseable {
 
   /**
    * The timeout for another node's defragmentation. It is effectively unlimited, because that node
-   * gives up when it makes no progress, and the request ends if the node stops.
+   * aborts a stalled defragmentation, and the request fails if that node stops.
    */
   private static final Duration RUN_TIMEOUT = Duration.ofDays(1);
 
@@ -95,7 +95,7 @@ public final class DefragOperation implements AutoCloseable {
     return member.isAt(control.config().peerUrl());
   }
 
-  /** What keeps the member from being stopped, like {@link Defragmentation#obstacle}. */
+  /** Returns why the member cannot be stopped, like {@link Defragmentation#obstacle}. */
   private Optional<String> obstacle(Member member) throws E2dException {
     if (isOwn(member)) {
       return own.obstacle();
@@ -160,8 +160,8 @@ public final class DefragOperation implements AutoCloseable {
       result = text(member, control.reply(control.ask(node, TOPIC, RUN, RUN_TIMEOUT), renewal));
     }
     long back = control.nanos();
-    // Defragment again, online. The member's clients have just moved to other members, so few of
-    // them notice.
+    // If the member has caught up by receiving the leader's fragmented file, defragment it again,
+    // online. Few clients notice, because they have just moved to other members.
     if (online.hasLeadersFile(member, before)) {
       result =
           online.run(
@@ -170,8 +170,8 @@ public final class DefragOperation implements AutoCloseable {
               lease,
               progress);
     }
-    // Pause before the next member. The longer this member was down, the later clients retry it,
-    // and they must have reconnected to it before they lose their last connected member.
+    // Pause before stopping the next member, so that clients can first reconnect to this one. The
+    // longer this member was down, the longer clients wait between attempts to connect.
     Duration rest = last ? Duration.ZERO : Duration.ofNanos(back - begin).dividedBy(4);
     while (!control.isOver(back, rest)) {
       renewal.run();
@@ -228,8 +228,9 @@ public final class DefragOperation implements AutoCloseable {
   }
 
   /**
-   * Whether the request to defragment can be trusted. A full database has no space for the lock, so
-   * in that case it is enough that the database is fragmented.
+   * Whether a request over unsecured gossip can be trusted. Normally the cluster's lock must be
+   * held for this member's defragmentation. A full database has no space for the lock, so in that
+   * case it is enough that the database is fragmented.
    */
   private boolean isRequested() throws E2dException {
     String url = control.config().clientUrl();

@@ -21,14 +21,15 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
 /**
- * Defragments the database of this node's member, as part of a restart. An etcd that defragments
- * online blocks the requests of its clients, and as the leader it lets their leases expire. An etcd
- * that stops makes its clients move to the other members.
+ * Defragments the database of this node's member offline, during a restart of etcd. Online
+ * defragmentation blocks the member's clients, and on the leader it lets their leases expire.
+ * Stopping etcd instead makes its clients move to the other members.
  *
- * <p>This is not done at every start, because it would delay etcd when it is needed most. A member
- * is defragmented online if the quorum needs it, etcd's offline tool is missing, its node is paused
- * or does not answer, or a restart is pending. At the operator's request, a member is also
- * defragmented online if it was down for so long that it received the leader's fragmented file.
+ * <p>This is not done at every start, because it would delay etcd when it is needed most. Online
+ * defragmentation is the fallback if the quorum needs the member, etcd's offline tool is missing,
+ * the member's node is paused or does not answer, or a restart is pending. The {@code defrag}
+ * command also uses it if the member was down for so long that it received the leader's fragmented
+ * database file.
  */
 public final class Defragmentation {
   private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
@@ -38,7 +39,7 @@ public final class Defragmentation {
   /** How long a gracefully stopping etcd waits for open watches. */
   private static final Duration ORDERLY_END = Duration.ofSeconds(7);
 
-  /** Long enough for etcd to stop and be started again. */
+  /** How long close() waits for etcd to stop and be started again. */
   private static final long CLOSE_SECONDS = 12;
 
   private final NodeControl control;
@@ -60,11 +61,11 @@ public final class Defragmentation {
   }
 
   /**
-   * Returns what prevents the member from being stopped and defragmented now, and changes nothing.
+   * Checks whether the member can be stopped and defragmented now. Changes nothing.
    *
-   * @return empty if nothing does
-   * @throws E2dException if it cannot be defragmented online either; REFUSED_FOR_NOW while a backup
-   *     is read from it
+   * @return the reason why it cannot; empty if it can
+   * @throws E2dException if the member cannot be defragmented online either; REFUSED_FOR_NOW while
+   *     a backup is being read from it
    */
   Optional<String> obstacle() throws E2dException {
     if (control.seen().state().inPlaceRestore().isPresent()) {
@@ -76,7 +77,7 @@ public final class Defragmentation {
     } catch (E2dException e) {
       return switch (e.code()) {
         case REFUSED_FOR_NOW, STORAGE_UNUSABLE, UNREACHABLE, NO_QUORUM -> throw e;
-        // Keep only the cause. The remedy after the semicolon is not needed here.
+        // Keep only the message's cause, and drop the advice after the semicolon.
         default -> Optional.of(e.getMessage().replaceFirst(";.*", ""));
       };
     }
@@ -113,7 +114,7 @@ public final class Defragmentation {
     return NodeControl.file(control.client().status(control.config().clientUrl(), DEADLINE));
   }
 
-  /** What the clients of the only voter will notice, in one line. */
+  /** Describes in one line how stopping the cluster's only voter affects the clients. */
   String cost() throws E2dException {
     return "no client is served for about "
         + outage().toSeconds()
@@ -126,10 +127,10 @@ public final class Defragmentation {
   }
 
   /**
-   * Describes a lease that its client may give up during the outage. etcd's Go client gives up a
-   * lease when it gets no response for the lease's TTL. A third of the TTL may have passed when the
-   * outage begins, and afterwards the client waits nearly as long as the outage before it
-   * reconnects.
+   * Describes a lease that its client may give up while etcd is stopped. etcd's Go client gives up
+   * a lease when it gets no response for the lease's TTL. TTLs of up to three times the outage are
+   * at risk: a third of the TTL may have passed when the outage begins, and afterwards the client
+   * may wait nearly as long as the outage before it reconnects.
    */
   Optional<String> endangeredLease() throws E2dException {
     Duration longest = outage().multipliedBy(3);
@@ -144,11 +145,12 @@ public final class Defragmentation {
   }
 
   /**
-   * Takes the cluster's lock and defragments.
+   * Takes the cluster's lock and defragments this node's member.
    *
-   * @param full whether etcd rejects writes, which is worse than an online defragmentation
+   * @param full whether etcd rejects writes; if so, a member that cannot be stopped is defragmented
+   *     online
    * @param progress is notified just before the defragmentation begins
-   * @return the space gained, once the member serves again
+   * @return a line with the sizes before and after, once the member serves again
    */
   String run(boolean full, Consumer<String> progress) throws E2dException {
     CurrentCluster cluster = control.cluster();
@@ -168,9 +170,10 @@ public final class Defragmentation {
   }
 
   /**
-   * Stops etcd and defragments. The cluster's lock must already be taken.
+   * Stops etcd and defragments its database. The cluster's lock must already be held.
    *
-   * @param lease {@link ClusterChangeLock#NO_LEASE} unless this node holds the lock
+   * @param lease the lock's lease if this node holds it, otherwise {@link
+   *     ClusterChangeLock#NO_LEASE}
    */
   String locked(Lease lease, Consumer<String> progress) throws E2dException {
     RollingChange.Others others = check();
@@ -198,7 +201,7 @@ public final class Defragmentation {
 
   /**
    * Aborts the defragmentation if this node is stopping, or if the other members have lost their
-   * quorum, because no client is served until this member returns.
+   * quorum. In the latter case, no client is served until this member is back.
    */
   private void abandonIfNeeded(List<Member> others) {
     List<String> urls = others.stream().flatMap(member -> member.clientUrls().stream()).toList();
@@ -211,7 +214,7 @@ public final class Defragmentation {
 
   /**
    * Aborts a defragmentation in progress, and any that begins later. Waits until etcd is started
-   * again, because etcd must keep running if the e2d process detaches.
+   * again, because the e2d process may be about to exit and leave etcd running.
    */
   public void close() {
     closed = true;

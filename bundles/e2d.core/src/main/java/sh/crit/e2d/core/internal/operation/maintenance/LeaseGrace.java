@@ -12,9 +12,9 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 
 /**
  * Keeps the leases of clients alive across a restart of the only voter. No lease expires while etcd
- * is stopped, and etcd resets each to its full TTL when it starts. But a client that has failed to
- * connect for a while waits nearly as long again before its next attempt, so e2d renews short
- * leases on its behalf until then.
+ * is stopped, and etcd resets each lease to its full TTL when it starts. But because of its
+ * backoff, a client may take nearly as long as the outage to reconnect. e2d renews short leases on
+ * the clients' behalf until then.
  */
 public final class LeaseGrace {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseGrace.class);
@@ -32,7 +32,7 @@ public final class LeaseGrace {
     this.leases = leases;
   }
 
-  /** Records the short leases while etcd still serves; empty if etcd does not list them. */
+  /** Reads the short leases before etcd is stopped; empty if etcd fails to list them. */
   public static Optional<LeaseGrace> read(NodeControl control) {
     try {
       String url = control.config().clientUrl();
@@ -48,8 +48,8 @@ public final class LeaseGrace {
   }
 
   /**
-   * Renews the leases until their clients have had time to reconnect after an outage of this
-   * length.
+   * Renews the leases until their clients have had time to reconnect after an outage that lasted
+   * for {@code pause}.
    */
   public void grant(Duration pause) throws E2dException {
     long begin = control.nanos();

@@ -35,8 +35,8 @@ public final class OnlineDefragmentation {
   }
 
   /**
-   * Returns the voters that answer. Fails if any does not, unless the database is full and cannot
-   * wait.
+   * Returns the voters that answer. Fails if any voter does not answer, unless the database is
+   * full, in which case defragmentation cannot wait.
    */
   List<Member> voters(CurrentCluster cluster) throws E2dException {
     List<Member> all = cluster.reading().members().stream().filter(m -> !m.learner()).toList();
@@ -56,11 +56,11 @@ public final class OnlineDefragmentation {
   }
 
   /**
-   * Defragments any member of the cluster. The caller has taken the lock.
+   * Defragments the member, which may be on any node. The caller holds the cluster's lock.
    *
-   * @param why what keeps the member from being stopped
-   * @param progress receives the impact on clients beforehand
-   * @return the space gained
+   * @param why the reason why the member cannot be stopped
+   * @param progress receives a line about the impact on clients beforehand
+   * @return a line with the sizes before and after
    */
   String run(Member member, String why, Lease lease, Consumer<String> progress)
       throws E2dException {
@@ -92,7 +92,7 @@ public final class OnlineDefragmentation {
     return before.size() + " bytes before, " + file(member).size() + " after";
   }
 
-  /** What the clients will notice, in one line. */
+  /** Describes in one line how an online defragmentation affects the clients. */
   static String cost(DatabaseFile file, boolean alone) {
     return "its clients wait for about "
         + file.outage().toSeconds()
@@ -101,8 +101,8 @@ public final class OnlineDefragmentation {
   }
 
   /**
-   * Whether a member that was stopped and defragmented has regained most of its unused pages, which
-   * means that it received the leader's file.
+   * Whether a member's database still has most of its unused pages after an offline
+   * defragmentation. If so, the member has caught up by receiving the leader's database file.
    */
   boolean hasLeadersFile(Member member, DatabaseFile before) throws E2dException {
     DatabaseFile now = file(member);

@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Disarms etcd's alarm NOSPACE when there is space again, and explains why the alarm returns if it
- * does.
+ * Disarms etcd's NOSPACE alarm when the database has free space again. If the alarm is raised again
+ * nevertheless, this class provides a warning with the cause.
  */
 final class SpaceAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarm.class);
@@ -25,7 +25,7 @@ final class SpaceAlarm {
   /** The pause between two attempts to make etcd recount the free pages of a full database. */
   private static final long COUNT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** An alarm that returns within this time was raised by a member with another quota. */
+  /** If the alarm is raised again within this time, a member with a lower quota is the cause. */
   private static final long RETURNS_NANOS = Duration.ofMinutes(5).toNanos();
 
   private static final Pattern FULL = Pattern.compile("memberID:(\\d+) +alarm:NOSPACE");
@@ -45,12 +45,15 @@ final class SpaceAlarm {
     liftedNanos = Optional.empty();
   }
 
-  /** Records that this member has no space, which is enough to explain an alarm that returns. */
+  /**
+   * Records that this member is out of space, so that a new alarm is not blamed on another member's
+   * quota.
+   */
   void noteNoSpace() {
     liftedNanos = Optional.empty();
   }
 
-  /** Why the alarm returns although there is space, if it does. */
+  /** Returns a warning if the alarm was raised again although the database has free space. */
   Optional<String> warning() {
     return Optional.of(lowerQuota)
         .filter(line -> !line.isEmpty() && isLiftedLately(parts.scheduler().nanos()));
@@ -66,8 +69,9 @@ final class SpaceAlarm {
       liftedNanos = Optional.of(now);
       LOG.info("the database has free space again, so etcd accepts writes");
     } else if (countedNanos.filter(at -> now - at < COUNT_NANOS).isEmpty()) {
-      // etcd counts the pages of deleted keys only at its next write, and disarming the alarm is
-      // such a write. The next write of a client brings the alarm back.
+      // Disarm the alarm to make etcd recount its free pages. etcd counts the pages of deleted keys
+      // only at its next write, and disarming is a write. If the database is still full, the next
+      // write of a client raises the alarm again.
       countedNanos = Optional.of(now);
       parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
     }
@@ -78,8 +82,8 @@ final class SpaceAlarm {
   }
 
   /**
-   * Returns a warning about the members with a lower quota. Before version 3.6 a member does not
-   * report its quota, but it does report which member raised the alarm.
+   * Returns a warning about the members with a lower quota. etcd before 3.6 does not report its
+   * quota, so these members are identified by having raised the alarm.
    */
   private String lowerQuota(CurrentCluster cluster, MemberStatus own) {
     String members =

@@ -30,23 +30,23 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
- * Manages the space in etcd's database. The nodes each defragment their own member, one at a time
- * and the leader last; the leader's node disarms the alarm of a full database.
+ * Manages the space in etcd's database. Each node defragments its own member, one node at a time
+ * and the leader last. The leader's node also disarms the NOSPACE alarm.
  */
 public final class SpaceMaintenance implements CodedWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceMaintenance.class);
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /**
-   * How long to wait for members that should defragment first but do not. Their nodes may be
-   * paused.
+   * How long to wait for members that should defragment before this one. The wait is limited,
+   * because their nodes may be paused.
    */
   private static final long TURN_NANOS = Duration.ofMinutes(10).toNanos();
 
   /**
-   * How long the leader waits before it defragments. All members free their pages at nearly the
-   * same time, and the followers need this long to count theirs. In a single-member cluster, the
-   * defragmentation is announced this far in advance.
+   * How long the leader waits before it defragments, so that the followers can go first: all
+   * members free their pages at nearly the same time, but the followers need this long to notice.
+   * In a single-member cluster, the defragmentation is announced this far in advance.
    */
   private static final long NOTICE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -84,14 +84,17 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * A line about the planned defragmentation of the only member, or about why a member postpones
-   * it; empty if there is nothing to report.
+   * Returns a line that announces the defragmentation of the cluster's only member, or says why
+   * this node postpones its defragmentation; empty if there is nothing to report.
    */
   public List<String> plan() {
     return planned.stream().toList();
   }
 
-  /** The space in the database of this node's etcd; empty if it does not answer. */
+  /**
+   * Returns the size and usage of the local etcd's database as last read; empty if etcd is not
+   * running.
+   */
   public Optional<SpaceView> view() {
     return view;
   }
@@ -131,7 +134,8 @@ public final class SpaceMaintenance implements CodedWarnings {
       alarm.noteNoSpace();
     }
     if (own.memberId() != memberId && NodeControl.file(own).isFragmented()) {
-      // A new member gets the leader's file with all its free space.
+      // Treat a fragmented new member as just joined: it has received the leader's database file,
+      // including the unused pages.
       turnover.noteArrival(now);
     }
     // Reset the growth estimate when the member ID changes, as after a restore, which also changes
@@ -149,8 +153,8 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Defragments or disarms the alarm if that is due. A member whose machine is about to be
-   * terminated defragments only if its database is full, because it needs the remaining time to
+   * Defragments or disarms the NOSPACE alarm, if either is due. A member whose machine is about to
+   * be terminated defragments only if its database is full, because it needs the remaining time to
    * hand over its voting membership.
    */
   private void act(MemberStatus own, boolean leaving) throws E2dException {
@@ -174,7 +178,7 @@ public final class SpaceMaintenance implements CodedWarnings {
     }
     CurrentCluster cluster = control.cluster();
     Map<Member, MemberStatus> healthy = healthy(cluster);
-    // A full database cannot wait for a member that is missing, or for a learner.
+    // Wait until all members are healthy voters, unless the database is full.
     if (own.learner() || (!full && healthy.size() < cluster.reading().members().size())) {
       return;
     }
@@ -198,7 +202,10 @@ public final class SpaceMaintenance implements CodedWarnings {
         .anyMatch(window -> window.contains(parts.scheduler().wallClock()));
   }
 
-  /** Outside the maintenance window, only a member that is almost full is defragmented. */
+  /**
+   * Whether the member may be defragmented now. Outside the maintenance window, its database must
+   * be full or almost full.
+   */
   private boolean isPermitted(MemberStatus member) {
     return NodeControl.isFull(member)
         || NodeControl.file(member).nearQuota()
@@ -220,8 +227,9 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether to wait because the copy would fill the disk enough to get pods evicted. Only reaching
-   * the quota is worse than that.
+   * Whether to postpone the defragmentation because its copy of the database would fill the disk
+   * enough to get pods evicted. A database at or near its quota does not wait, because reaching the
+   * quota is worse.
    */
   private boolean waitsForSpace(DatabaseFile file, boolean full) {
     boolean waits = !full && !file.nearQuota() && parts.data().copyWouldEvict(file.inUse());
@@ -233,7 +241,7 @@ public final class SpaceMaintenance implements CodedWarnings {
     return waits;
   }
 
-  /** The voters that answer a read. */
+  /** Returns the status of each voter that answers a quorum read. */
   private Map<Member, MemberStatus> healthy(CurrentCluster cluster) throws E2dException {
     Map<Member, MemberStatus> healthy = new HashMap<>();
     for (Member member : cluster.reading().members()) {
@@ -246,9 +254,10 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether this member is next to defragment: no other member comes first, or those that do have
-   * done nothing for a long time. A member near its quota does not wait for members with smaller
-   * files, which may be postponing because of their clients' leases.
+   * Whether it is this member's turn to defragment. Followers go in the order of their IDs, and the
+   * leader goes last. Members that do not take their turn are skipped after a while. A member near
+   * its quota does not wait for members with smaller files, which may be postponing to protect
+   * their clients' leases.
    */
   private boolean isTurn(
       CurrentCluster cluster, Map<Member, MemberStatus> healthy, DatabaseFile own) {
@@ -271,8 +280,8 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether the clients can tolerate a pause of this member now. Records the impact, or the reason
-   * for waiting.
+   * Whether the clients can tolerate an outage of this member now. Also records the impact on
+   * clients, or the reason for waiting, for plan() to report.
    */
   private boolean isBearable(DatabaseFile file, boolean full, boolean alone) throws E2dException {
     if (full || isInWindow() || (alone ? !file.hasSpace() : file.nearQuota())) {
@@ -295,7 +304,8 @@ public final class SpaceMaintenance implements CodedWarnings {
    */
   private boolean endangersLease() throws E2dException {
     long now = parts.scheduler().nanos();
-    // Reuse a recent result, because each lease is queried separately and there may be very many.
+    // Reuse a recent finding that a lease is at risk. Checking takes one request per lease, and
+    // there may be very many leases.
     if (deferredNanos.filter(at -> now - at < TURN_NANOS).isPresent()) {
       return true;
     }
@@ -316,8 +326,8 @@ public final class SpaceMaintenance implements CodedWarnings {
   private boolean defragment(boolean full) {
     Optional<Long> before = attemptNanos;
     try {
-      // Record the attempt only when it reports progress, so that an earlier failure causes no
-      // retry pause.
+      // Record the attempt only when the defragmentation actually begins, so that a failed
+      // precondition does not delay the next attempt.
       String done =
           defragmentation.run(full, line -> attemptNanos = Optional.of(parts.scheduler().nanos()));
       LOG.info("defragmented the database of this member: {}", done);
@@ -337,7 +347,7 @@ public final class SpaceMaintenance implements CodedWarnings {
     return !attemptNanos.equals(before);
   }
 
-  /** The problems of the last checks that an operator should solve, in one line each. */
+  /** Returns the problems that the last checks found and that need an operator, one line each. */
   @Override
   public List<Notice> notices() {
     return Notice.concat(

@@ -17,9 +17,9 @@ import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * The {@code forget} operation. It abandons the unreachable nodes and stopped machines that block a
- * restore, when no platform can confirm that the machines are gone. The other nodes learn of this
- * by gossip.
+ * The {@code forget} operation. Unreachable nodes and stopped machines that may still have data
+ * block a restore. When no platform can confirm that they are gone, the operator abandons them with
+ * this operation. The other nodes learn of this through gossip.
  */
 public final class ForgetOperation {
   private final NodeControl control;

@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** Operations about members of a cluster that has a quorum. */
+/** Operations that remove a member or move leadership, in a cluster that has a quorum. */
 public final class MemberOperations {
   private static final Logger LOG = LoggerFactory.getLogger(MemberOperations.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -167,9 +167,9 @@ public final class MemberOperations {
   }
 
   /**
-   * Transfers the leadership if this node's etcd has it. A stopping etcd would transfer it only
-   * while disconnecting its clients, so their watches would reach the other members during the
-   * election, and be canceled.
+   * Transfers leadership if this node's etcd is the leader. A stopping etcd transfers it too, but
+   * only while it disconnects its clients. Their watches would then move to the other members
+   * during the election, and be canceled.
    */
   public void handOverBeforeStop() {
     String url = control.config().clientUrl();

@@ -10,14 +10,14 @@ import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Detects whether a platform may be replacing or restarting the members one at a time. The platform
- * takes the next member down as soon as the previous one serves, so a member must not stop then for
- * work that can wait. Not thread-safe.
+ * Detects whether a platform, such as a cloud's scaling group, may be replacing or restarting the
+ * members one at a time. The platform takes the next member down as soon as the previous one
+ * serves, so no member may stop for non-urgent work during that time. Not thread-safe.
  */
 public final class MemberTurnover {
   /**
-   * How long the members must be unchanged: twice the time that an AWS instance refresh usually
-   * gives a new machine.
+   * How long the membership must have been stable. This is twice the time that an AWS instance
+   * refresh usually gives a new machine.
    */
   private static final long CALM_NANOS = Duration.ofMinutes(10).toNanos();
 

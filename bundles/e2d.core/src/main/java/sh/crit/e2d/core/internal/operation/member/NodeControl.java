@@ -40,7 +40,8 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Gives operations access to the node's observations, its steps, and the lock on cluster changes.
+ * Gives operations access to this node: its observations of etcd and the other nodes, the engine
+ * that carries out steps, and the lock on cluster changes.
  */
 public final class NodeControl {
   private static final Logger LOG = LoggerFactory.getLogger(NodeControl.class);
@@ -72,7 +73,7 @@ public final class NodeControl {
     return engine.config();
   }
 
-  /** Whether a member is unhealthy, so that it should lead only if no other can. */
+  /** Whether a member is unhealthy. Such a member should become leader only as a last resort. */
   public boolean isUnhealthy(Member member) {
     return engine.isUnhealthy(member);
   }
@@ -90,12 +91,12 @@ public final class NodeControl {
     return scheduler.nanos();
   }
 
-  /** Whether this time has passed since a reading of {@link #nanos}. */
+  /** Whether {@code time} has elapsed since {@code sinceNanos}, a value of {@link #nanos}. */
   public boolean isOver(long sinceNanos, Duration time) {
     return nanos() - sinceNanos >= time.toNanos();
   }
 
-  /** Reads the cluster now, like {@link CurrentCluster#read}. */
+  /** Reads the cluster's current state from etcd, like {@link CurrentCluster#read}. */
   public CurrentCluster cluster() throws E2dException {
     return CurrentCluster.read(client, engine);
   }
@@ -122,9 +123,9 @@ public final class NodeControl {
   }
 
   /**
-   * Returns a task that renews the lock at most every few seconds, however often it is run.
-   * Continuing without the lock is safe, because the next node checks for itself that all others
-   * answer.
+   * Returns a task that renews the lock at most every few seconds, however often it is run. A
+   * failed renewal is ignored. This is safe, because the next node to take the lock first checks
+   * that all other members answer.
    */
   public Runnable renewal(ClusterChangeLock.Lease lease) {
     AtomicLong renewed = new AtomicLong(nanos());
@@ -147,9 +148,9 @@ public final class NodeControl {
   }
 
   /**
-   * Waits for the reply to a question.
+   * Waits for another node's reply to a request.
    *
-   * @param meanwhile runs each second until then
+   * @param meanwhile runs every second until the reply arrives
    */
   public Questions.Reply reply(CompletableFuture<Questions.Reply> asked, Runnable meanwhile)
       throws E2dException {
@@ -175,8 +176,9 @@ public final class NodeControl {
   }
 
   /**
-   * Returns the observation, after waiting briefly until it includes the data directory. The
-   * directory is read again whenever etcd starts or stops.
+   * Returns the node's last observation, after waiting briefly for it to include the contents of
+   * the data directory. The wait is needed because the directory is read again whenever etcd starts
+   * or stops.
    */
   public Observation seenWithData() throws E2dException {
     for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {
@@ -186,9 +188,9 @@ public final class NodeControl {
   }
 
   /**
-   * What the data directory holds.
+   * Returns the observed contents of the data directory.
    *
-   * @throws E2dException PRECONDITION_FAILED when that is unknown
+   * @throws E2dException PRECONDITION_FAILED if they are unknown
    */
   public static DataDescriptor data(Observation seen) throws E2dException {
     Fact<DataDescriptor> fact = seen.etcd().data();
@@ -220,14 +222,14 @@ public final class NodeControl {
   }
 
   /**
-   * The nodes that were recently reachable. The last message of an unreachable node does not count,
-   * because that node may be the reason for the operation.
+   * Returns the other nodes that were recently reachable. Unreachable nodes are left out despite
+   * their last gossip message, because their failure may be the reason for the operation.
    */
   public List<NodeInfo> present() throws E2dException {
     return CompetingNodes.seenSince(oldestPresence(), seen().peers().sightings());
   }
 
-  /** The last messages of the nodes that are currently unreachable, the oldest first. */
+  /** Returns the last gossip message of each unreachable node, oldest first. */
   public List<NodeInfo> unresponsive() throws E2dException {
     long oldest = oldestPresence();
     return seen().peers().sightings().stream()
@@ -241,7 +243,7 @@ public final class NodeControl {
     return snapshot().atNanos() - engine.config().spec().presence().toNanos();
   }
 
-  /** Refuses if the cluster has a quorum, and says what this node can do instead. */
+  /** Refuses if the cluster has a quorum, or may have one that this node cannot see. */
   public void requireNoCluster(Observation seen) throws E2dException {
     if (seen.cluster().value().isPresent()) {
       throw refused("the cluster has a quorum, so nothing is lost; " + howToJoin(seen));
@@ -253,7 +255,7 @@ public final class NodeControl {
     }
   }
 
-  /** Refuses a restore or a recovery together with a node that is older than 1.1.0. */
+  /** Refuses a restore or a recovery if any of the nodes runs an e2d older than 1.1.0. */
   public static void requireSupportedVersions(List<NodeInfo> nodes) throws E2dException {
     Optional<String> conflict =
         nodes.stream().flatMap(node -> node.versionConflict().stream()).findFirst();
@@ -282,7 +284,7 @@ public final class NodeControl {
         : "this node joins it automatically";
   }
 
-  /** Changes the saved state. Returns when it is on disk. */
+  /** Changes the node's persistent state, and returns once the change is on disk. */
   public void remember(UnaryOperator<NodeState> change) throws E2dException {
     await(engine.remember(change));
   }
@@ -293,10 +295,10 @@ public final class NodeControl {
   }
 
   /**
-   * Makes the node carry out a step that may take long. There is no timeout, because such a step
-   * fails on its own when it makes no progress.
+   * Makes the node carry out a step that may take a long time. There is no timeout, because such a
+   * step fails automatically when it stalls.
    *
-   * @param meanwhile runs each second until the step is done
+   * @param meanwhile runs every second until the step is done
    */
   public void perform(Step step, Runnable meanwhile) throws E2dException {
     awaitEnd(engine.perform(step), meanwhile);
@@ -316,7 +318,7 @@ public final class NodeControl {
         .isPresent();
   }
 
-  /** Waits for {@link Engine#probeQuorum}. */
+  /** Calls {@link Engine#probeQuorum} and waits for the result. */
   public StoreStanding probeQuorum(Duration timeout) throws E2dException {
     CompletableFuture<StoreStanding> asked = engine.probeQuorum();
     CompletableFuture<Void> done = asked.thenRun(() -> {});
@@ -369,7 +371,7 @@ public final class NodeControl {
   /**
    * Waits between two attempts.
    *
-   * @param outcome the state that an operator must know about if the wait is interrupted
+   * @param outcome what the error message tells the operator if the wait is interrupted
    */
   public void pause(long millis, String outcome) throws E2dException {
     try {

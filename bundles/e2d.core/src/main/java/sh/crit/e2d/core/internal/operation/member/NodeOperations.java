@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** Operations about this node and its data. */
+/** The operations that act on this node: pause, resume, leave and bootstrap. */
 public final class NodeOperations {
   private final NodeControl control;
 
@@ -43,9 +43,9 @@ public final class NodeOperations {
   }
 
   /**
-   * Ends a pause. On a node that is already active, it instead withdraws the node's acceptance of
-   * an in-place restore. It never does both, because the operator who ends a pause may not know of
-   * the restore.
+   * Plans to resume a paused node. If the node is already active and waits for an in-place restore
+   * that it has accepted, the plan withdraws that acceptance instead. A plan never does both,
+   * because an operator who resumes a node may not know of the restore.
    */
   public PreparedOperation resume() throws E2dException {
     Optional<Observation> seen = control.lastSeen();
@@ -62,7 +62,10 @@ public final class NodeOperations {
             + (standsBy ? "; it participates in a pending restore, see e2d status" : ""));
   }
 
-  /** Withdraws the acceptance of a restore, if no reachable node has decided it or still can. */
+  /**
+   * Plans to withdraw this node's acceptance of a proposed restore. Used only if no reachable node
+   * has committed to the restore, or can still do so.
+   */
   private PreparedOperation withdrawRestore(InPlaceRestoreRecord accepted) {
     List<String> effects =
         List.of(
@@ -133,7 +136,7 @@ public final class NodeOperations {
         cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
   }
 
-  /** Plans for the only voter to leave, after a spare node has joined. */
+  /** Plans the leave of the only voter, which first waits for a spare node to join. */
   private PreparedOperation handOver(CurrentCluster cluster, Member own) throws E2dException {
     ClusterSpec spec = control.config().spec();
     if (spec.requiredClusterSize() > 1
@@ -154,8 +157,8 @@ public final class NodeOperations {
   }
 
   /**
-   * Saves the intent to leave. The lock is held only for that; the steps that follow take it again.
-   * If another node holds the lock, the operator gets an error that says so.
+   * Saves the intent to leave. The cluster's lock is held only while saving, and the steps that
+   * follow take it again. If another node holds the lock, the operator gets an error that says so.
    */
   private List<String> leaving(CurrentCluster cluster, Member own) throws E2dException {
     return control.change(
@@ -171,8 +174,8 @@ public final class NodeOperations {
   }
 
   /**
-   * Refuses if the data is not that of a member of this cluster, because such data cannot show when
-   * the node has left.
+   * Refuses unless the local data belongs to a member of this cluster. With other data, the node
+   * could not detect when it has finished leaving.
    */
   private void requireOwnData(CurrentCluster cluster, Member own) throws E2dException {
     DataDescriptor data = NodeControl.data(control.seenWithData());
@@ -214,8 +217,8 @@ public final class NodeOperations {
 
   /**
    * Plans a bootstrap on a node whose data is permanently lost. If the node was removed from its
-   * cluster and a backup may exist, it only forgets that cluster, because with this node there may
-   * be enough nodes for a restore.
+   * cluster and a backup may exist, the plan only makes the node forget that cluster. Once the node
+   * participates again, there may be enough nodes to restore the backup.
    */
   public PreparedOperation bootstrap() throws E2dException {
     Observation seen = control.seenWithData();
@@ -245,8 +248,8 @@ public final class NodeOperations {
   }
 
   /**
-   * Lets a removed node participate again. This is as safe as adding a new node, because it
-   * bootstraps nothing while a node with data is reachable.
+   * Plans to let a removed node participate again. This is as safe as adding a new node, because
+   * the node does not bootstrap a cluster while a node with data is reachable.
    */
   private PreparedOperation takePartAgain(Observation seen) {
     String cluster = HexId.format(seen.state().removedBy());

@@ -17,8 +17,8 @@ import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * Restarts or upgrades etcd when the configuration requires it. Repeats the attempt until no other
- * change of the cluster is in progress.
+ * Restarts or upgrades etcd when the configuration requires it. If the restart is refused, for
+ * example because another cluster change is in progress, it is retried.
  */
 public final class ConfigReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReconciler.class);
@@ -29,7 +29,10 @@ public final class ConfigReconciler {
    */
   private static final long YIELD_NANOS = Duration.ofSeconds(15).toNanos();
 
-  /** The pause after a refusal, because each refused upgrade has already taken a backup. */
+  /**
+   * The pause before a refused restart is retried. It is needed because each attempt at an upgrade
+   * takes a backup, even if the upgrade is then refused.
+   */
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final Duration READ = Duration.ofSeconds(2);
@@ -43,8 +46,8 @@ public final class ConfigReconciler {
   private volatile List<String> unkept = List.of();
 
   /**
-   * Whether a restart is in progress. The flag is needed because an etcd that is stopped, or does
-   * not serve yet, already shows no difference from the configuration.
+   * Whether a restart is in progress. Comparing etcd with the configuration cannot show this,
+   * because the differences disappear as soon as etcd stops, before it serves again.
    */
   private volatile boolean restarting;
 
@@ -54,9 +57,10 @@ public final class ConfigReconciler {
     this.operations = operations;
   }
 
-  /** The pending restart, in one line; empty for none. */
+  /** Returns a one-line notice about the pending restart; empty if none is pending. */
   public List<Notice> waiting() {
-    // An operation may have restarted etcd since the last check.
+    // Compare with the configuration again: an operation may have restarted etcd since the last
+    // check.
     BinaryManager.Difference difference = parts.process().binaryManager().difference();
     if (difference.wanted().isEmpty() && !restarting) {
       return List.of();
@@ -70,7 +74,10 @@ public final class ConfigReconciler {
         : last;
   }
 
-  /** Differences between the running etcd and the configuration that need no restart. */
+  /**
+   * Returns the differences between the running etcd and the configuration that need no restart,
+   * and any failure to prepare for a rollback.
+   */
   public List<String> notices() {
     return Stream.concat(
             parts.process().binaryManager().difference().found().stream(), unkept.stream())
@@ -106,8 +113,8 @@ public final class ConfigReconciler {
   }
 
   /**
-   * Preserves what is needed to roll back to the running binary and its flags. Returns why that
-   * failed; empty on success.
+   * Saves what is needed to roll back to the running binary and its flags. Returns the error
+   * message if that fails, and an empty list otherwise.
    */
   private List<String> preserve() {
     try {

@@ -15,10 +15,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Downgrades the first member of a cluster to the previous minor version. All members must first
- * convert their data for that version. As soon as one member runs it, etcd keeps the cluster at
- * that version, like any cluster of mixed versions. etcd's downgrade mode is canceled at that
- * point, because no node can join while it is enabled.
+ * Downgrades the first member of a cluster to the previous minor version. Before that, etcd's
+ * downgrade mode makes all members convert their data for that version. Once one member runs that
+ * version, etcd keeps the cluster at it, as in any cluster of mixed versions. The downgrade mode is
+ * then canceled, because no node can join while it is enabled.
  */
 final class Downgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Downgrade.class);
@@ -116,9 +116,9 @@ final class Downgrade {
   }
 
   /**
-   * Cancels etcd's downgrade mode. The other members are asked first, because etcd 3.5 cancels it
-   * without answering. If this fails, etcd cancels it automatically once all members run the lower
-   * version.
+   * Cancels etcd's downgrade mode. This member is asked last, because it may run etcd 3.5, which
+   * cancels the mode without sending a response. If the request fails, etcd cancels the mode
+   * automatically once all members run the lower version.
    */
   private void end(CurrentCluster cluster) {
     List<String> endpoints = new ArrayList<>(cluster.endpoints());

@@ -42,13 +42,16 @@ public final class EtcdOperations {
     this.backups = parts.preChangeBackup();
   }
 
-  /** Refuses an operation that would stop an etcd which cannot start again. */
+  /** Returns the operation, which stops etcd, or refuses it if etcd could not be started again. */
   public PreparedOperation ifStartable(PreparedOperation operation) throws E2dException {
     binaryManager.checkFlags();
     return operation;
   }
 
-  /** Prepares the adoption of another etcd's data, if that waits for a confirmation. */
+  /**
+   * Plans to adopt the data of an etcd that e2d did not manage; empty unless such an adoption is
+   * waiting for the operator's confirmation.
+   */
   public Optional<PreparedOperation> adoption() throws E2dException {
     List<String> plan = binaryManager.adoptionPlan();
     PreparedOperation.Action confirm =
@@ -96,8 +99,9 @@ public final class EtcdOperations {
   }
 
   /**
-   * Describes the change of etcd's minor version that a restart would make; empty for none. Such a
-   * change limits which versions the cluster can go back to, so it needs its own command.
+   * Describes the change of etcd's minor version that a restart would cause; empty for none. Such a
+   * change requires {@code e2d upgrade}, because it limits which versions the cluster can go back
+   * to.
    */
   private Optional<String> minorUpgrade() throws E2dException {
     String next = binaryManager.nextVersion();
@@ -107,16 +111,16 @@ public final class EtcdOperations {
   }
 
   /**
-   * Returns the operation that a change of the configuration requires.
+   * Returns the operation that applies a changed configuration: a restart or an upgrade.
    *
-   * @throws E2dException PRECONDITION_FAILED if the whole cluster would be downgraded, which a
-   *     single outdated configuration must not cause, or if the minor version would change although
-   *     {@code etcd.binary} has not
+   * @throws E2dException PRECONDITION_FAILED if the minor version would change although {@code
+   *     etcd.binary} has not, or if the whole cluster would be downgraded. One node's outdated
+   *     configuration must not cause a downgrade
    */
   public Operation.Intent forConfiguration() throws E2dException {
     String next = binaryManager.nextVersion();
-    // Fall back on the process's version, so that a failed status request does not turn an upgrade
-    // into a plain restart.
+    // If etcd does not answer, use the version of the running process, so that an upgrade is not
+    // mistaken for a plain restart.
     if (Lineage.isSameLine(version().orElse(process.version()), next)) {
       return new Operation.Restart(Optional.empty());
     }
@@ -198,9 +202,9 @@ public final class EtcdOperations {
   }
 
   /**
-   * Checks that the cluster allows a change to the next version.
+   * Checks that the cluster allows this member to change to version {@code next}.
    *
-   * @return whether the whole cluster must be downgraded for it
+   * @return whether the change requires a downgrade of the whole cluster
    */
   private static boolean requireSuccessor(String now, String next, Optional<CurrentCluster> cluster)
       throws E2dException {
@@ -215,7 +219,7 @@ public final class EtcdOperations {
     return false;
   }
 
-  /** What a change of the minor version means for the whole cluster. */
+  /** Describes what a change of the minor version means for the whole cluster. */
   private static Optional<String> consequence(boolean down, String now, String next) {
     if (down) {
       return Optional.of(
@@ -234,7 +238,10 @@ public final class EtcdOperations {
                 + ", except by restoring a backup");
   }
 
-  /** Adds to the result the members that do not run the new minor version yet. */
+  /**
+   * Adds a line to the result that lists the members still to be changed to the new minor version.
+   * If none are left, also takes a backup.
+   */
   private List<String> withRest(
       List<String> done, Optional<CurrentCluster> cluster, String next, Supplier<String> backUp) {
     List<String> all = new ArrayList<>(done);
@@ -251,8 +258,8 @@ public final class EtcdOperations {
   }
 
   /**
-   * Takes a backup after the upgrade, because a restore learns the cluster's version from the last
-   * backup. The upgrade succeeds even without it.
+   * Takes a backup after the upgrade, because a restore gets the cluster's version from the last
+   * backup. The upgrade succeeds even if the backup fails.
    */
   private String backUp(boolean withoutBackup, Consumer<String> progress) {
     String risk = "until the next backup, a total loss may bring the previous version back; ";

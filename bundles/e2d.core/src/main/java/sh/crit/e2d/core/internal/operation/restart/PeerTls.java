@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Switches this member to TLS in a cluster that was bootstrapped without it. The other members find
- * its peer URL in their member list, which is updated right before the local etcd is restarted.
- * They can use an https URL only if they have certificates themselves.
+ * Switches this member's peer URL to TLS in a cluster that was bootstrapped without TLS. The URL is
+ * updated in the member list right before the local etcd is restarted. The other members can
+ * connect to an https URL only if they have certificates themselves.
  */
 final class PeerTls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -35,8 +35,8 @@ final class PeerTls {
    * Returns this node's member if it is configured with TLS but the others still connect to it
    * without TLS. Empty until its etcd has been restarted with certificates.
    *
-   * @throws E2dException PRECONDITION_FAILED while another member has no TLS, or while this one is
-   *     a learner that etcd would treat as a voter afterwards
+   * @throws E2dException PRECONDITION_FAILED if another member has no TLS, or if this member is a
+   *     learner and the etcd version would wrongly list it as a voter after the URL change
    */
   Optional<Member> due(Optional<CurrentCluster> answering) throws E2dException {
     if (answering.isEmpty()) {
@@ -64,8 +64,8 @@ final class PeerTls {
   }
 
   /**
-   * Requires that these members serve clients with TLS. Such a member was started with
-   * certificates, which it also uses for its peers.
+   * Refuses unless all these members serve clients over TLS. That shows that they were started with
+   * certificates, which they also use to connect to their peers.
    */
   private void requireTls(Stream<Member> others) throws E2dException {
     List<Member> without = others.filter(m -> !TlsMembers.answers(client, m)).toList();
@@ -78,8 +78,8 @@ final class PeerTls {
   }
 
   /**
-   * Updates the member's peer URL, and waits until the local etcd has the change on disk, because
-   * etcd starts with the member list in its data.
+   * Updates the member's peer URL in the cluster, and waits until the local etcd has written the
+   * change to disk. At its next start, etcd reads the member list from its own data.
    */
   void announce(CurrentCluster cluster, Member own) throws E2dException {
     String url = control.config().peerUrl();

@@ -26,7 +26,7 @@ public final class PodSetReader {
   private volatile Optional<PodSet> last = Optional.empty();
   private volatile List<String> warnings = List.of();
 
-  /** Watches the StatefulSet that the current {@code discovery.matches} select. */
+  /** Creates a reader for the StatefulSet that the current {@code discovery.matches} selects. */
   public PodSetReader(
       Supplier<Optional<Orchestrator>> orchestrator,
       Supplier<Map<String, String>> matches,
@@ -42,7 +42,8 @@ public final class PodSetReader {
   }
 
   /**
-   * Reads the StatefulSet. Empty if there is none, and after a failure, which becomes a warning.
+   * Reads the StatefulSet. Returns empty if there is none, or if the read fails, in which case a
+   * warning is recorded.
    */
   Optional<PodSet> read() {
     try {
@@ -77,9 +78,9 @@ public final class PodSetReader {
   }
 
   /**
-   * Returns why one of these members may stop soon, although it still answers. An unreachable
-   * Kubernetes API is a reason only during an update, because the cluster must be maintainable
-   * without it.
+   * Returns why one of these members may stop soon, although it still answers. If the Kubernetes
+   * API is unreachable, that counts as a reason only during an update of the pods, because
+   * maintenance of the cluster must not depend on the API.
    */
   Optional<String> threatTo(List<Member> members) {
     Optional<PodSet> now = read();

@@ -23,15 +23,15 @@ import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * Carries out the moves that {@link Rollout} decides on: evicting an outdated pod, or removing a
- * surplus member. Each move is decided again under the cluster's lock, which excludes restarts,
- * defragmentations and the moves of other nodes. After an eviction, the terminating pod blocks
- * these actions, and the PodDisruptionBudget blocks drains.
+ * member that is surplus after a scale-down. Each move is checked again under the cluster's lock,
+ * which excludes restarts, defragmentations and the moves of other nodes. After an eviction, those
+ * actions stay blocked while the pod terminates, and the PodDisruptionBudget blocks node drains.
  *
  * <p>Each node reads the StatefulSet and its pods about every 10 seconds, and every 2 seconds
  * during an update.
  *
- * <p>Changing the StatefulSet's {@code partition} would not work instead: that needs permission to
- * modify the StatefulSet, and the controller then ignores the budget.
+ * <p>The StatefulSet's {@code partition} is not used to control the update: changing it needs
+ * permission to modify the StatefulSet, and the controller would ignore the PodDisruptionBudget.
  */
 public final class PodUpdates {
   private static final Logger LOG = LoggerFactory.getLogger(PodUpdates.class);
@@ -41,8 +41,8 @@ public final class PodUpdates {
   private static final Duration REST = Duration.ofSeconds(10);
 
   /**
-   * The longest time that a stop is delayed. It leaves etcd time to shut down gracefully within a
-   * grace period of 90 seconds.
+   * The longest time for which this node's shutdown is delayed. It leaves etcd time to shut down
+   * gracefully within a termination grace period of 90 seconds.
    */
   private static final Duration LINGER = Duration.ofSeconds(45);
 
@@ -66,7 +66,7 @@ public final class PodUpdates {
     this.lock = new ClusterChangeLock(parts.lock(), parts.scheduler());
   }
 
-  /** What the next move waits for, in one line; empty if there is none. */
+  /** Returns a one-line notice of what the next move waits for; empty if no move is waiting. */
   public List<Notice> waiting() {
     return waiting;
   }
@@ -100,9 +100,9 @@ public final class PodUpdates {
   }
 
   /**
-   * Keeps a stopping node's etcd voting while the StatefulSet scales down, and removes its member
-   * if that member is surplus. Kubernetes stops all surplus pods at once, and they may be the
-   * majority.
+   * Delays this node's shutdown during a scale-down, so that its etcd keeps voting, and removes its
+   * member if that member is surplus. Kubernetes stops all surplus pods at once, which could
+   * otherwise cost the cluster its quorum.
    */
   public void beforeStop() {
     long begin = control.nanos();
@@ -163,9 +163,9 @@ public final class PodUpdates {
   }
 
   /**
-   * Runs the work under the lock. The lock is taken through members that stay, so that it can be
-   * released. Without a quorum there is no lock, but then only pods without a running etcd are
-   * replaced.
+   * Runs the work under the cluster's lock. The lock is taken through members that stay in the
+   * cluster, so that it can be released afterwards. Without a quorum the work runs without the
+   * lock, but in that case only pods without a running etcd are replaced.
    */
   private void locked(
       Rollout plan, String pod, String verb, ClusterChangeLock.Work<List<String>> work)
@@ -196,7 +196,8 @@ public final class PodUpdates {
       pods.evict(pod);
     } catch (E2dException e) {
       if (e.code() == ErrorCode.UNREACHABLE) {
-        // Keep the lock until it expires, because the eviction request may still arrive.
+        // Keep the lock until it expires, because Kubernetes may still receive the eviction
+        // request.
         lease.keep();
       }
       throw e;

@@ -27,19 +27,19 @@ public final class RestartTurn implements AutoCloseable {
     this.answering = turn.answer();
   }
 
-  /** Carries out this node's restart, like {@link Turn#during}. */
+  /** Runs the restart, and reports this node as busy meanwhile, like {@link Turn#during}. */
   public List<String> during(PreparedOperation.Action restart) throws E2dException {
     return turn.during(restart::run);
   }
 
   /**
-   * Refuses like {@link Turn#requireFree}, and also if the pod of one of these members is about to
-   * terminate.
+   * Refuses if the node of one of these members is busy, like {@link Turn#requireFree}, or if its
+   * pod is about to terminate.
    */
   public void requireFree(List<Member> others, boolean locked) throws E2dException {
     turn.requireFree(control.present(), others, locked);
-    // Check the pods last: another node reports itself busy until it has evicted a pod, so this
-    // order cannot miss an eviction.
+    // Check the pods last, so that no eviction is missed: a node that evicts a pod reports itself
+    // as busy until the pod is terminating.
     Optional<String> threat = pods.threatTo(others);
     if (threat.isPresent()) {
       throw Turn.refused(threat.get());

@@ -30,14 +30,14 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
 /**
  * Changes how the local etcd runs, on one node at a time: takes the cluster's lock, moves
- * leadership away, makes the change, restarts etcd, and holds the lock until etcd serves again.
- * This requires that all other voters answer and have a quorum without this one.
+ * leadership away, makes the change, restarts etcd, and holds the lock until etcd serves again. All
+ * other voters must answer and have a quorum without this one.
  *
- * <p>The leader restarts last, and a paused node restarts nothing. If members run a version before
- * 3.5.26, etcd 3.6 may treat voters that once joined as learners as if they had never been
- * promoted, or bring back members that an old restore left behind. A binary that has failed to
- * start is tried again when its file changes. If a package manager has overwritten the old binary,
- * the node uses its own copy until the operator runs {@code e2d upgrade}.
+ * <p>The leader restarts last, and a paused node restarts nothing. An upgrade to etcd 3.6 is risky
+ * while members run a version before 3.5.26: promoted voters may become learners again, and stale
+ * members from an old restore may reappear. A binary that has failed to start is tried again when
+ * its file changes. If a package manager has overwritten the running binary, the node uses its
+ * saved copy until the operator runs {@code e2d upgrade}.
  */
 public final class RollingChange {
   private static final Duration MOVE_LEADER = Duration.ofSeconds(10);
@@ -51,8 +51,8 @@ public final class RollingChange {
   private static final Duration STALL = Duration.ofMinutes(15);
 
   /**
-   * How long etcd may stay down. If it exits again, the decision loop restarts it after a pause of
-   * some seconds.
+   * How long to wait while etcd is not running. If etcd exits after the restart, the node starts it
+   * again automatically after a few seconds.
    */
   private static final Duration DOWN = Duration.ofSeconds(40);
 
@@ -69,8 +69,8 @@ public final class RollingChange {
   /**
    * The members that serve while this one restarts.
    *
-   * @param cluster empty when no member answers and this node's is the only one
-   * @param voters the other voters, which all answer; the best next leader first
+   * @param cluster empty if this node's member is the only one and does not answer
+   * @param voters the other voters, which all answer, starting with the best choice for leader
    * @param leads whether this node's member is the leader
    */
   public record Others(Optional<CurrentCluster> cluster, List<Member> voters, boolean leads) {
@@ -100,7 +100,10 @@ public final class RollingChange {
     return cluster.isPresent() ? others(cluster.get(), seen) : new Others(cluster, List.of(), true);
   }
 
-  /** A restart must not start an etcd that was stopped on purpose, or is about to be stopped. */
+  /**
+   * Refuses unless this node is active and its etcd is running. A restart must not start an etcd
+   * that was stopped on purpose, or is about to be stopped.
+   */
   private static void requireActive(Observation seen) throws E2dException {
     if (seen.state().stance() != Stance.ACTIVE) {
       throw NodeControl.refused(
@@ -188,13 +191,13 @@ public final class RollingChange {
     /**
      * Makes the change.
      *
-     * @param restart to be called once, when etcd can start with the change
+     * @param restart restarts etcd; must be called once, when the change is ready to take effect
      * @return what was done
      */
     List<String> make(Restart restart) throws E2dException;
   }
 
-  /** Restarts etcd, and returns what was done when it serves again. */
+  /** Restarts etcd, waits until it serves again, and returns what was done. */
   interface Restart {
     List<String> run() throws E2dException;
   }
@@ -202,11 +205,11 @@ public final class RollingChange {
   /**
    * Makes the change, which restarts etcd.
    *
-   * @param planned the result of {@link #check}, which is repeated under the lock
-   * @param what describes the change
+   * @param planned the result of {@link #check}; the check is repeated under the lock
+   * @param what a description of the change
    * @return what was done
-   * @throws E2dException when etcd does not serve again; it may later, because the node keeps
-   *     trying
+   * @throws E2dException if etcd does not serve again; it may still do so later, because the node
+   *     keeps trying to start it
    */
   List<String> run(Others planned, String what, Change change) throws E2dException {
     if (planned.cluster().isEmpty()) {
@@ -226,9 +229,9 @@ public final class RollingChange {
   }
 
   /**
-   * Restarts etcd, and defragments its database in between. The caller has taken the lock.
+   * Stops etcd, defragments its database and starts it again. The caller holds the lock.
    *
-   * @param meanwhile runs each second until etcd is started again
+   * @param meanwhile runs every second until etcd is started again
    */
   public List<String> defragment(Lease lease, Runnable meanwhile) throws E2dException {
     return turn.during(() -> {
@@ -245,7 +248,8 @@ public final class RollingChange {
    */
   private boolean handOver(Lease lease) throws E2dException {
     turn.requireFree(check().voters(), !lease.equals(ClusterChangeLock.NO_LEASE));
-    // Another member may have been restarted or removed while this node waited for its turn.
+    // Check again, because another member may have been restarted or removed while this node was
+    // asking the other nodes.
     Others now = check();
     if (now.leads() && !now.voters().isEmpty()) {
       List<String> endpoints = now.cluster().orElseThrow().endpoints();
@@ -255,9 +259,9 @@ public final class RollingChange {
   }
 
   /**
-   * Whether etcd can be killed without losing data. A gracefully stopping etcd takes no new
-   * requests, but waits seconds for open watches. As the only voter it would let leases expire
-   * meanwhile, so it is killed where that is safe.
+   * Whether etcd can be killed without losing data. The only voter is killed where that is safe,
+   * because a graceful stop lets leases expire: etcd rejects new requests, but waits several
+   * seconds for open watches.
    */
   public boolean mayBeKilled() throws E2dException {
     return Lineage.survivesKill(process.version());
@@ -298,8 +302,8 @@ public final class RollingChange {
           || (e.code() != ErrorCode.FAILED && !step.defragment())) {
         throw e;
       }
-      // etcd is running again as before. Report the failure only once it serves, so that no other
-      // node gets the lock earlier.
+      // etcd is running again as before. Report the failure only after etcd serves, so that no
+      // other node gets the lock before then.
       failure = Optional.of(e);
     }
     awaitServing(renewal);

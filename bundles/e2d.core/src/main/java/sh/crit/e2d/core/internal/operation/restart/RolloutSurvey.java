@@ -27,8 +27,9 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Gathers the facts of a {@link Rollout}. Each node is asked which members it does not reach,
- * because each has its own view of DNS, and a ready pod proves only its link to the leader.
+ * Gathers the facts for a {@link Rollout}. Each node is asked which members it cannot reach,
+ * because each node has its own view of DNS, and a pod's readiness only proves that it can reach
+ * the leader.
  */
 final class RolloutSurvey implements AutoCloseable {
   private static final String TOPIC = "unreached";
@@ -48,8 +49,9 @@ final class RolloutSurvey implements AutoCloseable {
   }
 
   /**
-   * Lists the members that this node cannot reach. A node to which etcd denies access lists none:
-   * it cannot check, and the update may be what supplies its password.
+   * Lists the members that this node cannot reach. If etcd denies this node access, the node cannot
+   * check and lists none. This must not block the pod update, which may supply the missing
+   * password.
    */
   private String unreached() throws E2dException {
     if (control.seen().lockout().isPresent()) {
@@ -79,8 +81,8 @@ final class RolloutSurvey implements AutoCloseable {
         }
       }
     }
-    // Connectivity between members matters only before a member is stopped, which requires all
-    // others to serve.
+    // Check connectivity between members only if all but one of them serve. Otherwise no member may
+    // be stopped anyway.
     boolean links = !stopping && cluster.isPresent() && serving.size() + 1 >= members.size();
     Map<String, Rollout.Peer> nodes = peers(links && set.isUpdating() ? serving : Set.of());
     boolean restoring =
@@ -109,8 +111,9 @@ final class RolloutSurvey implements AutoCloseable {
   }
 
   /**
-   * Returns the state of the peers. A node that is asked is included only if it replies, except
-   * that a starting node cannot report its connectivity and is included without it.
+   * Returns the state of the other reachable nodes, except those that are stopping. A node in
+   * {@code asked} is left out if it does not reply. A starting node cannot report its connectivity
+   * yet, and is included without it.
    */
   private Map<String, Rollout.Peer> peers(Set<String> asked) throws E2dException {
     List<NodeInfo> present = control.present();
@@ -136,8 +139,8 @@ final class RolloutSurvey implements AutoCloseable {
   }
 
   /**
-   * Lists the paused nodes. A pause survives a restart, so the last message of an unreachable node
-   * counts.
+   * Lists the paused nodes. This includes unreachable nodes that were paused when last seen,
+   * because a pause survives a restart.
    */
   private List<String> paused() throws E2dException {
     List<NodeInfo> oldestFirst = new ArrayList<>(control.unresponsive());

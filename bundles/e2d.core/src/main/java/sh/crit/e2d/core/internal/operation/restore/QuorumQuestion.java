@@ -8,7 +8,10 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 
-/** Asks through the backup store whether the members that a recovery would abandon still serve. */
+/**
+ * Checks, before a recovery from quorum loss, whether the members that would be abandoned still
+ * serve. They are asked through the backup store, because this node may be cut off from them.
+ */
 public record QuorumQuestion(NodeControl control) {
   private static final Duration HANGING = Duration.ofSeconds(20);
   private static final Duration FAILING = Duration.ofSeconds(3);
@@ -17,7 +20,7 @@ public record QuorumQuestion(NodeControl control) {
   private static final Duration AT_MOST = Duration.ofMinutes(3);
 
   /**
-   * Returns the result as a line of the plan.
+   * Runs the check, and returns its result as a line for the recovery's plan.
    *
    * @throws E2dException PRECONDITION_FAILED if a member with a quorum answers
    */

@@ -76,9 +76,9 @@ public final class RecoverOperation {
   }
 
   /**
-   * The local data.
+   * Returns a description of the local etcd data.
    *
-   * @throws E2dException PRECONDITION_FAILED when etcd cannot continue alone with it
+   * @throws E2dException PRECONDITION_FAILED if etcd cannot run as the only member with that data
    */
   private DataDescriptor usableData(Observation seen) throws E2dException {
     DataDescriptor own =
@@ -98,8 +98,8 @@ public final class RecoverOperation {
   }
 
   /**
-   * Reads the data from the files, because an etcd that has started without a quorum does not
-   * answer. As for any running etcd, the term of the last entry is treated as unknown.
+   * Inspects the data files directly, because an etcd that has started without a quorum does not
+   * answer. The term of the last Raft entry is left unknown, as it is for any running etcd.
    */
   private DataDescriptor ofUnresponsiveEtcd() {
     DataDescriptor read = parts.data().inspect();
@@ -117,8 +117,9 @@ public final class RecoverOperation {
   }
 
   /**
-   * Refuses if another node should recover instead. If etcd runs, the step compares the logs later,
-   * because that is possible only after etcd has stopped.
+   * Refuses if the cluster should be recovered from another node instead. Raft logs can be compared
+   * only after the local etcd has stopped, so if it is running, the recovery itself compares them
+   * later.
    */
   private void requireBest(Observation seen, DataDescriptor own) throws E2dException {
     Optional<String> rival =
@@ -172,8 +173,8 @@ public final class RecoverOperation {
   }
 
   /**
-   * Lists the unreachable nodes that have this cluster's data: the newest message from each
-   * address, unless a node is reachable there again.
+   * Lists the unreachable nodes that have this cluster's data, using the newest gossip message from
+   * each address. Addresses at which a node is reachable again are left out.
    */
   private List<NodeInfo> unreachableHolders(DataDescriptor own) throws E2dException {
     Map<HostPort, NodeInfo> last = new LinkedHashMap<>();
@@ -188,9 +189,9 @@ public final class RecoverOperation {
   }
 
   /**
-   * Whether the other node's member was removed. An unlisted member whose log is shorter than this
-   * node's cannot be a new one that this node does not know yet, because a new member would have
-   * later entries.
+   * Whether the other node's member was removed from the cluster: this node's data does not list
+   * it, and its Raft log is shorter. A new member could be unlisted too, but its log would be
+   * longer than this node's.
    */
   private static boolean wasRemoved(DataDescriptor other, DataDescriptor own) {
     return !own.members().isEmpty()

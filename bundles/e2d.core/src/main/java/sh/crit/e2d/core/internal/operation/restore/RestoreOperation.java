@@ -56,7 +56,8 @@ public final class RestoreOperation {
   /**
    * Makes the plan.
    *
-   * @param last a final check that may still refuse, after the backup is verified
+   * @param last a final check, which runs after the backup is verified and may still refuse the
+   *     restore
    */
   public PreparedOperation prepare(String id, PreparedOperation.Action last) throws E2dException {
     if (!preChangeBackup.configured()) {
@@ -85,13 +86,14 @@ public final class RestoreOperation {
             .isPresent();
   }
 
-  /** The nodes that see newer backups than this node, one line each. */
+  /** Lists the other nodes that see backups newer than the given one, one line each. */
   public List<String> newerBackups(String backup) throws E2dException {
     return restorer.newerElsewhere(control.present(), restorer.find(backup));
   }
 
   /**
-   * Requires all members to take part, because one that does not could continue with the old data.
+   * Refuses unless all members can take part in the restore, because a member that is left out
+   * could continue with the old data.
    */
   private void requireWhole(CurrentCluster cluster) throws E2dException {
     List<Member> members = cluster.reading().members();
@@ -127,8 +129,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Requires the nodes of all members to be reachable. Waits briefly, because right after a start a
-   * member answers before its node has announced it.
+   * Refuses unless the nodes of all members are reachable. Waits briefly, because a member that has
+   * just started answers before its node reports it in gossip.
    */
   private void requirePresent(CurrentCluster cluster, long self) throws E2dException {
     long begin = control.nanos();
@@ -153,8 +155,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Whether a member's listed peer URL differs from its node's. The nodes agree on a restore by
-   * their peer URLs, so these must match the member list.
+   * Whether a member's peer URL in the member list differs from the one that its node is configured
+   * with. The two must match, because a restore identifies the nodes by peer URL.
    */
   private static boolean isChanging(Member member, Observation seen, List<NodeInfo> present) {
     return Stream.concat(Stream.of(seen.self().peerUrl()), present.stream().map(NodeInfo::peerUrl))
@@ -193,11 +195,12 @@ public final class RestoreOperation {
   }
 
   /**
-   * Returns the quota, or 0 if this node's etcd does not answer, because a restore does not need
-   * it.
+   * Returns etcd's database quota, or 0 if the local etcd does not answer. The restore can proceed
+   * without knowing the quota.
    */
   private long quota() {
-    // Prefer a configured quota that is waiting for a restart, because the restore applies it.
+    // Prefer a newly configured quota that is not in effect yet, because the restore restarts etcd
+    // and so applies it.
     List<String> pending = process.binaryManager().difference().wanted();
     if (pending.stream().anyMatch(line -> line.contains(EtcdQuota.FLAG))) {
       return EtcdQuota.among(
@@ -211,11 +214,11 @@ public final class RestoreOperation {
   }
 
   /**
-   * Lists the effects of the restore. The current revision is shown, but a change of it does not
-   * invalidate the plan.
+   * Lists the effects of the restore. They show the cluster's current revision, but the plan stays
+   * valid when that revision changes.
    */
   private List<String> effects(CurrentCluster cluster, Restorer.Known backup) throws E2dException {
-    // Little is known about a snapshot from another tool until it is read.
+    // The revision and size of a snapshot from another tool are unknown until it is read.
     boolean isKnown = backup.revision() != 0;
     List<String> effects = new ArrayList<>();
     String size = HumanText.size(backup.bytes());
@@ -251,8 +254,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Describes which writes the restore loses. No revision is given for a backup of another history,
-   * because its revisions say nothing about this cluster's writes.
+   * Describes which writes the restore loses. No revision is given if the backup is not from this
+   * cluster's own history, because its revisions then say nothing about this cluster's writes.
    */
   private static String lost(Restorer.Known backup, ClusterReading cluster) {
     if (backup.found().filter(state -> !state.otherStore().isEmpty()).isPresent()) {
@@ -268,8 +271,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Describes the etcd version after the restore. A backup records the version of its member, which
-   * during an upgrade is ahead of the version of its data.
+   * Describes which etcd version will run after the restore. A backup records the version of the
+   * member that it was taken from. During an upgrade, the data may still be of the older version.
    */
   private String version(String ofBackup) throws E2dException {
     String now = process.version();
@@ -277,8 +280,8 @@ public final class RestoreOperation {
     if (!Lineage.isSameLine(now, kept)) {
       return "etcd %s replaces %s, as it is configured".formatted(kept, now);
     }
-    // Look up only a later version: an earlier one will not be run, so it must not be checked
-    // against the flags.
+    // Call versionToJoin only for a later version. It checks the flags against that version, which
+    // could fail needlessly for an earlier one that will never run.
     if (Lineage.isLaterLine(ofBackup, now)
         && Lineage.isLaterLine(process.binaryManager().versionToJoin(ofBackup), now)) {
       return "etcd changes from %s to the backup's version %s, unless the backup was taken during an upgrade"
@@ -300,14 +303,14 @@ public final class RestoreOperation {
   }
 
   /**
-   * Verifies the backup and asks all nodes whether they can restore it, before any etcd is stopped.
-   * Otherwise the cluster might stay down.
+   * Verifies the backup, asks all nodes whether they can restore it, and then begins the restore.
+   * The checks come before any etcd is stopped, because otherwise the cluster might stay down.
    */
   private List<String> offer(Restorer.Known backup, PreparedOperation.Action last)
       throws E2dException {
     if (backup.problem().endsWith(BackupProblems.NOT_ENCRYPTED)) {
-      // Allow the unencrypted backup, which the plan has warned of. The other nodes have not
-      // received the command, so they get the backup from this node.
+      // Allow the unencrypted backup, because the plan has warned the operator about it. The other
+      // nodes have not received the command, so they get the backup from this node.
       restorer.release(backup.id());
     }
     restorer.prove(backup.id());
@@ -349,8 +352,9 @@ public final class RestoreOperation {
   }
 
   /**
-   * Whether other nodes will check for the lock, as {@link RestoreOffers} does. During a change to
-   * TLS, the nodes of members without TLS may do so although this node's gossip is secured.
+   * Whether the other nodes will verify the restore by checking the cluster's lock in etcd; see
+   * {@link RestoreOffers}. They do so if their gossip is not secured. During a change to TLS, that
+   * may be true of other nodes although this node's gossip is secured.
    */
   private boolean isCheckedInEtcd(CurrentCluster cluster) {
     List<Member> members = cluster.reading().members();
@@ -370,8 +374,8 @@ public final class RestoreOperation {
   }
 
   /**
-   * Returns the restore that this node has accepted, if no reachable node has decided it or can
-   * still decide it.
+   * Returns the proposed restore that this node has accepted, if its outcome is in doubt: its
+   * initiator is unreachable, and no reachable node reports that the restore is final.
    */
   public static Optional<InPlaceRestoreRecord> inDoubt(Observation seen, List<NodeInfo> present) {
     return seen.state()

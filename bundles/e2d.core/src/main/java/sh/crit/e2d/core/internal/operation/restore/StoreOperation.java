@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /** Unblocks nodes that are waiting because another cluster owns their backup store. */
 public record StoreOperation(NodeControl control) {
-  /** Makes the plan; empty unless this node is waiting for the store's owner. */
+  /** Plans to take over the backup store; empty unless its owner is blocking this node. */
   public Optional<PreparedOperation> prepare() {
     return control
         .lastSeen()

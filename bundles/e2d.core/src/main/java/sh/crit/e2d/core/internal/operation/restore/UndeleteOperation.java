@@ -12,8 +12,9 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 
 /**
- * Checks that the cluster accepts writes, and lets another OSGi bundle plan which keys to restore.
- * The operation takes no lock, because each write is conditional.
+ * The {@code undelete} operation. This class checks that the cluster accepts writes, and another
+ * OSGi bundle plans which keys to restore. The cluster's lock is not needed, because each write is
+ * conditional.
  */
 public final class UndeleteOperation {
 

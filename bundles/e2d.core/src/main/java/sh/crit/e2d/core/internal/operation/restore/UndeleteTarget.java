@@ -23,7 +23,7 @@ public record UndeleteTarget(EtcdCluster client, Supplier<Optional<Undeletions>>
   private static final Logger LOG = LoggerFactory.getLogger(UndeleteTarget.class);
   private static final Duration STATUS = Duration.ofSeconds(2);
 
-  /** Finds the endpoints through which the keys can be written, and the space for them. */
+  /** Finds the endpoints through which keys can be written, and how many bytes may be written. */
   public Undeletions.Target of(ClusterReading cluster, List<String> known) throws E2dException {
     List<String> endpoints = new ArrayList<>();
     long space = Long.MAX_VALUE;

@@ -10,8 +10,9 @@ import sh.crit.e2d.internal.cluster.BackupState.Choice;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Plans the restore of a backup that nodes without a cluster do not restore automatically, but only
- * at an operator's request.
+ * Plans the restore of a withheld backup. Nodes that have lost their cluster normally restore
+ * automatically, but a backup that is unencrypted, doubtful or partly unusable is withheld until an
+ * operator requests it.
  */
 final class WithheldBackups {
   private static final String ONE_COMMAND_SUFFICES =
@@ -26,7 +27,7 @@ final class WithheldBackups {
     this.restorer = restorer;
   }
 
-  /** Makes the plan; empty if this node does not wait for such an operation. */
+  /** Makes the plan; empty if this node is not waiting for the operator to request a backup. */
   Optional<PreparedOperation> prepare(String backup) throws E2dException {
     Optional<Choice> choice = restorer.choice().filter(any -> RestoreOperation.isDown(control));
     if (choice.isPresent()) {
@@ -42,8 +43,8 @@ final class WithheldBackups {
   }
 
   /**
-   * Lets the nodes restore the state that the operator has chosen, when the newest one is doubtful
-   * or unreadable.
+   * Plans to restore the backup that the operator has chosen, when the newest backup is doubtful or
+   * unreadable.
    */
   private PreparedOperation answer(Restorer.Known chosen, Choice asked) throws E2dException {
     control.requireNoCluster(control.seen());
@@ -66,8 +67,8 @@ final class WithheldBackups {
   }
 
   /**
-   * Permits an unencrypted backup. The rules for a lost cluster still decide whether and when it is
-   * restored.
+   * Plans to allow an unencrypted backup. The usual rules for restoring a lost cluster still decide
+   * whether and when it is restored.
    */
   private PreparedOperation release(String backup) throws E2dException {
     control.requireNoCluster(control.seen());
@@ -83,9 +84,9 @@ final class WithheldBackups {
   }
 
   /**
-   * Lets waiting nodes restore an earlier state than the newest stored one.
+   * Plans to restore an earlier revision, because some incremental backups cannot be applied.
    *
-   * @param lastUsable the last state before the incremental backups that cannot be applied
+   * @param lastUsable the last restorable state before those incremental backups
    */
   private PreparedOperation choose(Restorer.Known chosen, Restorer.Known lastUsable)
       throws E2dException {
