@@ -24,8 +24,8 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Reads the additional flags of etcd. Only etcd knows which flags exist, so they are checked with
- * etcd before it is started.
+ * Reads the additional etcd flags from the configuration. Only etcd knows which flags exist, so
+ * their names are checked later with the etcd binary, before etcd is started.
  */
 public final class EtcdFlags {
   /** The flags with which etcd opens additional ports. */
@@ -48,7 +48,7 @@ public final class EtcdFlags {
 
   private static final Map<String, String> REFUSED = refused();
 
-  /** Maps each etcd flag that users must set through e2d's configuration keys to those keys. */
+  /** The etcd flags that users must not set, each with the e2d keys to set instead. */
   private static final Map<String, List<Key<?>>> REPLACED =
       Map.ofEntries(
           Map.entry("name", List.of(Keys.NAME)),
@@ -88,7 +88,7 @@ public final class EtcdFlags {
     return Map.copyOf(refused);
   }
 
-  /** The flags by name, without leading hyphens, in the given order. */
+  /** Reads the flags in their configured order, with leading hyphens removed from the names. */
   public static Map<String, String> read(ValueParser values, Key<?> key) {
     return Collections.unmodifiableMap(new EtcdFlags(values).flags(key));
   }
@@ -135,9 +135,9 @@ public final class EtcdFlags {
   }
 
   /**
-   * Adjusts the timer that was not set, because etcd requires at least five heartbeats per election
-   * timeout. If the configured timer conflicts with the other's default (100 ms for the heartbeat,
-   * 1000 ms for the election), the other is set to give ten heartbeats per timeout.
+   * Adjusts the heartbeat interval or the election timeout if only the other one is set, because
+   * etcd requires at least five heartbeats per timeout. If the default (100 ms or 1000 ms) would
+   * give fewer, it is replaced by a value that gives ten.
    */
   private static void fitElection(Map<String, String> flags) {
     int heartbeat = number(flags.get(HEARTBEAT));
@@ -156,7 +156,7 @@ public final class EtcdFlags {
   }
 
   /**
-   * Returns the listener for a URL. Empty for a socket file, for "any free port", and for an
+   * Returns the listener for a URL. Empty for a Unix socket, for port 0 (any free port), and for an
    * invalid URL, which etcd reports itself.
    */
   private static Optional<Listener> listener(String url) {
@@ -173,7 +173,7 @@ public final class EtcdFlags {
     }
   }
 
-  /** The timers that etcd has with these flags. */
+  /** Returns the heartbeat interval and election timeout that etcd uses with these flags. */
   public static Timers timers(Map<String, String> flags) {
     int heartbeat = number(flags.get(HEARTBEAT));
     int election = number(flags.get(ELECTION));
@@ -186,10 +186,7 @@ public final class EtcdFlags {
     return text != null && text.matches("\\d{1,6}") ? Integer.parseInt(text) : 0;
   }
 
-  /**
-   * Normalizes a flag's name, which users may also write as on a command line or as etcd's
-   * environment variable.
-   */
+  /** Normalizes a flag name, which may also be written as {@code --a-b} or {@code ETCD_A_B}. */
   private static String name(String written) {
     return written
         .toLowerCase(Locale.ROOT)
@@ -198,7 +195,7 @@ public final class EtcdFlags {
         .replaceFirst("^etcd-", "");
   }
 
-  /** The problem of a flag; empty if there is none. */
+  /** Returns why the flag is rejected, or an empty string if it is accepted. */
   private String problem(Pair flag) {
     String name = flag.name();
     if (!name.matches("[a-z][a-z0-9-]*")) {

@@ -17,7 +17,7 @@ final class FlagValue {
   private static final int BINARY = 1024;
   private static final Set<String> MILLISECONDS = Set.of("heartbeat-interval", "election-timeout");
 
-  /** Flags whose duration etcd reads in Go's notation, which has no unit for days. */
+  /** Flags that take a duration in Go's notation, which has no unit for days. */
   private static final Set<String> TIMES =
       Set.of(
           "auto-compaction-retention",

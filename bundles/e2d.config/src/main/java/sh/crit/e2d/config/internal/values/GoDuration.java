@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Durations in the notation of Go: {@code 300ms}, {@code 1.5h}, {@code 1h30m}. Spaces, days, weeks
- * and written-out units are read as well: {@code 5 min}, {@code 7 days}.
+ * Parses and formats durations in Go's notation: {@code 300ms}, {@code 1.5h}, {@code 1h30m}. The
+ * parser also accepts spaces, days, weeks and written-out units: {@code 5 min}, {@code 7 days}.
  */
 public final class GoDuration {
   private static final String EXAMPLES = "write a duration such as 30s, 5m or 1h30m";
@@ -47,8 +47,8 @@ public final class GoDuration {
   /**
    * Parses a duration.
    *
-   * @throws IllegalArgumentException with the problem and a correct example, worded to follow the
-   *     value in an error message
+   * @throws IllegalArgumentException if the text is invalid. The message omits its subject, as in
+   *     "is negative; ...", so that the caller can prepend the value
    */
   public static Duration parse(String text) {
     if (text.equals("0")) {
@@ -74,7 +74,7 @@ public final class GoDuration {
     return Duration.ofNanos(nanos.longValue());
   }
 
-  /** A duration as Go would print it, without units that are zero. */
+  /** Formats a duration in Go's notation, omitting the units whose count is zero. */
   public static String format(Duration duration) {
     if (duration.isZero()) {
       return "0s";

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Resolves addresses on this machine. */
+/** Finds this machine's own address, and resolves host names. */
 public interface HostAddresses {
   /**
-   * The address by which other machines reach this one; a loopback address when it has no other.
+   * Returns the address at which other machines reach this machine, or a loopback address if it has
+   * no other.
    *
-   * @param peers addresses or names of other nodes, as far as they are known; may include this one
+   * @param peers the known addresses or host names of the nodes; may include this node
    * @param cloud whether the peers are discovered through a cloud API, which lists their private
    *     addresses
    */
@@ -20,17 +21,17 @@ public interface HostAddresses {
    * Returns the address that this node advertised before, if this machine still has it. The cluster
    * knows the node by that address.
    *
-   * @param recorded the recorded address; empty for data written by e2d 1.0.0 or older, which took
-   *     the first IPv4 address
+   * @param recorded the address saved in the data directory; empty for data from e2d 1.0.0 or
+   *     older, which advertised the first IPv4 address
    */
   Optional<AdvertisedAddress> previous(Optional<String> recorded);
 
-  /** The address that discovery has selected earlier, if this machine still has it. */
+  /** Returns the recorded address that peer discovery selected, if this machine still has it. */
   Optional<AdvertisedAddress> discovered(String recorded);
 
   /** Returns the names that resolve within a short timeout, with their addresses. */
   Map<String, InetAddress> resolveSoon(List<String> names);
 
-  /** The address of a name or literal; empty if the name does not resolve. */
+  /** Resolves a host name or an IP address literal; empty if the name does not resolve. */
   Optional<InetAddress> resolve(String host);
 }

@@ -32,27 +32,25 @@ final class InterfaceAddresses {
   private static final Path IPV6_ROUTES = Path.of("/proc/net/ipv6_route");
   private static final Path IPV6_ADDRESSES = Path.of("/proc/net/if_inet6");
 
-  /**
-   * The kernel's flags for addresses that are temporary, not unique in the network, or deprecated.
-   */
+  /** The kernel's flags for an IPv6 address that is temporary, a duplicate, or deprecated. */
   private static final int PASSING = 0x01 | 0x08 | 0x20;
 
   private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
   private static final String NOWHERE = "0".repeat(32);
 
   /**
-   * An address of an interface.
+   * An address of a network interface.
    *
    * @param index the index of the interface
    * @param prefix the length of the network prefix
    * @param passing whether the kernel will drop the address or does not use it for new connections
-   * @param outward whether the default route of the address family uses the interface
+   * @param outward whether the default route for the address family goes through the interface
    */
   record Candidate(
       String device, int index, InetAddress address, int prefix, boolean passing, boolean outward) {
     /**
-     * Whether the address is on a loopback interface. BGP routers keep their own address there, and
-     * load balancers keep a shared one.
+     * Whether the address is on a loopback interface. BGP routers put their own address there, and
+     * load balancers put an address there that several machines share.
      */
     boolean isOnLoopback() {
       return device.matches("lo\\d*");
@@ -71,7 +69,7 @@ final class InterfaceAddresses {
       return prefix == address.getAddress().length * Byte.SIZE;
     }
 
-    /** Whether another address belongs to the network of this one. */
+    /** Whether the other address is in this address's subnet. */
     boolean contains(Candidate other) {
       byte[] own = address.getAddress();
       byte[] its = other.address.getAddress();
@@ -131,9 +129,8 @@ final class InterfaceAddresses {
   }
 
   /**
-   * Like {@code list}, but also sets {@code passing} on deprecated IPv4 addresses. These are
-   * queried only if there are several addresses to choose from, because the query takes some
-   * milliseconds.
+   * Like {@code list}, but also sets {@code passing} on deprecated IPv4 addresses. Finding those
+   * takes some milliseconds, so it is done only if there are several addresses to choose from.
    */
   static List<Candidate> listForChoice() throws SocketException {
     List<Candidate> found = list();
@@ -146,9 +143,10 @@ final class InterfaceAddresses {
   }
 
   /**
-   * Returns the interfaces of the default routes that the kernel prefers.
+   * Returns the interfaces of the default routes with the lowest metric.
    *
-   * @param destination a column number in the table, as are {@code device} and {@code metric}
+   * @param destination a column index in the routing table, as are {@code device} and {@code
+   *     metric}
    * @param radix the radix in which the metric is written
    */
   private static Set<String> defaultRoutes(

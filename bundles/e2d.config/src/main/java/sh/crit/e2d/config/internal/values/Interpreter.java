@@ -17,11 +17,11 @@ import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Converts a draft, which holds the values as written, to a configuration with every default and
- * address resolved.
+ * Converts a draft, which holds the values as the user wrote them, to a configuration in which all
+ * defaults and addresses are resolved.
  */
 public final class Interpreter {
-  /** The source that is shown for an address that was detected rather than configured. */
+  /** The origin that is shown for an address that was detected rather than configured. */
   public static final String DETECTED = "default:";
 
   /**
@@ -75,15 +75,15 @@ public final class Interpreter {
   /**
    * Returns the configuration, which is valid only if no problems were reported.
    *
-   * @param memory returns the node's remembered settings for a data directory
+   * @param memory given a data directory, returns the settings that the node saved in earlier runs
    */
   public Configuration interpret(Function<Path, NodeMemory> memory) {
     boolean companion = CompanionValues.isCompanion(values);
     if (companion) {
       new CompanionDefaults(values).offer();
     }
-    // Read cluster.size early, so that its errors are reported before those of dataDir, which is
-    // needed to find the remembered settings.
+    // Read cluster.size first, so that its errors are reported before those of dataDir. dataDir
+    // must be read before the other keys, because it locates the settings saved in earlier runs.
     if (values.given(Keys.CLUSTER_SIZE)) {
       values.get(Keys.CLUSTER_SIZE);
     }
@@ -107,8 +107,8 @@ public final class Interpreter {
   }
 
   /**
-   * Returns the configuration for a command that only reads a backup store. The rules for a node do
-   * not apply.
+   * Returns the configuration for a command that only reads a backup store. Skips the checks that
+   * matter only for running a node.
    */
   public Configuration interpretStore() {
     Configuration read = configuration();

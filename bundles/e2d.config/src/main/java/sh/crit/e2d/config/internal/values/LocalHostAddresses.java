@@ -29,8 +29,8 @@ import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
  * Looks up this machine's addresses and caches them, so that a network interface that comes up
  * later does not look like a configuration change.
  *
- * <p>On a machine with only a loopback address the start fails, and the service retries it every 5
- * seconds. With a configured host, the node waits for the network instead.
+ * <p>If the machine has only a loopback address, e2d fails to start, and the system service retries
+ * every 5 seconds. If {@code host} is configured, the node waits for the network instead.
  */
 public final class LocalHostAddresses implements HostAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(LocalHostAddresses.class);
@@ -55,7 +55,8 @@ public final class LocalHostAddresses implements HostAddresses {
   /**
    * A DNS lookup.
    *
-   * @param soon the answer, or empty after a timeout that all callers share
+   * @param soon completes with the answer, or with empty if the lookup times out. All callers share
+   *     the same deadline
    */
   private record Lookup(
       CompletableFuture<Optional<InetAddress>> answer,
@@ -117,8 +118,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /**
-   * Whether the address has no subnet of its own while another address of the interface has one.
-   * Such an address may have been recorded because it was the only one before the network was up.
+   * Whether the address looks like a floating IP: it is a /32 or /128, while another address of the
+   * interface has a subnet. It may have been recorded only because the network was not up yet.
    */
   private static boolean isFloating(String address, NetworkInterface device) {
     InetAddress own = lookUp(address).orElseThrow();
@@ -136,8 +137,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /**
-   * Whether the interface leads only to containers while the machine also has a real network. Its
-   * address may have been recorded because there was no other before that network was up.
+   * Whether the interface leads only to containers, although the machine also has a real network.
+   * Its address may have been recorded only because the real network was not up yet.
    */
   private static boolean isInside(String device) {
     try {
@@ -221,8 +222,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /**
-   * If the configuration lists an address of an interface, drops the other addresses of that
-   * interface, because the interface's first address may be a floating IP.
+   * If the peer list contains an address of an interface, drops the other addresses of that
+   * interface. Otherwise its first address could be chosen, which may be a floating IP.
    */
   private static List<Candidate> withoutUnnamed(List<Candidate> all, Set<InetAddress> named) {
     Set<String> devices =
@@ -252,9 +253,7 @@ public final class LocalHostAddresses implements HostAddresses {
     }
   }
 
-  /**
-   * Finds the source address in the routing table by connecting a UDP socket, which sends nothing.
-   */
+  /** Finds the source address for a peer by connecting a UDP socket, which sends no packet. */
   private static Optional<InetAddress> source(InetAddress peer) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(peer, DISCARD_PORT));

@@ -11,7 +11,7 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueTypes.Listener;
 
-/** Finds addresses with which nodes could not listen or could not find each other. */
+/** Reports address settings that would keep nodes from listening or from finding each other. */
 final class NetworkContradictions {
   private final ValueParser values;
   private final NetworkValues addresses;
@@ -51,7 +51,7 @@ final class NetworkContradictions {
     }
   }
 
-  /** Counts the nodes that the initial peers imply. A node may leave itself out of the list. */
+  /** Counts the nodes that the initial peers imply, including this node if the list omits it. */
   private static int nodes(Configuration configuration) {
     List<HostPort> peers = configuration.get(Keys.INITIAL_PEERS);
     HostPort own = configuration.network().gossip().advertised();
@@ -60,8 +60,8 @@ final class NetworkContradictions {
   }
 
   /**
-   * Rejects initial peers with an etcd port. This is a common mistake, and etcd does not answer
-   * gossip.
+   * Rejects initial peers that have an etcd port instead of the gossip port. This is a common
+   * mistake, and etcd does not answer gossip.
    */
   private void ports(List<HostPort> peers, Network network) {
     for (Listener etcd : List.of(network.peer(), network.client())) {
@@ -150,7 +150,7 @@ final class NetworkContradictions {
     }
   }
 
-  /** Checks the ports that etcd opens only because of {@code etcd.flags}. */
+  /** Rejects a port in {@code etcd.flags} that conflicts with the given listener. */
   private void checkFlags(Configuration configuration, Key<?> key, Listener own) {
     for (String flag : EtcdFlags.LISTENING) {
       if (values.isValid(key)

@@ -30,8 +30,8 @@ final class NetworkValues {
   private static final int SECURE_PAGE_PORT = 7982;
 
   /**
-   * The default port of the page on loopback. It is below the gossip port, because additional nodes
-   * on a machine commonly take the ports above that.
+   * The default port of the status page on loopback. It is below the gossip port, because
+   * additional nodes on a machine commonly use the ports above the gossip port.
    */
   private static final int LOOPBACK_PAGE_PORT = 7979;
 
@@ -102,15 +102,16 @@ final class NetworkValues {
     return hosts;
   }
 
-  /** Whether a peer is on another machine, as far as that can be found out now. */
+  /** Whether any peer resolves to a non-loopback address within a short timeout. */
   boolean hasRemotePeer() {
     return hosts.resolveSoon(peers).values().stream()
         .anyMatch(address -> !address.isLoopbackAddress());
   }
 
   /**
-   * Returns the host to advertise for gossip. Other nodes receive its resolved address, so a name
-   * that resolves to loopback is replaced: Debian resolves a machine's own name to 127.0.1.1.
+   * Returns the host to advertise for gossip. If the host name resolves to loopback, as Debian's
+   * own name does (127.0.1.1), this machine's detected address is used instead, because other nodes
+   * receive the resolved address.
    */
   private String reachable() {
     boolean here = Address.isLoopback(host) || peers.stream().anyMatch(Address::isLoopback);
@@ -122,7 +123,7 @@ final class NetworkValues {
     return Address.isLoopback(own) ? host : own;
   }
 
-  /** The host that is advertised for a listen address that specifies none. */
+  /** The host to advertise for a listen address that does not specify a host. */
   String host() {
     return host;
   }
@@ -154,8 +155,8 @@ final class NetworkValues {
   }
 
   /**
-   * Returns the web addresses. Nodes that share a machine each have their own loopback address, and
-   * serve their page on it.
+   * Returns the HTTP addresses. If gossip listens on a loopback address, the status page uses the
+   * same one, because nodes that share a machine each have their own loopback address.
    */
   WebAddresses web(Key<?> key) {
     Optional<HostPort> web = optional(key, WEB_PORT);
@@ -232,10 +233,11 @@ final class NetworkValues {
   }
 
   /**
-   * Replaces a name that has an underscore with its address. Container names have underscores,
-   * which URLs and certificates do not allow.
+   * If a host name contains an underscore, returns its IP address instead. Container names may
+   * contain underscores, which URLs and certificates do not allow.
    *
-   * @throws IllegalArgumentException as {@link Address#parse}
+   * @throws IllegalArgumentException if the name resolves to no usable address; the message is
+   *     worded like those of {@link Address#parse}
    */
   private String inUrl(String name) {
     if (name.indexOf('_') < 0) {
@@ -254,8 +256,9 @@ final class NetworkValues {
   }
 
   /**
-   * etcd listens only on IP addresses, so a name is resolved for listening and kept for
-   * advertising. If the name does not resolve, the machine checks report it.
+   * Creates the listener for an address. etcd binds only to IP addresses, so a host name is
+   * resolved for binding, but advertised as it is. A name that does not resolve is reported later,
+   * by the checks of the machine.
    */
   private Listener listener(Address address, String advertisedHost, boolean tls) {
     if (Address.isUnspecified(address.host())) {
@@ -267,9 +270,9 @@ final class NetworkValues {
   }
 
   /**
-   * Returns the address to bind for a name. Debian resolves a machine's own name to 127.0.1.1,
-   * which local applications reach but other machines do not, so in that case the node listens on
-   * all addresses.
+   * Returns the address to bind for a host name. Debian resolves a machine's own name to 127.0.1.1,
+   * which other machines cannot reach. If peers may be remote, the wildcard address is used
+   * instead.
    */
   private String bound(Address address) {
     Optional<InetAddress> here = hosts.resolve(address.host());

@@ -13,7 +13,7 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 
-/** Reads the keys that specify files and directories. */
+/** Reads the configuration keys whose values are paths of files and directories. */
 public final class PathValues {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$\\{[^}]*}?|\\{\\{[^}]*}{0,2}|(?<=/)\\$\\w+");
@@ -32,7 +32,7 @@ public final class PathValues {
     return path;
   }
 
-  /** Reads the path of a file. A missing file is only a warning, so that the node still serves. */
+  /** Reads the path of a file. A missing file only causes a warning, so the node still starts. */
   public static Optional<Path> expectedFile(ValueParser values, Key<?> key) {
     Optional<Path> path = path(values, key);
     path.ifPresent(
@@ -59,9 +59,9 @@ public final class PathValues {
   }
 
   /**
-   * Reads a path and makes it absolute. A relative path in a file is resolved against the file's
-   * directory; elsewhere it is refused, because it would depend on the working directory of the
-   * process.
+   * Reads a path and makes it absolute. A relative path in a configuration file is resolved against
+   * that file's directory. A relative path from any other source is rejected, because it would
+   * depend on the working directory.
    */
   static Optional<Path> path(ValueParser values, Key<?> key) {
     values.draft().scalar(key).ifPresent(value -> warnOfVariable(values, value));
@@ -72,9 +72,9 @@ public final class PathValues {
   }
 
   /**
-   * Makes a path absolute that is only part of a key's value.
+   * Returns the absolute form of a path that is only one part of a key's value.
    *
-   * @throws IllegalArgumentException with the problem
+   * @throws IllegalArgumentException if the path is invalid; the message says why
    */
   static Path absolute(Scalar value) {
     return absolute(value.text(), directory(value.origin()));
@@ -125,8 +125,8 @@ public final class PathValues {
   }
 
   /**
-   * Warns of an unexpanded shell or template variable, which may make all nodes use the same
-   * location.
+   * Warns if a value contains an unexpanded shell or template variable, because all nodes may then
+   * use the same location.
    */
   static void warnOfVariable(ValueParser values, Scalar value) {
     if (VARIABLE.matcher(value.text()).find()) {
@@ -136,7 +136,10 @@ public final class PathValues {
     }
   }
 
-  /** The directory of the file with the value; empty for the environment and standard input. */
+  /**
+   * Returns the directory of the configuration file that set a value; empty if the value came from
+   * the environment or standard input.
+   */
   private static Optional<Path> directory(ValueOrigin origin) {
     try {
       Path source = Path.of(origin.source());

@@ -19,12 +19,12 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Remembers the values of keys for which falling back to the default would weaken a node. A
- * remembered value is added to the draft like a configured one, so it is validated and shows its
- * source.
+ * Remembers some configuration values across restarts, because falling back to their defaults would
+ * make the node less safe. A remembered value is added to the draft (the unparsed configuration)
+ * like a configured one, so it is validated and its origin is shown.
  */
 public record RememberedSettings(NodeMemory memory) {
-  /** The keys that keep their value when they are left out. */
+  /** The keys that keep their last value when they are removed from the configuration. */
   public static final List<Key<?>> KEYS =
       List.of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_ENCRYPTION);
 
@@ -49,8 +49,8 @@ public record RememberedSettings(NodeMemory memory) {
   }
 
   /**
-   * Whether a store URL is set. An empty value counts as not set, because a template with an empty
-   * variable produces it.
+   * Whether the backup store's URL is set. An empty value counts as not set, because a template
+   * produces an empty value if its variable is empty.
    */
   private static boolean hasUrl(Draft draft) {
     return draft.scalar(Keys.SNAPSHOT_FILE).filter(url -> !url.text().isEmpty()).isPresent();
@@ -71,9 +71,7 @@ public record RememberedSettings(NodeMemory memory) {
     }
   }
 
-  /**
-   * Records the values of an accepted configuration. Keys that it omits keep their recorded values.
-   */
+  /** Saves the values of an accepted configuration. Omitted keys keep their saved values. */
   public void keep(LoadResult.Loaded loaded) throws IOException {
     Configuration read = loaded.configuration();
     if (read.get(Keys.SERVER_CERT).isPresent() && !read.isCompanion()) {
@@ -92,7 +90,7 @@ public record RememberedSettings(NodeMemory memory) {
     }
   }
 
-  /** Whether the node has issued a certificate to itself, even if all its files are lost. */
+  /** Whether the node has issued this certificate to itself, even if the files have been lost. */
   boolean issued(Path certificate) {
     return memory.certificates().recall().stream()
         .flatMap(String::lines)
@@ -122,7 +120,7 @@ public record RememberedSettings(NodeMemory memory) {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Returns a message that a key has its remembered value, and how to change it. */
+  /** Returns a message saying that a key uses its remembered value, and how to change it. */
   public static String describe(LoadResult.Loaded loaded, Key<?> key) {
     String other =
         Map.<Key<?>, String>of(Keys.SNAPSHOT_FILE, "off", Keys.SNAPSHOT_ENCRYPTION, "false")

@@ -3,7 +3,7 @@ package sh.crit.e2d.config.internal.values;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 
-/** Finds keys that are set without another key that they need. */
+/** Reports configuration keys that are set without another key that they require. */
 final class RequiredKeys {
   private final ValueParser values;
 

@@ -31,8 +31,9 @@ public final class SnapshotValues {
   }
 
   /**
-   * Reads {@code restoreFrom}, which creates a copy of another cluster. The copy needs its own
-   * backups, or it would revert to the original's data after each total loss.
+   * Reads {@code restoreFrom}, which starts this cluster as a copy of another one. The copy needs
+   * its own backup store, or it would revert to the original's data whenever all its nodes lose
+   * their data.
    */
   public static Optional<String> restoreFrom(ValueParser values, Key<?> key) {
     Optional<String> file = values.get(Keys.SNAPSHOT_FILE);
@@ -56,8 +57,8 @@ public final class SnapshotValues {
   }
 
   /**
-   * Reads the interval of full backups. The default is raised if necessary, because the interval of
-   * incremental backups must be shorter.
+   * Reads the interval of full backups. The default is raised if necessary, so that it is longer
+   * than the interval of incremental backups.
    */
   public static BackupInterval interval(ValueParser values, Key<?> key) {
     boolean auto = isAuto(values);
@@ -70,8 +71,8 @@ public final class SnapshotValues {
   }
 
   /**
-   * Reads the interval of incremental backups. The default is lowered if necessary to stay below
-   * the interval of full backups, and is 0 if that interval is 0.
+   * Reads the interval of incremental backups. The default is lowered if necessary, so that it is
+   * shorter than the interval of full backups. If that interval is 0, the default is 0 too.
    */
   static Duration deltaInterval(ValueParser values, Key<?> key) {
     Duration deltas = values.read(key, Syntax.DURATION_OR_OFF);
@@ -90,8 +91,8 @@ public final class SnapshotValues {
   }
 
   /**
-   * Whether the interval is auto. Also accepts {@code automatic}, because other keys have that
-   * value.
+   * Whether the interval of full backups is {@code auto}. Also accepts {@code automatic}, because
+   * other keys use that spelling.
    */
   private static boolean isAuto(ValueParser values) {
     return values
@@ -102,8 +103,9 @@ public final class SnapshotValues {
   }
 
   /**
-   * Reads how long incremental backups are kept. The default of 7 days applies only to an automatic
-   * interval: with a fixed one, it would retain every full backup of that period.
+   * Reads how long incremental backups are kept. The default of 7 days applies only if the interval
+   * of full backups is {@code auto}. With a fixed interval, that default would also retain every
+   * full backup of those 7 days.
    */
   static Duration keepChanges(ValueParser values, Key<?> key) {
     return isAuto(values) && !values.given(key)
@@ -123,8 +125,8 @@ public final class SnapshotValues {
   }
 
   /**
-   * Reads the compression. If compression of encrypted backups was explicitly allowed, the default
-   * is zstd.
+   * Reads the compression. It defaults to zstd for encrypted backups if the user has explicitly
+   * allowed compressing them.
    */
   public static Compression compression(ValueParser values, Key<?> key) {
     boolean implied =

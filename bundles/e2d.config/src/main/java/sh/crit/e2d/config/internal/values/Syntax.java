@@ -9,12 +9,12 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /**
- * How the value of a key is written and read.
+ * Describes how the value of a configuration key is written and parsed.
  *
  * @param <T> the type of the value
- * @param parser throws IllegalArgumentException with the problem; null if the text alone does not
- *     determine the value
- * @param defaultParser reads the default
+ * @param parser parses the text, and throws IllegalArgumentException if it is invalid; null if the
+ *     value also depends on other keys or on the machine
+ * @param defaultParser parses the text of the key's default
  */
 public record Syntax<T>(
     ValueShape shape, Function<String, T> parser, Function<String, T> defaultParser) {
@@ -27,7 +27,7 @@ public record Syntax<T>(
   public static final Syntax<Duration> DURATION =
       parsed(ValueShape.LITERAL, text -> duration(text, false));
 
-  /** A duration that may also be zero, or a word such as {@code off}. */
+  /** A duration that may also be zero. A word such as {@code off} means zero. */
   public static final Syntax<Duration> DURATION_OR_OFF =
       parsed(ValueShape.LITERAL, text -> duration(text, true));
 
@@ -36,7 +36,7 @@ public record Syntax<T>(
           "[\\w.-]{1,128}",
           "has characters that are not allowed, or none; use up to 128 letters, digits, - _ and .");
 
-  /** The text of a maintenance window; empty for none. */
+  /** A maintenance window, which is validated but kept as text. An empty text means no window. */
   public static final Syntax<String> WINDOW = parsed(ValueShape.LITERAL, Syntax::window);
 
   private static final Duration MIN = Duration.ofMillis(100);
@@ -57,7 +57,7 @@ public record Syntax<T>(
     return new Syntax<>(ValueShape.TEXT, text -> require(text, regex, problem), text -> text);
   }
 
-  /** A number of things, from 1 to 9999. */
+  /** The syntax of a count from 1 to 9999. {@code things} is the noun for the error message. */
   public static Syntax<Integer> count(String things) {
     String problem = "is not a number of " + things + "; write one from 1 to 9999";
     return parsed(
@@ -109,7 +109,7 @@ public record Syntax<T>(
     };
   }
 
-  /** Whether a text is a word such as {@code off}. */
+  /** Whether the text is {@code off} or one of its synonyms. */
   static boolean isOff(String text) {
     return NEVER.contains(text.toLowerCase(Locale.ROOT));
   }

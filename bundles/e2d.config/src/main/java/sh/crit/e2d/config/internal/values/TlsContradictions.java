@@ -8,7 +8,7 @@ import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Finds configuration keys that need certificates which the node does not have. */
+/** Reports settings that require certificates which the node does not have. */
 final class TlsContradictions {
   private final ValueParser values;
 
@@ -24,9 +24,8 @@ final class TlsContradictions {
   }
 
   /**
-   * Refuses to start an empty node without TLS if the node has used TLS before. On a node with
-   * data, the member's data enforces TLS, but an empty node would restore the data and serve it to
-   * anybody.
+   * Refuses to start a node without TLS if it has no etcd data and has used TLS before. Existing
+   * member data enforces TLS, but a node without data would restore it and serve it to anybody.
    */
   private void lostTls(Configuration configuration, NodeMemory.Fact used) {
     if (!values.given(Keys.CA_CERT)
@@ -41,8 +40,8 @@ final class TlsContradictions {
   }
 
   /**
-   * Allows plaintext only with both server and peer certificates, because other nodes use TLS to
-   * find out whether this node has certificates.
+   * Rejects {@code tls.allowPlaintext} unless the node has both a server and a peer certificate,
+   * because other nodes use TLS to find out whether this node has certificates.
    */
   private void plaintext(Configuration configuration) {
     Certificates files = configuration.certificates();

@@ -17,9 +17,9 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Parses the values of a draft, which holds the configuration as written. An invalid value is
- * reported and replaced by its default, so that the other values are still checked. {@link
- * #isValid} shows whether a value was valid.
+ * Parses the values of a draft, which holds the configuration as the user wrote it. An invalid
+ * value is reported and replaced by its default, so that the other values are still checked. {@link
+ * #isValid} returns false for such a key.
  */
 public final class ValueParser {
 
@@ -45,8 +45,8 @@ public final class ValueParser {
     this.provided = provided;
   }
 
-  /** The value of a key. It is read only once, so that its mistakes are reported once. */
-  @SuppressWarnings("unchecked") // A value is only stored with a key of its type.
+  /** Returns the value of a key. The result is cached, so that errors are reported only once. */
+  @SuppressWarnings("unchecked") // Each cached value has the type of its key.
   <T> T get(Key<T> key) {
     if (!parsed.containsKey(key)) {
       parsed.put(
@@ -55,14 +55,14 @@ public final class ValueParser {
     return (T) parsed.get(key);
   }
 
-  /** The value of a key as this syntax reads it. */
+  /** Parses the value of a key with the given syntax, without caching it. */
   <T> T read(Key<?> key, Syntax<T> syntax) {
     return parsed(key, syntax.defaultParser().apply(key.fallback()), syntax.parser());
   }
 
   /**
-   * Adds the node's remembered settings to the draft. They affect only values that have not been
-   * read yet.
+   * Adds the settings that the node saved in earlier runs to the draft. They affect only values
+   * that have not been read yet.
    */
   void recall(NodeMemory ofNode) {
     memory = Optional.of(ofNode);
@@ -102,12 +102,12 @@ public final class ValueParser {
     return origin(key).source().equals(ValueOrigin.REMEMBERED);
   }
 
-  /** Whether the value of a scalar key is a word such as {@code off}. */
+  /** Whether the value of a scalar key is {@code off} or one of its synonyms. */
   boolean isOff(Key<?> key) {
     return draft.scalar(key).filter(value -> Syntax.isOff(value.text())).isPresent();
   }
 
-  /** Replaces the value of a key that also depends on other keys. */
+  /** Overrides the parsed value of a key, for a value that has to fit other keys. */
   <T> void resolve(Key<T> key, T value) {
     parsed.put(key, value);
   }
@@ -121,7 +121,7 @@ public final class ValueParser {
     problems.error(value.origin(), shown + message);
   }
 
-  /** Reports a problem with a key, without its value. */
+  /** Reports a problem with a key, without showing the key's value. */
   void refuse(Key<?> key, ValueOrigin origin, String message) {
     invalid.add(key);
     problems.error(origin, message);
@@ -137,8 +137,8 @@ public final class ValueParser {
   }
 
   /**
-   * Returns where a key was set. An unset key also gets an origin, because an error is reported for
-   * it if its default contradicts another key.
+   * Returns where a key was set, or the origin "default" if it is not set. An unset key needs an
+   * origin too, because its default may contradict another key and cause an error.
    */
   private ValueOrigin origin(Key<?> key) {
     return draft
@@ -153,15 +153,15 @@ public final class ValueParser {
   }
 
   /**
-   * The value of a key with a default.
+   * Parses the value of a key, or the key's default if the value is missing or invalid.
    *
-   * @param parser throws IllegalArgumentException with the problem
+   * @param parser throws IllegalArgumentException with a message that describes the problem
    */
   <T> T parsed(Key<?> key, Function<String, T> parser) {
     return parsed(key, parser.apply(key.fallback()), parser);
   }
 
-  /** The value of a key with an explicit default, such as one that depends on the machine. */
+  /** Parses the value of a key. Returns {@code fallback} if the value is missing or invalid. */
   <T> T parsed(Key<?> key, T fallback, Function<String, T> parser) {
     T value = fallback;
     Optional<Scalar> given = draft.scalar(key);

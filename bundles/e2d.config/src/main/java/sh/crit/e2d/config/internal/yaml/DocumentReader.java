@@ -22,7 +22,7 @@ import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 
-/** Reads a document according to its schema version, and reports unknown keys. */
+/** Reads a YAML configuration according to its schema version, and reports unknown keys. */
 public final class DocumentReader {
   static final String KIND = "Configuration";
 
@@ -33,17 +33,17 @@ public final class DocumentReader {
   private final Map<String, Key<?>> keys;
   private final Map<String, String> hints;
 
-  /** The keys of each section, by the name of the section followed by a dot. */
+  /** Maps each section's name, with a trailing dot, to the names of the keys in that section. */
   private final Map<String, SortedSet<String>> sections = new TreeMap<>();
 
-  /** The names of keys and sections by their {@link Spelling#plain} form. */
+  /** The full names of keys and sections, indexed by their {@link Spelling#plain} form. */
   private final Map<String, String> names = new HashMap<>();
 
   private final Draft draft;
   private final Problems problems;
   private final NodeValues values;
 
-  /** The line of each key and section that was read. */
+  /** The line number of each key and section that has been read. */
   private final Map<String, Integer> seen = new HashMap<>();
 
   private DocumentReader(String source, SchemaVersion version, Draft draft, Problems problems) {
@@ -66,13 +66,13 @@ public final class DocumentReader {
   }
 
   /**
-   * Reads a whole document. If it specifies no version, uses the version that recognizes the most
-   * keys, or the first version in a tie.
+   * Reads a whole document. If it has no {@code apiVersion}, uses the schema version that
+   * recognizes the most keys, or the oldest of them in a tie.
    *
-   * @param source the name of the source in messages
+   * @param source the name of the document's source, for messages
    * @param draft receives the values
-   * @param problems receives the errors, and then uses the key names of the document's version
-   * @return whether the version exists; if not, an error was reported
+   * @param problems receives the errors, and is switched to the key names of the document's version
+   * @return whether the document's version and kind are known; if not, an error was reported
    */
   public static boolean read(String source, MappingNode document, Draft draft, Problems problems) {
     List<String> versions =
@@ -96,7 +96,7 @@ public final class DocumentReader {
     return true;
   }
 
-  /** How many keys of a section this version does not have. */
+  /** Counts the keys in a section that this schema version does not have. */
   private int countUnknownKeys(MappingNode section, String prefix) {
     int count = 0;
     for (NodeTuple tuple : section.getValue()) {
@@ -113,7 +113,10 @@ public final class DocumentReader {
     return count;
   }
 
-  /** Returns the value of a header key in its canonical spelling; empty for an unknown value. */
+  /**
+   * Returns the value of a header key in its canonical spelling, or {@code otherwise} if the key is
+   * not set. For an unknown value, reports an error and returns empty.
+   */
   private static Optional<String> header(
       String source,
       MappingNode document,
@@ -171,8 +174,8 @@ public final class DocumentReader {
   }
 
   /**
-   * Returns the canonical name of a key, even if it was written in another case, with hyphens, or
-   * with dots for its section.
+   * Returns the canonical name of a key, ignoring differences in case, hyphens, underscores and
+   * dots.
    */
   private String known(String written) {
     return hints.containsKey(written)
@@ -193,7 +196,7 @@ public final class DocumentReader {
               ? ""
               : new UnknownKeys(hints, sections, names).explain(prefix, name, origin));
     } else if (key != null && value.getTag().equals(Tag.NULL)) {
-      // A template produces a key without a value if its variable is empty.
+      // This is only a warning, because a template with an empty variable produces such a key.
       problems.warn(origin, "has no value and is ignored; write one, or remove the key");
     } else if (key != null) {
       values.read(value, key.shape(), origin).ifPresent(given -> draft.offer(key, given));

@@ -27,11 +27,14 @@ import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.schema.SchemaVersion;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
-/** Writes the values that are set in a draft as a YAML document, in the order of the keys. */
+/**
+ * Writes the values that are set in a draft (an unparsed configuration) as a YAML document. The
+ * keys appear in the order of {@code Keys.all()}.
+ */
 public final class DocumentWriter {
   private final Resolver resolver = new Resolver();
 
-  /** A document of the newest version, with its header. */
+  /** Returns a document in the newest schema version, including apiVersion and kind. */
   public String write(Draft draft) {
     Map<String, Object> top = new LinkedHashMap<>();
     top.put("apiVersion", text(SchemaVersion.NEWEST.apiVersion()));
@@ -42,8 +45,8 @@ public final class DocumentWriter {
     return serialized(mapping(top));
   }
 
-  /** Adds the value to the nested section that the dots in the name describe. */
-  @SuppressWarnings("unchecked") // This method has created every nested map.
+  /** Adds a value under a dotted name such as {@code a.b}, creating nested sections as needed. */
+  @SuppressWarnings("unchecked") // Only this method creates nested maps.
   private static void put(Map<String, Object> section, String name, Node value) {
     int dot = name.indexOf('.');
     if (dot < 0) {
@@ -81,7 +84,7 @@ public final class DocumentWriter {
   /** Writes numbers and booleans without quotes, and quotes text that looks like one. */
   private Node scalar(ValueShape shape, String value) {
     Tag bare = resolver.resolve(NodeId.scalar, value, true);
-    // Numbers with leading zeros would be octal, and the library always quotes them.
+    // YAML reads a number with a leading zero as octal, and SnakeYAML always quotes it.
     boolean octal = value.length() > 1 && value.startsWith("0") && !value.startsWith("0.");
     boolean meant = List.of(Tag.INT, Tag.FLOAT, Tag.BOOL).contains(bare) && !octal;
     return shape != ValueShape.TEXT && meant ? scalar(bare, value) : text(value);

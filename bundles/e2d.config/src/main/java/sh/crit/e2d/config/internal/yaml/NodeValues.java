@@ -20,7 +20,7 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.model.TypedText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
-/** Reads the value of a key from YAML and checks its shape. */
+/** Reads a key's value from a YAML node, and checks that it has the shape that the key requires. */
 final class NodeValues {
   private static final int MAX_ITEMS = 1000;
   private static final int MAX_DEPTH = 8;
@@ -31,7 +31,7 @@ final class NodeValues {
     this.problems = problems;
   }
 
-  /** The value; empty if it has the wrong form, which was reported. */
+  /** Returns the value. If it has the wrong shape, reports an error and returns empty. */
   Optional<GivenValue> read(Node node, ValueShape shape, ValueOrigin origin) {
     return switch (shape) {
       case LIST -> items(node, origin);
@@ -75,8 +75,8 @@ final class NodeValues {
   }
 
   /**
-   * Recovers an unquoted IPv6 address in brackets, with or without a port, which YAML parses as a
-   * list or a mapping.
+   * Reconstructs an unquoted IPv6 address such as {@code [fd00::1]} or {@code [fd00::1]:7980},
+   * which YAML has parsed as a list or a mapping.
    */
   private static Optional<String> unquotedAddress(Node node) {
     if (node instanceof MappingNode mapping && mapping.getValue().size() == 1) {
@@ -150,8 +150,8 @@ final class NodeValues {
   }
 
   /**
-   * Joins nested names with dots, and the items of a list with commas. The depth is limited,
-   * because an alias may nest endlessly.
+   * Flattens nested mappings by joining their keys with dots, and joins list items with commas. The
+   * depth is limited, because a YAML alias can make a mapping contain itself.
    */
   private static void flatten(MappingNode mapping, String prefix, List<NodeTuple> flat, int depth) {
     for (NodeTuple tuple : mapping.getValue()) {
@@ -208,7 +208,7 @@ final class NodeValues {
         .ifPresent(value -> pairs.put(name.text(), new GivenValue.Pair(name.text(), value)));
   }
 
-  /** Describes a node as the subject of an error message that continues with "is not …". */
+  /** Describes a YAML node, as the subject of an error message such as "… is not a list". */
   static String describe(Node node) {
     return switch (node.getNodeId()) {
       case scalar -> MessageText.quoted(((ScalarNode) node).getValue());

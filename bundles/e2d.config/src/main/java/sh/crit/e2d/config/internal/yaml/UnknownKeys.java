@@ -14,9 +14,9 @@ import sh.crit.e2d.config.internal.model.MessageText;
 /**
  * Suggests what to write instead of a key that the document's schema version does not have.
  *
- * @param hints the replacements of keys that other versions have
- * @param sections the keys of each section, by the name of the section followed by a dot
- * @param names the names of keys and sections by their {@link Spelling#plain} form
+ * @param hints advice for each key name that belongs to another version
+ * @param sections maps each section's name, with a trailing dot, to the names of its keys
+ * @param names the full names of keys and sections, indexed by their {@link Spelling#plain} form
  */
 record UnknownKeys(
     Map<String, String> hints, Map<String, SortedSet<String>> sections, Map<String, String> names) {
@@ -48,8 +48,8 @@ record UnknownKeys(
   }
 
   /**
-   * Returns the full name of a key or section elsewhere in the document whose name equals the given
-   * one, ends with it, or is similar.
+   * Searches all sections of the schema for a key or section whose name equals, ends with, or
+   * resembles the given name, and returns its full name.
    */
   private Optional<String> elsewhere(String name) {
     String plain = Spelling.plain(name);
@@ -69,7 +69,7 @@ record UnknownKeys(
                 .flatMap(this::in));
   }
 
-  /** The full name of a key or section that has this name in any section. */
+  /** Searches all sections for an entry with exactly this name, and returns its full name. */
   private Optional<String> in(String name) {
     return sections.entrySet().stream()
         .filter(section -> section.getValue().contains(name))

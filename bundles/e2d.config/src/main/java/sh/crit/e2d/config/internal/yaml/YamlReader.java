@@ -22,9 +22,9 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.model.TypedText;
 
 /**
- * Parses text into a tree of nodes with line numbers. No objects are constructed from the tree by
- * tag or reflection, and only known keys are visited, so neither a tag nor an alias that expands
- * exponentially can do harm.
+ * Parses text into a tree of YAML nodes with line numbers. Malicious tags do no harm, because no
+ * objects are constructed by tag or reflection. Aliases that expand exponentially do no harm
+ * either, because only known keys are visited.
  */
 public final class YamlReader {
   private static final int DEEPEST = 20;
@@ -47,7 +47,7 @@ public final class YamlReader {
     this.problems = problems;
   }
 
-  /** The mapping in the text; empty if there is none, or if it is unusable. */
+  /** Returns the top-level mapping; empty if the text is empty, or if an error was reported. */
   public Optional<MappingNode> read(String written) {
     String text = untabbed(TypedText.spaced(written));
     try {
@@ -76,8 +76,8 @@ public final class YamlReader {
   }
 
   /**
-   * Replaces tabs, which YAML does not allow, with spaces. If other lines are indented with spaces,
-   * the nesting is ambiguous, so leading tabs are kept and the parser reports the first one.
+   * Replaces tabs, which YAML does not allow, with spaces. If some lines are indented with spaces,
+   * the depth of a tab is ambiguous, so leading tabs are kept and the parser reports the first one.
    */
   private static String untabbed(String text) {
     if (text.indexOf('\t') < 0) {
@@ -88,7 +88,7 @@ public final class YamlReader {
     return tabs.replaceAll("  ");
   }
 
-  /** The tree of a text without tabs; null if it is empty. */
+  /** Parses a text without tabs into a tree of YAML nodes. Returns null if the text is empty. */
   public static Node compose(String text) {
     LoaderOptions options = new LoaderOptions();
     options.setNestingDepthLimit(DEEPEST);

@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
 /**
  * Defragments etcd. Unlike the commands of {@link OperationCommand}, this command also works on a
- * companion.
+ * companion, which is an e2d node that accompanies an externally managed etcd.
  */
 @Component
 @CommandSpec(

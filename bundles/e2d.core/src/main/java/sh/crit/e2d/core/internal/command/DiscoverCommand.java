@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Runs discovery once. */
+/** Runs peer discovery once, and shows the result. */
 @Component
 @CommandSpec(
     name = "discover",

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Lists past decisions, newest first. */
+/** Lists the node's past decisions and their reasons, newest first. */
 @Component
 @CommandSpec(
     name = "explain",

@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** The operator commands that the core module carries out. Each is named after its {@link Kind}. */
+/** Implements the maintenance and repair commands. Each is named after its {@link Kind}. */
 @Component
 @CommandSpec(
     name = "pause",
@@ -106,7 +106,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     timeout = Wait.THREE_MINUTES,
     ownCluster = true)
 public final class OperationCommand implements Command {
-  /** The {@code --confirm} flag of a command that needs a confirmed plan only in some cases. */
+  /** The help text of {@code --confirm}, for commands that only sometimes need confirmation. */
   static final String CONFIRM_IF_NEEDED =
       "--confirm PLAN: confirms a plan; if none is needed, the command runs immediately";
 
@@ -130,7 +130,7 @@ public final class OperationCommand implements Command {
     if (kind != Kind.RESTART || subject.isEmpty()) {
       return Operations.give(nodeService, kind, subject, call);
     }
-    // Each node checks for itself whether its restart is safe.
+    // The node that is asked to restart checks whether that is safe.
     Nodes others = nodes.orElseThrow(() -> call.refused(NO_NODES));
     List<String> done =
         call.has("--all") ? others.restartAll(call.progress()) : others.restart(subject);

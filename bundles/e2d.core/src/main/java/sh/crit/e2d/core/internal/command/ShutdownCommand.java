@@ -39,9 +39,9 @@ public final class ShutdownCommand implements Command {
   }
 
   /**
-   * The result of the command.
+   * The result of the command. e2d exits afterwards.
    *
-   * @param stopped whether etcd has stopped; e2d then exits automatically
+   * @param stopped whether etcd was stopped; false on a companion, which does not manage etcd
    */
   public record Stopped(boolean stopped) {}
 }

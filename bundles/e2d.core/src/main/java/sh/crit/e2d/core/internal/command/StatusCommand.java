@@ -66,8 +66,8 @@ public final class StatusCommand implements Command {
   }
 
   /**
-   * Returns the time of the last change that was backed up. The wait is short, so that an
-   * unresponsive backup store hardly delays the status.
+   * Returns the time of the last change that was backed up. Waits only briefly for the backup
+   * store, so that an unresponsive store hardly delays the command.
    */
   private String storedUntil() {
     return snapshots

@@ -25,21 +25,21 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
 /**
- * Formats the state of a node: what it means for clients, what the node does, what it waits for,
- * then the details.
+ * Formats the output of {@code e2d status}: first the effect on clients, then what the node is
+ * doing and waiting for, and then the details.
  */
 public final class StatusText {
-  /** Matches unsupported versions. etcd supports only its two newest minor versions. */
+  /** Matches etcd 3.5 and older. The etcd project supports only its two newest minor versions. */
   private static final Pattern UNSUPPORTED = Pattern.compile("3\\.([0-5])\\..*");
 
   private StatusText() {}
 
   /**
-   * Formats the whole status, including the time of the last stored change if that is known.
+   * Formats the whole status, including the time of the last backed-up change if it is known.
    *
    * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
    * @param backupProblem what is wrong with that backup; empty if nothing is
-   * @param bundled whether e2d comes with an etcd of a minor version, such as 3.6
+   * @param bundled tests whether e2d ships with a given minor version of etcd, such as 3.6
    */
   public static String of(
       NodeStatusView view,
@@ -150,8 +150,8 @@ public final class StatusText {
   }
 
   /**
-   * Prints the most urgent health problem, ahead of its consequences. Only a lost quorum is
-   * mentioned before it.
+   * Prints the most urgent health problem and its remedy. If the node sees no quorum, the line says
+   * that first.
    */
   private static void problem(TextBuilder page, NodeStatusView view, HealthProblem first) {
     boolean quorum = !view.members().isEmpty();
@@ -169,8 +169,8 @@ public final class StatusText {
   }
 
   /**
-   * Formats the state. In text output, "degraded" always means that clients can write; the DEGRADED
-   * state in JSON does not imply that.
+   * Formats the state. DEGRADED is replaced by the assessed condition, because in text output
+   * "degraded" means that clients can write, which the DEGRADED state does not guarantee.
    */
   private static String state(NodeStatusView view, Assessment assessment) {
     String word =
@@ -219,9 +219,9 @@ public final class StatusText {
   }
 
   /**
-   * Returns a hint for an unsupported version. The hint points to the manual, because {@code e2d
-   * upgrade} is refused until the manual's first step is done. An e2d build that does not include
-   * the next etcd version is a trial build, and shows no hint because it has nothing to upgrade to.
+   * Returns a hint if the etcd version is unsupported. The hint points to the manual rather than to
+   * {@code e2d upgrade}, which is refused until the manual's first step is done. There is no hint
+   * if e2d does not include the next etcd version, as in a trial build.
    */
   private static String support(String version, Predicate<String> bundled) {
     Matcher old = UNSUPPORTED.matcher(version);

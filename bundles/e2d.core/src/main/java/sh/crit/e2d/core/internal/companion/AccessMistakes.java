@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 
-/** Explains why etcd denies a companion access, in terms of the companion's settings. */
+/** Explains why a companion cannot connect or log in to etcd, and which setting to correct. */
 final class AccessMistakes {
   /**
    * Patterns of Java's TLS handshake errors, each with its explanation. The first match is used.
@@ -31,7 +31,7 @@ final class AccessMistakes {
   private AccessMistakes() {}
 
   /**
-   * Explains a failure that is caused by the certificate or the login, which waiting does not fix.
+   * Explains a certificate or login failure, which retrying does not fix; empty for other failures.
    */
   static Optional<String> of(E2dException failure) {
     String text = failure.getMessage();
@@ -52,8 +52,9 @@ final class AccessMistakes {
   }
 
   /**
-   * Adds a hint to use https if a plaintext connection was closed. A TLS-only port closes such
-   * connections, but so does a member that is stopping.
+   * Returns the failure's message, with a hint to use https if etcd closed a plaintext connection.
+   * It is only a hint, because a member that is stopping closes connections just as a TLS port
+   * does.
    */
   static String withHint(E2dException failure) {
     String text = failure.getMessage();

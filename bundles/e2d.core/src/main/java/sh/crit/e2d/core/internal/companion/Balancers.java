@@ -10,14 +10,13 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Recognizes load balancers among the configured endpoints. The next request to a load balancer may
- * reach another member, so its URL must not be used to address the member that has just answered
- * there.
+ * Recognizes load balancers among the configured endpoints. A load balancer's URL must not be used
+ * to address a specific member, because the next request may reach a different member.
  */
 final class Balancers {
   /**
-   * Matches loopback URLs. These do not indicate a load balancer, because members on different
-   * machines can all advertise the same one, as with k0s.
+   * Matches loopback URLs. A loopback URL that several members advertise is not a load balancer:
+   * members on different machines can all advertise the same one, as they do in k0s.
    */
   private static final Pattern LOOPBACK =
       Pattern.compile("(?i)https?://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+/?");

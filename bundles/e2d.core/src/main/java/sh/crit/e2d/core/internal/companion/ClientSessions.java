@@ -12,11 +12,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
-/** Finds the leases that a client would give up if its keep-alives were not answered. */
+/** Finds the leases that etcd clients would lose if a member did not answer their keep-alives. */
 final class ClientSessions {
   /**
-   * Matches the leased keys of the Kubernetes API server. It sends no keep-alives, but rewrites
-   * these keys with new leases.
+   * Matches the keys that the Kubernetes API server attaches to leases. The API server sends no
+   * keep-alives, but rewrites these keys with new leases.
    */
   private static final Pattern API_SERVER_KEY = Pattern.compile("/(master|peerserver)leases/");
 
@@ -28,7 +28,10 @@ final class ClientSessions {
 
   private ClientSessions() {}
 
-  /** Returns the shortest TTL of a client's session lease; empty if all are above the limit. */
+  /**
+   * Returns the shortest TTL among the leases that clients keep alive; empty if all their TTLs
+   * exceed the limit.
+   */
   static Optional<Duration> shortest(EtcdCluster client, String url, Duration limit)
       throws E2dException {
     Map<Long, Duration> leases = client.leases(url, limit, HealthyCluster.DEADLINE);
@@ -47,7 +50,8 @@ final class ClientSessions {
         ofApiServers.add(lease.getValue());
       }
     }
-    // A lease without keys is an idle session, or the previous lease of an API server.
+    // A lease without keys is an idle client session, unless its TTL matches that of an API
+    // server's lease. In that case it is taken to be an API server's previous lease.
     withoutKeys.removeAll(ofApiServers);
     sessions.addAll(withoutKeys);
     return sessions.stream().min(Duration::compareTo);

@@ -15,18 +15,19 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
- * Saves the cluster that a companion follows in a file, for its next start. Not thread-safe.
+ * Saves which cluster a companion monitors, so that the companion finds it again after a restart.
+ * Not thread-safe.
  *
- * <p>The file is stored in the data directory, so a new pod of the Helm chart starts without it and
- * knows only the configured endpoints.
+ * <p>The file is stored in the data directory. A new pod of the Helm chart therefore starts without
+ * the file, and knows only the configured endpoints.
  */
 final class ClusterMemory {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMemory.class);
 
   /**
-   * If only the revision has increased, the file is saved only once in this many rounds, because
-   * etcd may use the same disk.
+   * If only the revision has increased, the file is written only once in this many polling rounds,
+   * because etcd may use the same disk.
    */
   private static final int ROUNDS = 20;
 
@@ -38,8 +39,8 @@ final class ClusterMemory {
   /**
    * The content of the file.
    *
-   * @param endpoints the endpoints that were configured
-   * @param former the previous cluster, if any; at most one element
+   * @param endpoints the endpoints that were configured when the file was written
+   * @param former the cluster that was monitored before {@code followed}; at most one element
    */
   record Saved(List<String> endpoints, ClusterReading followed, List<PreviousCluster> former) {
     Saved {
@@ -62,8 +63,8 @@ final class ClusterMemory {
   }
 
   /**
-   * Loads the saved cluster. It is ignored if an endpoint was removed from the configuration,
-   * because the user may then mean another cluster.
+   * Loads the saved cluster. Returns empty if an endpoint has since been removed from the
+   * configuration, because the user may then mean another cluster.
    */
   Optional<Saved> load() {
     try {

@@ -23,19 +23,19 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 /**
  * Finds a member of an externally managed cluster to read from. Not thread-safe.
  *
- * <p>The tracker keeps following the same cluster, even after a restart, and also uses members
- * known only from the member list. Only when that cluster is gone does it accept a new cluster at
- * the configured endpoints. IDs do not distinguish the old cluster from the new one, because an
- * initial member that restarts empty gets its previous IDs again. Such a member is recognized by
- * its lower revision, and by not listing the other members.
+ * <p>The tracker keeps following the same cluster, even after e2d restarts, and also polls members
+ * that it knows only from the member list. It accepts a new cluster at the configured endpoints
+ * only when the followed cluster is gone. The two clusters may have the same IDs, because an
+ * initial member that restarts without data gets its previous cluster and member IDs again. Such a
+ * member is recognized by its lower revision, and by a member list that lacks the other members.
  */
 final class ClusterTracker {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTracker.class);
 
   /**
-   * If newly configured endpoints lead to two clusters within this many rounds, the configuration
-   * is rejected as a mistake. Later, two clusters only cause a warning.
+   * If newly configured endpoints lead to two different clusters within this many polling rounds,
+   * the configuration is rejected as a mistake. After that, a second cluster only causes a warning.
    */
   private static final int FIRST_ROUNDS = 10;
 
@@ -48,7 +48,7 @@ final class ClusterTracker {
   private Optional<ClusterReading> followed;
   private Optional<PreviousCluster> previous;
 
-  /** The endpoints at which another cluster has answered while the followed one had a quorum. */
+  /** The endpoints at which another cluster answered while the followed cluster had a quorum. */
   private List<String> strangers = List.of();
 
   private long rounds;
@@ -65,7 +65,7 @@ final class ClusterTracker {
     previous = saved.flatMap(all -> all.former().stream().findFirst());
   }
 
-  /** Polls the endpoints, and waits some seconds for those that are unreachable. */
+  /** Polls the endpoints, which takes a few seconds if one of them is unreachable. */
   ClusterView poll() {
     EndpointSurvey survey = new EndpointSurvey(client, urls());
     if (rounds++ == 0 && !survey.answers().keySet().containsAll(urls())) {
@@ -76,8 +76,8 @@ final class ClusterTracker {
   }
 
   /**
-   * Returns the URLs to poll. The configured endpoints come first, in their order, except for load
-   * balancers.
+   * Returns the URLs to poll, in order of preference: the configured endpoints that are not load
+   * balancers, the members' client URLs, and then the load balancers.
    */
   private List<String> urls() {
     Stream<String> listed =
@@ -120,8 +120,8 @@ final class ClusterTracker {
   }
 
   /**
-   * Whether a URL belongs to the previous cluster. That cluster must not be mistaken for the one
-   * that replaced it, although it may list the same members.
+   * Whether a URL belongs to the cluster that was followed before the current one. The two must not
+   * be confused, although the previous cluster may list the current cluster's members.
    */
   private boolean isPrevious(EndpointSurvey survey, ClusterReading last, String url) {
     return last.member(survey.answers().get(url).memberId()).isEmpty()
@@ -146,8 +146,8 @@ final class ClusterTracker {
   }
 
   /**
-   * Finds the continuation of the last reading: of the cluster's readings whose revision has not
-   * decreased, the one that keeps the most members.
+   * Reads the current state of the cluster that {@code last} describes. Among the answers with the
+   * same cluster ID and no lower revision, returns the one that still lists the most of its voters.
    */
   private static Optional<ClusterReading> continued(EndpointSurvey survey, ClusterReading last) {
     List<ClusterReading> changed = new ArrayList<>();
@@ -171,8 +171,9 @@ final class ClusterTracker {
   }
 
   /**
-   * Returns a view of the followed cluster, or empty if that cluster is gone. Without a quorum it
-   * may only be holding an election, or a member may have data that the new cluster lacks.
+   * Decides whether to keep following {@code last} instead of {@code now}. Returns a DEGRADED view
+   * if enough voters that {@code now} omits still answer, and otherwise empty. Those voters have no
+   * quorum, but they may only be holding an election, or have data that the new cluster lacks.
    */
   private Optional<ClusterView> stay(
       EndpointSurvey survey, ClusterReading last, ClusterReading now) {
@@ -217,8 +218,8 @@ final class ClusterTracker {
       previous = Optional.of(new PreviousCluster(last, breaksWith(last, now), clock.millis()));
     }
     if (now.revision() - last.revision() > RestoreTime.BUMP / 2) {
-      // Only a restore raises the revision this much, so the operator has chosen the new cluster,
-      // and the previous one is not preferred.
+      // Only a restore raises the revision this much. The operator has therefore chosen the new
+      // cluster, so do not switch back if the previous one returns.
       previous = previous.map(left -> new PreviousCluster(left.last(), false, left.seenMillis()));
     }
   }
@@ -235,8 +236,8 @@ final class ClusterTracker {
                       + " stop the wrong one, or correct companion.endpoints")
                   .formatted(now.endpoint(), String.join(", ", strangers))));
     }
-    // Suggest other endpoints only if all members answer. A member that is down has its own
-    // warning.
+    // Suggest other endpoints only if all members answer. If a member is down, a separate warning
+    // reports that.
     List<String> found =
         now.members().stream().flatMap(member -> survey.ofMember(now, member).limit(1)).toList();
     if (found.size() == now.members().size()
@@ -253,9 +254,9 @@ final class ClusterTracker {
    * it may have the last good data.
    */
   private ClusterView withoutQuorum(EndpointSurvey survey) {
-    // Certificate errors are reported only for the configured endpoints, because the other members'
-    // certificates need not match. Login errors are reported for any member, because all members
-    // have the same users.
+    // Certificate errors are reported only for the configured endpoints, because the companion's
+    // TLS settings need not fit the other members. Login errors are reported for any member,
+    // because all members have the same users.
     Stream<E2dException> logins =
         survey.failures(urls()).filter(e -> e.getMessage().contains("etcd.user"));
     Optional<String> mistake =

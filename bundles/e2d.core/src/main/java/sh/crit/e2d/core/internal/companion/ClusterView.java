@@ -14,11 +14,12 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
- * What a companion has seen of its cluster in one round.
+ * The result of one round in which a companion polled its cluster.
  *
- * @param last the latest quorum reading, which is from this round if the state is RUNNING
- * @param source the client URL of the member to read from; empty for none
- * @param answers the status of each endpoint that has answered, including those of other clusters
+ * @param last the cluster as it was last read with a quorum; from this round if the state is
+ *     RUNNING
+ * @param source the client URL of the member to read from; empty if there is none
+ * @param answers the status of each endpoint that answered, including those of other clusters
  */
 record ClusterView(
     NodeStatus state,
@@ -55,7 +56,7 @@ record ClusterView(
     return current().flatMap(all -> all.member(all.leaderId())).map(Member::name).orElse("");
   }
 
-  /** The peer URL of the source, or else of the member that has answered last. */
+  /** Returns the peer URL of the member at {@code source}, or else of the last member read. */
   String peerUrl() {
     return last.stream()
         .flatMap(all -> all.members().stream().filter(member -> isSource(member, all)))
@@ -65,8 +66,8 @@ record ClusterView(
   }
 
   /**
-   * Whether the member is the source. Compares by ID if possible, because all members may have the
-   * same client URL.
+   * Whether this is the member at {@code source}. Compares member IDs if possible, because all
+   * members may have the same client URL.
    */
   private boolean isSource(Member member, ClusterReading cluster) {
     return own()
@@ -93,7 +94,7 @@ record ClusterView(
     return alarms;
   }
 
-  /** Reports the members that answer this node but are cut off from the quorum. */
+  /** Reports the members that answer this node but have no leader, although the cluster has one. */
   List<HealthProblem> leaderless() {
     return current().stream()
         .filter(all -> all.leaderId() != 0)

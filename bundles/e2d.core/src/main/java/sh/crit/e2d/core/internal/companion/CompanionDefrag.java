@@ -28,13 +28,16 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** Plans a companion's defragmentation, for {@code e2d defrag} and in the maintenance window. */
+/**
+ * Plans and runs a companion's defragmentation of etcd, both for {@code e2d defrag} and
+ * automatically in the maintenance window.
+ */
 public final class CompanionDefrag {
   private static final Logger LOG = LoggerFactory.getLogger(CompanionDefrag.class);
 
   /**
-   * The delay after a refused attempt. Each attempt queries every lease, and there may be very
-   * many.
+   * The delay before a failed automatic attempt is retried. Each attempt queries every lease, and
+   * there may be very many.
    */
   private static final Duration RETRY = Duration.ofMinutes(1);
 
@@ -48,8 +51,9 @@ public final class CompanionDefrag {
   /**
    * The dependencies of defragmentation.
    *
-   * @param lock must work in a full database, and allow renewals from several threads
-   * @param disk the space on the disk of this machine's member, if that is known
+   * @param lock the cluster-wide lock; must work when etcd's database is full, and allow renewals
+   *     from several threads
+   * @param disk the space on the disk of the etcd member on this machine, if known
    */
   public record Parts(
       String name,
@@ -90,8 +94,8 @@ public final class CompanionDefrag {
       if (space.isEmpty()) {
         return;
       }
-      // The copy is larger than the data, because etcd fills its pages to 90%. etcd must also still
-      // be able to write its log.
+      // The defragmented copy is larger than the data, because etcd fills its pages only to 90%.
+      // etcd must also still be able to write its WAL.
       long copy = member.file().inUse() / 8 * 9 + DiskReserve.TO_BEGIN;
       long needed = copy + (member.isUrgent() ? 0 : space.get().threshold());
       if (space.get().free() < needed) {
@@ -110,7 +114,7 @@ public final class CompanionDefrag {
     this.window = window;
   }
 
-  /** Plans to defragment every voter, and changes nothing. Thread-safe. */
+  /** Returns a plan to defragment every voter, without changing anything yet. Thread-safe. */
   public PreparedOperation prepare(
       ClusterReading known, boolean withoutBackup, Consumer<String> progress) throws E2dException {
     HealthyCluster cluster = HealthyCluster.require(parts.client(), known);
@@ -186,8 +190,8 @@ public final class CompanionDefrag {
 
   /**
    * Defragments the members that need it, if the maintenance window is open. If several companions
-   * share a backup store, only the one that takes the backups does this, because it knows when a
-   * backup is being read. Not thread-safe, and may block for minutes.
+   * share a backup store, only the one that takes the backups defragments, because it knows when a
+   * snapshot is being read from etcd. Not thread-safe, and may block for minutes.
    */
   public void maintain(ClusterReading known) {
     boolean resting = refusedNanos.filter(at -> parts.since(at).compareTo(RETRY) < 0).isPresent();
@@ -201,8 +205,8 @@ public final class CompanionDefrag {
       if (!full && cluster.voters().stream().noneMatch(voter -> voter.file().isFragmented())) {
         warning = Optional.empty();
       } else if (permitted && (full || cluster.voters().stream().anyMatch(this::isDue))) {
-        // Continue for a full database even if it does not look fragmented: etcd counts its free
-        // pages only after a write, and taking the lock is such a write.
+        // Continue if the database is full, even if it does not look fragmented. etcd updates its
+        // count of free pages only after a write, and taking the lock causes such a write.
         defragment(cluster);
         warning = Optional.empty();
       }
@@ -221,7 +225,8 @@ public final class CompanionDefrag {
   }
 
   private void requireHarmless(HealthyCluster cluster) throws E2dException {
-    // Skip the checks for a full cluster: it accepts no writes, which is worse than a lost lease.
+    // Skip the checks if the database is full. The cluster then accepts no writes, which is worse
+    // than a lost lease.
     if (!cluster.leader().isFull()) {
       parts.requireDisk(cluster.leader());
       Optional<String> risk = endangeredLease(cluster);
@@ -250,8 +255,8 @@ public final class CompanionDefrag {
   }
 
   /**
-   * Removes a lock that a companion left behind. This is only cleanup, so it needs neither the
-   * maintenance window nor healthy members.
+   * Removes a defragmentation lock that a companion left behind while the database was full. This
+   * is only cleanup, so it needs neither the maintenance window nor healthy members.
    */
   public void removeLeftoverLock(ClusterReading known) {
     try {

@@ -51,11 +51,11 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * The node service of a companion. It monitors an externally managed cluster, and changes it only
- * for {@code undelete} and for defragmentation. Thread-safe.
+ * The node service of a companion: an e2d node that monitors an externally managed etcd cluster,
+ * and changes it only for {@code undelete} and for defragmentation. Thread-safe.
  *
- * <p>It sees only what etcd reports to its clients: members that are unreachable, far behind or cut
- * off, alarms and the quota.
+ * <p>A companion sees only what etcd reports to its clients: alarms, the quota, and members that
+ * are unreachable, far behind or without a leader.
  */
 public final class CompanionService implements NodeService {
 
@@ -70,8 +70,8 @@ public final class CompanionService implements NodeService {
   /**
    * The settings and dependencies of a companion.
    *
-   * @param cert the file of its client certificate
-   * @param stop stops the node
+   * @param cert the file with the companion's client certificate
+   * @param stop stops this e2d node
    */
   public record Setup(
       String name,
@@ -125,7 +125,10 @@ public final class CompanionService implements NodeService {
             setup.cert().map(file -> CompanionCertificate.read(file, now)).stream().toList());
   }
 
-  /** Removes a leftover lock, and defragments if the window is open, which may take minutes. */
+  /**
+   * Removes a leftover defragmentation lock, and defragments if the maintenance window is open. May
+   * block for minutes.
+   */
   public void maintain() {
     ClusterView view = round.view();
     if (!view.alarms().isEmpty()) {
@@ -134,7 +137,7 @@ public final class CompanionService implements NodeService {
     view.current().ifPresent(setup.defrag()::maintain);
   }
 
-  /** Returns the status of the last round, without contacting etcd. */
+  /** Returns the status as of the last poll, without contacting etcd. */
   @Override
   public NodeStatusView nodeStatus() {
     Round last = round;
@@ -173,8 +176,8 @@ public final class CompanionService implements NodeService {
   }
 
   /**
-   * Returns the cluster ID, or else that of the newest backup, so that the backups still show what
-   * to restore after the cluster is lost.
+   * Returns the cluster ID. If it is unknown, returns the cluster ID of the newest backup, so that
+   * the status of the backups still shows what to restore after the cluster is lost.
    */
   private String clusterId(ClusterView view) {
     return view.clusterId()
@@ -274,8 +277,8 @@ public final class CompanionService implements NodeService {
     }
     ClusterReading cluster = withQuorum().view().current().orElseThrow();
     UndeleteTarget targets = new UndeleteTarget(setup.client(), setup.undeletions());
-    // Use only the member that this companion reads from, because no other is known to continue the
-    // history that the plan is based on.
+    // Use only the member that this companion reads from. The undelete plan is based on that
+    // member's revision history, and no other member is known to have the same history.
     Undeletions.Target target = targets.of(cluster, List.of(cluster.endpoint()));
     PreparedOperation plan =
         targets

@@ -4,7 +4,8 @@ import java.time.Duration;
 import sh.crit.e2d.brain.DatabaseFile;
 
 /**
- * Estimates how long a member blocks its clients, from the last defragmentation if there was one.
+ * Estimates how long a defragmentation blocks a member's clients, using the speed of the last
+ * defragmentation if there was one.
  */
 final class DefragSpeed {
   /**
@@ -22,8 +23,8 @@ final class DefragSpeed {
   }
 
   /**
-   * Estimates how long clients are blocked. A measurement from a much smaller database can raise
-   * the estimate, but not lower it.
+   * Estimates how long clients are blocked. If the last speed was measured on a much smaller
+   * database, it can raise the default estimate but not lower it.
    */
   Duration pause(DatabaseFile file) {
     Measurement known = last;
@@ -35,7 +36,7 @@ final class DefragSpeed {
   /**
    * Returns the longest TTL at which a client may lose its lease. A member answers no keep-alives
    * while it defragments, and etcd's Go client does not switch to another member. A third of the
-   * TTL may already have passed when the pause begins.
+   * TTL may already have passed when the defragmentation begins.
    */
   Duration endangeredTtl(DatabaseFile file) {
     return pause(file).multipliedBy(SAFETY_FACTOR * 3).dividedBy(2);

@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal.companion;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
-/** A voter that a companion can defragment, and a URL at which exactly this member has answered. */
+/** A voting member to defragment, with a URL at which this specific member has answered. */
 record DefragTarget(String name, String url, MemberStatus status) {
   long id() {
     return status.memberId();
@@ -22,16 +22,16 @@ record DefragTarget(String name, String url, MemberStatus status) {
   }
 
   /**
-   * Whether the database is full or nearly full, so that waiting would be worse than risking a pod
-   * eviction.
+   * Whether the database is full or nearly full. It is then defragmented even if the disk space
+   * that this takes may cause a pod eviction.
    */
   boolean isUrgent() {
     return isFull() || (reportsQuota() && file().nearQuota());
   }
 
   /**
-   * Whether the database has space again. If etcd does not report its quota, it is also enough that
-   * the file has shrunk by 5%.
+   * Whether a database that was full is far enough below its quota again. If etcd does not report
+   * its quota, it is also enough that the file has shrunk by 5%.
    */
   boolean hasSpace(long sizeWhenFull) {
     return file().hasSpace() || (!reportsQuota() && status.dbSize() <= sizeWhenFull / 20 * 19);

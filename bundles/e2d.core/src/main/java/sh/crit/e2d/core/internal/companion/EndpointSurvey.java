@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
-/** The answers of the endpoints in one round. Not thread-safe. */
+/** The responses of etcd's endpoints in one polling round. Not thread-safe. */
 final class EndpointSurvey {
 
   private static final Duration DEADLINE = Duration.ofSeconds(3);
@@ -30,7 +30,7 @@ final class EndpointSurvey {
   private final Map<String, E2dException> failures = new ConcurrentHashMap<>();
   private final Map<String, Optional<ClusterReading>> readings = new HashMap<>();
 
-  /** Requests the status of all URLs, and waits some seconds for those that are unreachable. */
+  /** Requests the status from all URLs, which takes a few seconds if one is unreachable. */
   EndpointSurvey(EtcdCluster client, List<String> urls) {
     this.client = client;
     Map<String, CompletableFuture<Optional<MemberStatus>>> asked = new LinkedHashMap<>();
@@ -56,7 +56,10 @@ final class EndpointSurvey {
     return urls.stream().map(failures::get).filter(Objects::nonNull);
   }
 
-  /** Does a quorum read through an endpoint that has answered. The result is cached. */
+  /**
+   * Reads the cluster's state linearizably through an endpoint, and caches the result. Empty if the
+   * read fails, or if the endpoint did not answer the status request.
+   */
   Optional<ClusterReading> read(String url) {
     return answers.containsKey(url) ? readings.computeIfAbsent(url, this::ask) : Optional.empty();
   }
@@ -70,7 +73,7 @@ final class EndpointSurvey {
     }
   }
 
-  /** Returns the members with all their client URLs, as an endpoint knows them; none on failure. */
+  /** Returns an endpoint's member list, with all advertised client URLs; empty on failure. */
   List<Member> advertised(String url) {
     try {
       return client.known(url, DEADLINE);
@@ -84,19 +87,19 @@ final class EndpointSurvey {
     return answers.keySet().stream().filter(url -> answers.get(url).clusterId() == id);
   }
 
-  /** Returns the URLs at which a member of a cluster answers. */
+  /** Returns the URLs at which the given member of the given cluster answered. */
   Stream<String> ofMember(ClusterReading cluster, Member member) {
     return ofCluster(cluster.clusterId()).filter(url -> answers.get(url).memberId() == member.id());
   }
 
-  /** Returns the URL with the highest revision, or the first in a tie; empty for none. */
+  /** Returns the URL with the highest revision (the first in a tie), or "" if there are no URLs. */
   String freshest(Stream<String> urls) {
     return urls.reduce(
             (best, url) -> answers.get(url).revision() > answers.get(best).revision() ? url : best)
         .orElse("");
   }
 
-  /** Returns the endpoints that belong to other clusters, even to one with the same ID. */
+  /** Returns the endpoints that belong to another cluster, even if it has the same cluster ID. */
   List<String> foreignEndpoints(ClusterReading cluster) {
     return answers.keySet().stream().filter(url -> isStranger(url, cluster)).toList();
   }
@@ -107,7 +110,8 @@ final class EndpointSurvey {
       return true;
     }
     MemberStatus source = answers.get(cluster.endpoint());
-    // Members also report different leaders during an election, but then they list each other.
+    // A different leader alone does not prove another cluster, because leaders also differ during
+    // an election. Members of the same cluster still list each other.
     return status.leaderId() != 0
         && status.leaderId() != source.leaderId()
         && read(url)

@@ -15,28 +15,29 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * A companion's cluster at a moment when every member was healthy and had caught up.
+ * The state of a companion's cluster at a moment when every member was healthy and caught up.
  *
- * <p>A member does not answer while it defragments. The health check therefore also blocks the next
- * companion if the previous one has died or timed out, and its lock has expired while etcd is still
- * defragmenting.
+ * <p>Companions take a lock to defragment. If its holder dies or times out, the lock can expire
+ * while a member is still defragmenting. That member does not answer, so the health check fails and
+ * keeps other companions from starting.
  *
- * @param voters the voters, with the leader last
+ * @param voters the voting members, with the leader last
  */
 record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
   static final Duration DEADLINE = Duration.ofSeconds(5);
 
   /**
-   * The most log entries that a learner may lag behind. A learner serves no linearizable reads, so
-   * it cannot be checked like a voter.
+   * The number of Raft log entries by which a learner may lag. A voter is checked with a
+   * linearizable read instead, which a learner does not serve.
    */
   private static final long LEARNER_LAG = 1000;
 
   /**
    * Checks the health of every member.
    *
-   * @param known an earlier reading, whose members may have the configured URLs
-   * @throws E2dException REFUSED_FOR_NOW if waiting may help
+   * @param known the cluster as it was last read; its members' client URLs may have been replaced
+   *     by the configured endpoints
+   * @throws E2dException if a check fails; the code is REFUSED_FOR_NOW if waiting may help
    */
   static HealthyCluster require(EtcdCluster client, ClusterReading known) throws E2dException {
     EndpointSurvey survey =
@@ -94,8 +95,9 @@ record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
   }
 
   /**
-   * Identifies the cluster and its members for a plan. Sizes and the leader are left out, because
-   * they may change between plan and confirmation.
+   * Returns a fingerprint of the cluster and its members, on which a defragmentation plan is based.
+   * It omits the database sizes and the leader, which may change before the operator confirms the
+   * plan.
    */
   static String basis(ClusterReading reading) {
     return reading.clusterId()
@@ -120,7 +122,10 @@ record HealthyCluster(ClusterReading reading, List<DefragTarget> voters) {
     return voters.get(voters.size() - 1);
   }
 
-  /** The voters' URLs. The leader comes first, because it is defragmented last. */
+  /**
+   * Returns the voters' URLs in the order in which to try them. The leader comes first, because it
+   * is defragmented last.
+   */
   List<String> urls() {
     return Stream.concat(Stream.of(leader()), voters.stream())
         .map(DefragTarget::url)

@@ -8,8 +8,8 @@ import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Recognizes members that this machine cannot contact, because they advertise only a shared URL:
- * that of a load balancer, or a loopback address as with k0s.
+ * Recognizes hidden members, which this machine cannot contact because they advertise only a URL
+ * that other members share: a load balancer's URL, or a loopback address as in k0s.
  */
 final class HiddenMembers {
   private HiddenMembers() {}

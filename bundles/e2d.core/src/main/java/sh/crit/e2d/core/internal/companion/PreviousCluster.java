@@ -9,18 +9,18 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * A cluster that a companion stopped following while a majority of it was unreachable, and that may
- * therefore return.
+ * A cluster that a companion stopped monitoring while a majority of its voters was unreachable. The
+ * cluster may therefore come back.
  *
- * @param preferred whether the companion switches back if it returns, because its successor does
- *     not continue its data
- * @param seenMillis when the companion left it, or when it last answered
+ * @param preferred whether the companion switches back to this cluster if it comes back, because
+ *     the new cluster does not continue this cluster's data
+ * @param seenMillis when the companion left this cluster, or when the cluster last answered
  */
 record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) {
 
   /**
-   * How long an unreachable previous cluster is polled. The time is limited, because polling
-   * machines that are gone slows down each round.
+   * How long the cluster is still polled while it is unreachable. The time is limited, because
+   * polling machines that are gone slows down every poll.
    */
   private static final Duration AWAITED = Duration.ofDays(1);
 
@@ -38,7 +38,10 @@ record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) 
         .toList();
   }
 
-  /** Returns the updated record after a round; empty if the cluster is not expected to return. */
+  /**
+   * Returns this record updated with a poll's result, or empty if the cluster is not expected to
+   * come back.
+   */
   Optional<PreviousCluster> after(EndpointSurvey survey, ClusterReading followed, long nowMillis) {
     List<Member> out = leftOut(last, followed);
     boolean answers =

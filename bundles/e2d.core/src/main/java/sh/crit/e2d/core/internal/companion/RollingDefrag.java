@@ -21,7 +21,10 @@ import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock.Lease;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** A companion's rolling defragmentation of the running members, under the cluster's lock. */
+/**
+ * Defragments the members of a companion's cluster one at a time while they are running. Holds the
+ * cluster-wide lock meanwhile.
+ */
 final class RollingDefrag {
   private static final Logger LOG = LoggerFactory.getLogger(RollingDefrag.class);
   private static final Duration LOCK_RENEWAL = Duration.ofSeconds(20);
@@ -40,7 +43,7 @@ final class RollingDefrag {
   private final List<String> done = new ArrayList<>();
   private int transfers;
 
-  /** A check that aborts the pass by throwing. */
+  /** A check that aborts the rolling defragmentation by throwing an exception. */
   interface Guard {
     void check() throws E2dException;
   }
@@ -57,16 +60,17 @@ final class RollingDefrag {
     this.progress = progress;
   }
 
-  /** The members that were asked to defragment, with or without success. */
+  /** Returns the IDs of the members that were asked to defragment, even if that failed. */
   Set<Long> begun() {
     return Set.copyOf(begun);
   }
 
   /**
-   * Defragments members, disarms NOSPACE if there is space, and returns what was done.
+   * Defragments members, disarms the NOSPACE alarm if there is space again, and returns a
+   * description of what was done.
    *
-   * @param wanted whether to defragment a member; evaluated again before each member
-   * @param guard called between members, because the previous one may have been slower than
+   * @param wanted tests whether to defragment a member; evaluated again before each member
+   * @param guard called between members, because the previous member may have been slower than
    *     expected
    */
   List<String> run(Predicate<DefragTarget> wanted, Guard guard) throws E2dException {
@@ -95,7 +99,7 @@ final class RollingDefrag {
         if (!begun.isEmpty() && begun.size() < before.voters().size()) {
           guard.check();
         }
-        // Listing the leases may take long, so it comes before the health check.
+        // List the leases first: that may be slow, and the health check should be recent.
         Map<Long, Duration> leases = client.leases(before.leader().url(), SHORT_LEASE, DEADLINE);
         HealthyCluster now = awaitReady();
         Optional<DefragTarget> next =
@@ -125,8 +129,8 @@ final class RollingDefrag {
   }
 
   /**
-   * Waits until the cluster is ready. Pauses first, so that clients get the responses that the
-   * previous member has delayed.
+   * Waits until the cluster is ready for the next defragmentation. Pauses first, so that clients
+   * receive the responses that the previous defragmentation has delayed.
    */
   private HealthyCluster awaitReady() throws E2dException {
     long begin = parts.nanos().getAsLong();
@@ -146,8 +150,8 @@ final class RollingDefrag {
   }
 
   /**
-   * Moves the leadership away, because a leader that defragments renews no leases and lets them
-   * expire.
+   * Transfers the leadership to another voter, because a leader renews no leases while it
+   * defragments, so they could expire.
    */
   private void transferLeadership(HealthyCluster now) throws E2dException {
     if (++transfers > MAX_TRANSFERS) {
@@ -185,8 +189,9 @@ final class RollingDefrag {
   }
 
   /**
-   * Renews each lease whose keep-alive would be overdue if its client were connected to the blocked
-   * member.
+   * Renews leases on behalf of clients, which may be connected to the member that is defragmenting.
+   * A lease is renewed once the defragmentation has lasted a third of its TTL, when a keep-alive is
+   * due.
    */
   private void keepAlive(DefragTarget leader, Map<Long, Duration> leases, long begin) {
     try {

@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
-/** Builds the message that this node gossips after each round. */
+/** Builds the message that this node gossips after each round of the engine's control loop. */
 final class Announcement {
   private Announcement() {}
 
@@ -74,8 +74,8 @@ final class Announcement {
   }
 
   /**
-   * Returns the state of the backup store to announce. Empty while etcd runs, because the other
-   * nodes do not need it and it would be outdated.
+   * Returns the backup store's state to announce. Empty while etcd runs, because the other nodes do
+   * not need the state then, and it would be outdated.
    */
   private static Optional<BackupState> backup(
       EngineConfig config, Observation seen, Optional<Decision> decision) {
@@ -96,8 +96,8 @@ final class Announcement {
   }
 
   /**
-   * Returns the ID of the newest backup if the operator has chosen another one. That backup is
-   * announced as rejected, as e2d 1.1.0 also does.
+   * Returns the ID of the newest backup if the operator has chosen to restore a different one. The
+   * newest backup is then announced as rejected, which matches what e2d 1.1.0 announces.
    */
   private static Optional<String> passedOver(BackupState store) {
     return store
@@ -107,7 +107,9 @@ final class Announcement {
         .filter(id -> store.newest().filter(chosen -> chosen.id().equals(id)).isEmpty());
   }
 
-  /** Returns the saved recoveries that etcd's data shows to have taken place. */
+  /**
+   * Returns the saved recoveries from quorum loss that, according to etcd's data, were completed.
+   */
   private static List<RecoveryRecord> recoveries(NodeState state, Observation seen) {
     return seen.etcd().data().value().stream()
         .flatMap(data -> state.recoveries().stream().filter(r -> r.tookPlaceIn(data)))

@@ -17,21 +17,18 @@ import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * The last decisions, without repetitions, for {@code explain} and for the log. Written on the
- * decision thread, read from any thread.
+ * The engine's recent decisions, without repetitions, for {@code e2d explain} and for the log.
+ * Written on the decision thread, and may be read from any thread.
  */
 final class DecisionHistory {
-  /**
-   * Logs under the engine's name, because operators know these lines and set their level by that
-   * name.
-   */
+  /** Uses the engine's logger name, because operators set the level of these lines by that name. */
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   private static final int KEPT = 200;
 
   /**
-   * Matches measurements in a reason or an error message, which are ignored when decisions are
-   * compared.
+   * Matches measured values, such as durations and percentages, in a reason or an error message.
+   * They are ignored when decisions are compared.
    */
   private static final Pattern MEASURED =
       Pattern.compile("\\d+\\.\\d{4,}|\\d+ (m?s\\b|%|revisions|times)");
@@ -43,7 +40,7 @@ final class DecisionHistory {
   private long round;
   private boolean served;
 
-  /** Counts a round, and records and logs its decision if it differs from the last one. */
+  /** Counts a round of the control loop. Records and logs its decision if that has changed. */
   void decided(Instant time, EngineState state) {
     round++;
     Decision decision = state.decision();
@@ -65,7 +62,7 @@ final class DecisionHistory {
     }
   }
 
-  /** Records how a step has ended. The failure is null if it succeeded. */
+  /** Records the outcome of a step. {@code failure} is null if the step succeeded. */
   void ended(String member, Step step, Exception failure) {
     outcome(failure == null ? "done" : EngineErrors.line(failure));
     if (failure != null && !EngineErrors.code(failure).retryable()) {
@@ -77,8 +74,8 @@ final class DecisionHistory {
   }
 
   /**
-   * Adds the decision if it differs from the last one, and returns whether it did. A repeated step,
-   * or the pause between two attempts, does not count as a difference.
+   * Adds the decision if it differs from the last one, and returns whether it was added. Retrying a
+   * step, or pausing between its attempts, does not count as a difference.
    */
   private synchronized boolean add(Instant time, Decision decision, Supplier<List<String>> facts) {
     Optional<Decision> before = last;
@@ -116,7 +113,7 @@ final class DecisionHistory {
     return true;
   }
 
-  /** Adds a step that the operator requested. The next decision is always added. */
+  /** Adds a step that the operator requested. The next decision is then added even if unchanged. */
   synchronized void ordered(Instant time, Step step) {
     last = Optional.empty();
     lastSummary = "";
@@ -141,8 +138,8 @@ final class DecisionHistory {
   }
 
   /**
-   * Whether two decisions are exactly equal. This check is fast, and enough for nearly all rounds
-   * of a healthy node.
+   * Whether two decisions have exactly the same content. This check is fast, and avoids the slower
+   * comparison in nearly all rounds of a healthy node.
    */
   private static boolean isRepetition(Decision one, Decision other) {
     return one.situation() == other.situation()
@@ -153,7 +150,7 @@ final class DecisionHistory {
         && one.step().equals(other.step());
   }
 
-  /** Returns the awaited conditions without the parts that change with each attempt. */
+  /** Returns the conditions that a decision waits for, without the parts that vary per attempt. */
   private static List<String> settled(List<String> waitingFor) {
     return waitingFor.stream()
         .filter(w -> !w.startsWith(Decision.NEXT_ATTEMPT))

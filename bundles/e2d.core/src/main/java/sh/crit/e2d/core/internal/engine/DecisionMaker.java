@@ -6,17 +6,17 @@ import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Observation;
 
 /**
- * Makes the decisions, as a pure function. Tests substitute faulty implementations to verify that
- * the simulator finds mistakes.
+ * Decides the engine's next step, as a pure function. Tests substitute faulty implementations to
+ * verify that the cluster simulator detects wrong decisions.
  */
 @FunctionalInterface
 public interface DecisionMaker {
-  /** As {@link sh.crit.e2d.brain.Brain#decide}. */
+  /** See {@link sh.crit.e2d.brain.Brain#decide}. */
   Decision decide(ClusterSpec spec, Observation seen, Memory memory, long nowNanos);
 
   /**
-   * Returns the decision for an earlier observation, including a step that is only delayed by the
-   * retry backoff.
+   * Returns what would be decided now, given the observation in {@code of}. The result includes a
+   * step even if the retry backoff still delays that step.
    */
   default Decision plan(ClusterSpec spec, EngineState of, long nowNanos) {
     Memory then = of.decision().memory();

@@ -34,9 +34,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.node.ExplanationView;
 
 /**
- * The control loop. It observes, lets {@code Brain} decide, carries out at most one step, and
- * announces the result to the peers. The scheduler's decision thread owns all state; other threads
- * only see {@link #snapshot}.
+ * The control loop. Each round observes the node and its cluster, lets {@code Brain} decide,
+ * carries out at most one step, and announces the result to the peers. The scheduler's decision
+ * thread owns all state; other threads only see {@link #snapshot}.
  */
 public final class Engine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
@@ -72,7 +72,7 @@ public final class Engine implements AutoCloseable {
   private volatile boolean adoptionRefused;
   private volatile boolean corruptionReported;
 
-  /** Does nothing until {@link #start}. */
+  /** Creates an engine that does nothing until {@link #start} is called. */
   public Engine(EngineConfig config, EngineParts parts, DecisionMaker decisionMaker) {
     this.config = config;
     this.parts = parts;
@@ -173,8 +173,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Saves what the observation shows about the data. If saving fails, the node still decides, and
-   * retries after the next reading of the data.
+   * Saves what the observation shows about etcd's data in the node's state. If saving fails, the
+   * node keeps making decisions, and tries again after the data has been read again.
    */
   private void rememberData(Observation seen) {
     if (observer.data().atNanos() == unsavedNanos) {
@@ -204,9 +204,9 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Changes the saved state between two steps.
+   * Changes the node's saved state as soon as no step is in progress.
    *
-   * @return completes when the state is on disk, or with the failure to write it
+   * @return a future that completes when the state is on disk, or fails if it cannot be written
    */
   public CompletableFuture<Void> remember(UnaryOperator<NodeState> change) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -229,9 +229,9 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Carries out a step that the operator requested, between the node's own steps.
+   * Carries out a step that the operator requested, as soon as no other step is in progress.
    *
-   * @return completes when the step is done, or with its failure
+   * @return a future that completes when the step is done, or fails if the step fails
    */
   public CompletableFuture<Void> perform(Step step) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -254,8 +254,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Runs one round of the backup store's ownership protocol to find out whether the cluster has a
-   * quorum elsewhere.
+   * Asks through the backup store whether this node's cluster has a quorum on other machines. This
+   * runs one round of the protocol by which a cluster claims ownership of the store.
    */
   public CompletableFuture<StoreStanding> probeQuorum() {
     CompletableFuture<StoreStanding> done = new CompletableFuture<>();
@@ -264,8 +264,9 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Runs a task once no step is in progress. Fails if the saved state has not been read yet,
-   * because saving would then overwrite the promises that this node has made to other nodes.
+   * Runs a task once no step is in progress. Fails {@code done} instead if the node is stopping, or
+   * has not read its saved state yet. Saving before that read would overwrite the promises that
+   * this node has made to other nodes.
    */
   private void whenIdle(CompletableFuture<Void> done, Runnable task) {
     if (!ready || stopping || triggers.isClosed()) {
@@ -325,7 +326,7 @@ public final class Engine implements AutoCloseable {
                 scheduler.nanos()));
   }
 
-  /** Applies what can change while the engine runs: timeouts, health interval and address. */
+  /** Applies the settings that can change at run time: timeouts, health interval and address. */
   public void reconfigure(EngineConfig changed) {
     scheduler.execute(() -> {
       observer = observer.at(changed);
@@ -337,11 +338,11 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Asks the platform whether this node is stopping because its machine is being terminated, and
-   * leaves the cluster if so.
+   * Asks the platform, such as a cloud provider, whether this node is stopping because its machine
+   * is being terminated. If so, leaves the cluster.
    *
-   * @return completes with whether the machine is being terminated, once the node has left or
-   *     further waiting is useless
+   * @return a future for whether the machine is being terminated; it completes once the node has
+   *     left, or when further waiting is useless
    */
   public CompletableFuture<Boolean> depart() {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -355,7 +356,7 @@ public final class Engine implements AutoCloseable {
   /**
    * Stops making decisions, and announces to the peers that this node is stopping.
    *
-   * @return completes when no step is in progress any more
+   * @return a future that completes once no step is in progress
    */
   public CompletableFuture<Void> quiesce() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -367,7 +368,7 @@ public final class Engine implements AutoCloseable {
     return done;
   }
 
-  /** The current configuration. A change at run time replaces it. */
+  /** Returns the current configuration, which {@code reconfigure} may replace at any time. */
   public EngineConfig config() {
     return config;
   }
@@ -391,7 +392,7 @@ public final class Engine implements AutoCloseable {
         .anyMatch(a -> a.cause().impairs() && a.member().equals(member.name()));
   }
 
-  /** Why the engine could not start, in one line; empty when it could. */
+  /** Returns a one-line reason why the engine could not start; empty if there is no problem. */
   public String startProblem() {
     return startProblem;
   }
@@ -409,8 +410,8 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Returns what {@code Brain} would decide at this moment, including a step that is only delayed
-   * by the backoff after a failure.
+   * Returns what {@code Brain} would decide now. The result includes a step even if the retry
+   * backoff still delays that step.
    */
   public Optional<Decision> plan() {
     return snapshot.map(of -> decisionMaker.plan(config.spec(), of, scheduler.nanos()));
@@ -429,14 +430,17 @@ public final class Engine implements AutoCloseable {
     });
   }
 
-  /** Starts a round immediately, for a measurement that cannot wait for the next regular one. */
+  /**
+   * Starts a round immediately, because a measurement must be acted on before the next regular
+   * round.
+   */
   public void wake() {
     scheduler.execute(this::round);
   }
 
   /**
-   * Returns the coordinator that keeps this node's steps and operations from overlapping with those
-   * of other nodes, without a lock.
+   * Returns the coordinator that keeps two nodes from taking voters out of service at the same
+   * time. It works without a lock in etcd.
    */
   public Turn turn() {
     return turn;
