@@ -16,19 +16,20 @@ import sh.crit.e2d.core.internal.engine.discovery.MachineId;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The configuration of the engine.
+ * The configuration of the engine, the control loop of a node.
  *
  * @param name the configured member name; empty to keep the current one or generate one
- * @param instance a random ID, new at each start
+ * @param instance a random ID, new at each start of e2d
  * @param machine an ID that distinguishes this machine from its clones
  * @param peerUrl advertised etcd peer URL
  * @param clientUrl advertised etcd client URL
  * @param gossip advertised gossip address
  * @param spec the cluster that the operator wants
  * @param backupUrl where backups are stored; empty for none
- * @param healthCheckInterval how often a node that has reached its goal checks the cluster
+ * @param healthCheckInterval how often a node with the status RUNNING checks the cluster
  * @param defragmenting whether the node defragments the database of its etcd automatically
- * @param maintenanceWindow restricts when it does so, unless the database is almost full
+ * @param maintenanceWindow when automatic defragmentation may run; ignored if the database is
+ *     almost full
  */
 public record EngineConfig(
     String name,
@@ -45,8 +46,8 @@ public record EngineConfig(
   private static final String FILE_SCHEME = "file:";
 
   /**
-   * Returns an ID by which other nodes recognize the backup store. Empty unless every node with
-   * this configuration sees the same store.
+   * Returns an ID by which other nodes recognize the backup store. Empty if there is no store, or
+   * if it is a directory, which may be a different one on each node.
    */
   public String sharedStore() {
     return backupUrl.isEmpty() || hasDirectoryStore()
@@ -59,7 +60,7 @@ public record EngineConfig(
   }
 
   /**
-   * Converts the properties of Config Admin.
+   * Creates the configuration from the properties in OSGi Config Admin.
    *
    * @param instance distinguishes this run of e2d from others
    * @param secured whether gossip is encrypted and authenticated
@@ -90,7 +91,7 @@ public record EngineConfig(
         MaintenanceWindow.ifSet(config.maintenanceWindow()));
   }
 
-  /** Whether etcd requires client certificates. */
+  /** Whether etcd requires client certificates, which is assumed if either URL uses https. */
   public static boolean isGuarded(CoreConfig config) {
     return Stream.of(config.peerUrl(), config.clientUrl()).anyMatch(u -> u.startsWith("https:"));
   }
@@ -100,7 +101,7 @@ public record EngineConfig(
     return HostPort.parse(config.gossipAddress(), 7980);
   }
 
-  /** The configuration of core from Config Admin. Durations are in milliseconds. */
+  /** The core bundle's properties in OSGi Config Admin. Durations are in milliseconds. */
   @ObjectClassDefinition(name = "e2d core", description = "The node and its cluster")
   public @interface CoreConfig {
     @AttributeDefinition(

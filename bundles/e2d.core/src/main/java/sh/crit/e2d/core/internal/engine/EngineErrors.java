@@ -5,7 +5,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.process.JavaInstallation;
 
-/** Describes a failure in one line. */
+/** Creates, converts and describes the exceptions of the engine. */
 public final class EngineErrors {
   private EngineErrors() {}
 
@@ -17,8 +17,8 @@ public final class EngineErrors {
   }
 
   /**
-   * Wraps an Error in an exception, so that a step that runs out of memory fails like any other and
-   * is retried.
+   * Returns an Exception unchanged, and wraps an Error in one, so that running out of memory is an
+   * ordinary failure that is retried.
    */
   public static Exception failure(Throwable thrown) {
     return thrown instanceof Exception exception
@@ -43,13 +43,13 @@ public final class EngineErrors {
     }
   }
 
-  /** Returns the error for a step that was decided on a state of etcd that has since changed. */
+  /** Returns the error for a step that is outdated, because etcd's state has since changed. */
   public static E2dException outdated(String why) {
     return new E2dException(
         ErrorCode.PRECONDITION_FAILED, "core.confirm", "etcd", why + "; the node decides again");
   }
 
-  /** Returns the error for a step that was decided on a data directory that has since changed. */
+  /** Returns the error for a step that is outdated, because the data directory has changed. */
   public static E2dException dataChanged(String message) {
     return new E2dException(ErrorCode.PRECONDITION_FAILED, "core.confirm", "data", message);
   }

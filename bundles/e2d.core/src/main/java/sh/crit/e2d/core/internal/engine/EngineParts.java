@@ -22,19 +22,19 @@ import sh.crit.e2d.internal.gossip.Questions;
 /**
  * The dependencies of the engine.
  *
- * @param scheduler time and threads
+ * @param scheduler provides clocks and threads
  * @param process the local etcd
- * @param data its data directory
+ * @param data the local etcd's data directory
  * @param cluster the etcd client
  * @param lock allows one change of the cluster at a time
- * @param gossip the peers
+ * @param gossip exchanges state with the other nodes
  * @param discovery finds the addresses of peers
- * @param store persists the state that must survive a restart
+ * @param store persists the node state that must survive a restart
  * @param restorer restores backups
  * @param preChangeBackup makes backups before risky changes
  * @param questions sends requests to the other nodes
- * @param measurements measures this node
- * @param owner finds out which cluster owns the backup store
+ * @param measurements supplies this node's health measurements
+ * @param owner the dependencies for finding out which cluster owns the backup store
  */
 public record EngineParts(
     Scheduler scheduler,
@@ -52,7 +52,7 @@ public record EngineParts(
     OwnerParts owner) {
   private static final Duration REACHABLE = Duration.ofSeconds(6);
 
-  /** Whether the member at this URL answers a read with a quorum. */
+  /** Whether a quorum read through the member at this URL succeeds. */
   public boolean serves(String clientUrl, Duration deadline) {
     try {
       return !cluster.read(List.of(clientUrl), deadline).members().isEmpty();

@@ -5,11 +5,11 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * The engine's state after a decision, for other threads.
+ * A snapshot of the engine's state after a decision, which other threads may read.
  *
  * @param decision the last decision
- * @param seen the observation that it was based on
- * @param atNanos its time on e2d's monotonic clock
+ * @param seen the observation that the decision was based on
+ * @param atNanos the time of the decision on e2d's monotonic clock
  */
 public record EngineState(Decision decision, Observation seen, long atNanos) {
   /** Whether this node has reached its goal, the status RUNNING. */

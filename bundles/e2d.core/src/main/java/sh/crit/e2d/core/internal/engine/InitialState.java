@@ -12,11 +12,10 @@ import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /**
- * The state that an engine starts with: its saved promises to other nodes, the node name and the
- * data directory.
+ * The state that the engine starts with, as read from disk.
  *
- * @param state has a name and is already saved
- * @param data empty when etcd runs, because etcd must be asked instead
+ * @param state the node's saved state, such as its promises to other nodes; always has a name
+ * @param data describes the data directory; empty while etcd runs, because etcd must then be asked
  */
 record InitialState(
     NodeState state,
@@ -30,7 +29,8 @@ record InitialState(
   static InitialState read(EngineConfig config, EngineParts parts) throws E2dException {
     NodeState saved = parts.store().load();
     if (!parts.process().state().running()) {
-      // Check before any decision is made, because a step could change or move the data.
+      // Check data that e2d has never run before the engine's first decision, because the resulting
+      // step could change or move the data.
       parts.process().binaryManager().checkAdoption();
     }
     parts.restorer().tidy();
@@ -66,7 +66,7 @@ record InitialState(
 
   /**
    * Moves the data aside and starts as a new node. No client has written to the data, so nothing is
-   * lost. After a crash in between, the next start detects the data again.
+   * lost. If e2d crashes before the move, the next start detects the same data again.
    */
   private static InitialState startFresh(EngineConfig config, EngineParts parts)
       throws E2dException {
@@ -79,9 +79,9 @@ record InitialState(
   }
 
   /**
-   * Chooses the node's name: the configured one, else the saved one, else the one in the data, else
-   * a new one. A saved name that was never used in a cluster is valid only on the machine that
-   * generated it, because cloned machines must not share it.
+   * Returns the state with a node name: the configured name, else the saved one, else the one in
+   * etcd's data, else a new one. A saved name that was never used in a cluster is valid only on the
+   * machine that generated it, because cloned machines must not share a name.
    */
   private static NodeState named(
       EngineConfig config, NodeState saved, Optional<DataDescriptor> data) {

@@ -8,7 +8,10 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Starts the engine's rounds: regularly, and at once when etcd or a peer changes. */
+/**
+ * Starts the rounds of the engine's control loop: at regular intervals, and immediately when the
+ * etcd process or a peer changes.
+ */
 final class RoundTriggers implements AutoCloseable {
   static final Duration TICK = Duration.ofMillis(500);
 
@@ -30,9 +33,9 @@ final class RoundTriggers implements AutoCloseable {
   private volatile Gossip.Subscription gossipChanges;
 
   /**
-   * Does nothing until {@link #start}.
+   * Creates the triggers, which are inactive until {@link #start} is called.
    *
-   * @param rests whether the next regular round can wait for {@link #REST_TICK}
+   * @param rests whether the engine is idle, so that the interval can be {@link #REST_TICK}
    */
   RoundTriggers(EngineParts parts, Runnable round, BooleanSupplier rests) {
     this.parts = parts;
@@ -41,7 +44,7 @@ final class RoundTriggers implements AutoCloseable {
     this.rests = rests;
   }
 
-  /** Runs the first round. Called on the decision thread. */
+  /** Subscribes to changes and runs the first round. Called on the decision thread. */
   void start() {
     processChanges = parts.process().onChange(() -> scheduler.execute(round));
     gossipChanges = parts.gossip().onChange(() -> scheduler.execute(this::wake));

@@ -6,10 +6,10 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 /**
- * Time and threads for the engine, injected so that a simulator can control them.
+ * Provides the engine's clocks and threads. It is injected so that a simulator can control them.
  *
- * <p>Everything passed to {@link #execute}, {@link #after} and the {@code then} of {@link #call}
- * runs one at a time on the decision thread.
+ * <p>The tasks of {@link #execute} and {@link #after}, and the callbacks of {@link #call}, run one
+ * at a time on a single thread, the decision thread.
  */
 public interface Scheduler {
   /** The monotonic clock. */
@@ -26,11 +26,11 @@ public interface Scheduler {
 
   /**
    * Runs blocking work on another thread, and then handles its result on the decision thread. If
-   * this method throws, for example on a full heap, the work does not run. So a caller must record
-   * that it awaits a result only after this method has returned.
+   * this method throws, for example on a full heap, the work does not run. A caller must therefore
+   * record the work as pending only after this method has returned.
    *
-   * @param name for thread names and logs
-   * @param work may block and throw
+   * @param name a label for thread names and logs
+   * @param work the work, which may block and throw
    * @param then receives the result; never called if the scheduler is closed first
    */
   <T> void call(String name, Callable<T> work, Consumer<Result<T>> then);
@@ -42,10 +42,10 @@ public interface Scheduler {
   <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then);
 
   /**
-   * The result of a call. Exactly one of the two is not null.
+   * The result of a call. Exactly one of its two components is non-null.
    *
    * @param value what the work returned
-   * @param failure what it threw
+   * @param failure what the work threw
    */
   record Result<T>(T value, Exception failure) {
     public boolean ok() {

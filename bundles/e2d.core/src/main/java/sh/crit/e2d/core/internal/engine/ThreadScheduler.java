@@ -17,15 +17,12 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Real time and real threads: one decision thread, and a few for blocking work. */
+/** The production scheduler, with one decision thread and a pool for blocking work. */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
   private static final Duration WITHOUT_THREAD = Duration.ofSeconds(1);
 
-  /**
-   * The timeout of a brief call. Far longer than the deadlines of all requests that such a call
-   * makes.
-   */
+  /** The timeout of {@code callBrief}. It far exceeds the deadlines of the work's requests. */
   private static final Duration BRIEF_CALL = Duration.ofMinutes(5);
 
   private final Exception outOfMemory = new IllegalStateException("the heap was full");
@@ -73,7 +70,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     try {
       submit(answering(name, timeout, work, then));
     } catch (OutOfMemoryError e) {
-      // No thread can be started. The work is tried again, because its caller waits for its result.
+      // No thread could be started. Retry later, because the caller is waiting for a result.
       LOG.error("no thread for {}; it will be tried again", name, e);
       after(WITHOUT_THREAD, () -> call(name, timeout, work, then));
     }
@@ -101,11 +98,11 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
   }
 
   /**
-   * Repeats blocking work with a pause before each run, even after a failure, until {@link #close}.
+   * Repeats blocking work until {@link #close}, even after a failure, and pauses before each run.
    * The work keeps its own thread, so that the decision thread is not woken before and after each
    * run.
    *
-   * @param name describes the work, as the subject of a sentence
+   * @param name describes the work in log messages, as the subject of a sentence
    * @param timeout how long a run may take before it counts as stalled
    */
   public void repeat(String name, Duration pause, Duration timeout, Runnable work) {

@@ -16,8 +16,8 @@ import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Carries out an operation if it needs no confirmation, or if the operator has confirmed its
- * current plan. Remembers the last operations. Thread-safe.
+ * Carries out an operator's command if it needs no confirmation, or if the operator has confirmed
+ * its current plan, the list of its effects. Keeps a log of recent commands. Thread-safe.
  */
 public final class Confirmations {
 
@@ -29,7 +29,7 @@ public final class Confirmations {
     log = new OperationLog(clock);
   }
 
-  /** Returns the plan, or runs the action and returns its result. */
+  /** Returns the plan if it still needs confirmation; otherwise runs the action. */
   public OperationView decide(
       Operation operation, PreparedOperation prepared, PreparedOperation.Action action)
       throws E2dException {
@@ -51,7 +51,7 @@ public final class Confirmations {
     return new OperationView(commandLine, true, "", log.record(commandLine, action));
   }
 
-  /** Like {@link sh.crit.e2d.internal.node.NodeService#pastOperations}. */
+  /** See {@link sh.crit.e2d.internal.node.NodeService#pastOperations}. */
   public List<PastOperationView> past() {
     return log.newestFirst();
   }

@@ -28,8 +28,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * The current state of the cluster for an operation: a fresh quorum read, and checks of whether
- * each voter answers.
+ * The current state of the cluster, as an operator's command needs it: a fresh quorum read, and
+ * checks of whether each voter answers.
  */
 public final class CurrentCluster {
   private static final Duration READ = Duration.ofSeconds(5);
@@ -50,8 +50,8 @@ public final class CurrentCluster {
   /**
    * Reads the cluster.
    *
-   * @throws E2dException NO_QUORUM or UNREACHABLE; no operation about a cluster is carried out
-   *     without a quorum
+   * @throws E2dException NO_QUORUM or UNREACHABLE, because commands that affect the cluster require
+   *     a quorum
    */
   public static CurrentCluster read(EtcdCluster client, Engine engine) throws E2dException {
     List<String> endpoints = engine.snapshot().map(s -> Endpoints.of(s.seen())).orElse(List.of());
@@ -120,8 +120,8 @@ public final class CurrentCluster {
   }
 
   /**
-   * Finds the member of this node: by the member ID in its data, even if it is listed at another
-   * address; without data, by its address.
+   * Finds this node's member by the member ID in the local data, even if the cluster lists it at
+   * another address. If the node has no data of this cluster, its peer URL is matched instead.
    */
   public Optional<Member> own(Observation seen) {
     DataDescriptor data = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
@@ -131,9 +131,9 @@ public final class CurrentCluster {
   }
 
   /**
-   * Refuses while another member is leaving, because the plan would rely on that member.
+   * Throws while another member is leaving, because the command would count on that member.
    *
-   * @param but the member that the operation is about
+   * @param but the member that the command applies to, which is not checked
    * @throws E2dException PRECONDITION_FAILED when another member is leaving
    */
   public void requireNoneLeaving(List<NodeInfo> present, Member but) throws E2dException {
@@ -151,9 +151,9 @@ public final class CurrentCluster {
   }
 
   /**
-   * Checks that the members are still the same.
+   * Checks that the membership has not changed since the cluster was read.
    *
-   * @throws E2dException PRECONDITION_FAILED when they are not
+   * @throws E2dException PRECONDITION_FAILED if it has changed
    */
   public void confirmMembers() throws E2dException {
     ClusterReading now = client.read(endpoints(), READ);
@@ -178,7 +178,7 @@ public final class CurrentCluster {
     return reading.members().stream().flatMap(m -> m.clientUrls().stream()).toList();
   }
 
-  /** The name of the node that received the operation. */
+  /** The name of the node that received the command. */
   public String node() {
     return node;
   }
@@ -201,7 +201,10 @@ public final class CurrentCluster {
                 "no member '" + subject + "'; the members are " + labels(reading.members())));
   }
 
-  /** The voters that answer now, except one. */
+  /**
+   * Returns the voters that currently answer, except the given member. A voter with a known health
+   * problem must also serve a read.
+   */
   public List<Member> healthyVotersBut(Member one) {
     return reading.members().stream()
         .filter(m -> !m.learner() && m.id() != one.id() && answers(m))
@@ -254,7 +257,7 @@ public final class CurrentCluster {
   }
 
   /**
-   * The versions of all members' etcds. A learner that was never started has none.
+   * Returns the etcd version of each member, except for learners that have never started.
    *
    * @throws E2dException when a member does not report its version
    */
@@ -279,7 +282,7 @@ public final class CurrentCluster {
     return reading.member(reading.leaderId());
   }
 
-  /** The facts that a plan is based on. If they change, the plan is invalid. */
+  /** Returns the cluster ID and membership as text. If it changes, a command's plan is invalid. */
   public String basis() {
     return HexId.format(reading.clusterId())
         + " "

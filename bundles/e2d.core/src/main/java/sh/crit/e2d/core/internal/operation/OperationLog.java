@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** The last operations and their outcomes. Thread-safe. */
+/** A log of the operator's most recent commands and their outcomes. Thread-safe. */
 final class OperationLog {
   private static final Logger LOG = LoggerFactory.getLogger(OperationLog.class);
   private static final int KEPT = 20;
@@ -24,7 +24,7 @@ final class OperationLog {
     this.clock = clock;
   }
 
-  /** Carries an operation out, and records its beginning and its outcome. */
+  /** Runs a command's action, and records its start time and its outcome. */
   List<String> record(String operation, PreparedOperation.Action action) throws E2dException {
     String time = clock.instant().toString();
     AtomicReference<PastOperationView> entry =

@@ -6,7 +6,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 
-/** Asks the configured discovery provider. Blocks, so it is not called on the decision thread. */
+/**
+ * Queries the configured discovery provider. Calls block, so they must not be made on the engine's
+ * decision thread.
+ */
 public interface Discovery {
   /**
    * The gossip addresses of the peers. Host names are resolved where possible.
@@ -16,8 +19,8 @@ public interface Discovery {
   List<HostPort> ask() throws E2dException;
 
   /**
-   * Checks this node's address before the cluster records it. A cluster may contact a new node
-   * before that node's discovery has answered.
+   * Confirms this node's address before the cluster records it. This is needed because a cluster
+   * may contact a new node before that node has a discovery result.
    *
    * @throws E2dException if the node is switching to another address
    */
@@ -26,16 +29,16 @@ public interface Discovery {
   /**
    * Finds out what runs at a discovered address.
    *
-   * @param peerPort this node's peer port; discovery does not report the other nodes' peer ports,
-   *     which are usually the same
+   * @param peerPort this node's etcd peer port. It is assumed for the probed node too, because
+   *     discovery does not report peer ports, and they are usually the same
    */
   default Occupant probe(HostPort gossip, int peerPort) {
     return Occupant.UNKNOWN;
   }
 
   /**
-   * Returns the platform, which reports the states of machines; empty if there is no provider for
-   * that. Does not block, and always returns the same instance.
+   * Returns the platform (such as a cloud) that reports the states of machines; empty if no
+   * provider supports that. Does not block, and always returns the same instance.
    */
   default Optional<Platform> platform() {
     return Optional.empty();

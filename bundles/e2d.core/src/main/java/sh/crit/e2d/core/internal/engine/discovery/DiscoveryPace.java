@@ -17,9 +17,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
- * Keeps a waiting node within its cloud's rate limit. The node polls every five seconds for a
- * minute after each change, and then at the provider's longer interval. A node without a quorum
- * never acts on a result that is stale because of this slowdown. Used on the decision thread only.
+ * Throttles discovery, so that a waiting node stays within its cloud's rate limit. The node polls
+ * every five seconds for a minute after each change in its circumstances, and then at the
+ * provider's longer interval. A node without a quorum never acts on a result that is stale because
+ * of this throttling. Used on the decision thread only.
  */
 public final class DiscoveryPace {
   public static final Duration BUSY = Duration.ofSeconds(5);
@@ -34,8 +35,8 @@ public final class DiscoveryPace {
   private static final long BURST_NANOS = Duration.ofMinutes(1).toNanos();
 
   /**
-   * A state that recurs within this time does not count as a change, so that a crash loop does not
-   * use up the rate limit.
+   * Circumstances that recur within this time do not count as a change, so that a crash loop does
+   * not use up the rate limit.
    */
   private static final long REPEAT_NANOS = Duration.ofMinutes(20).toNanos();
 
@@ -69,16 +70,16 @@ public final class DiscoveryPace {
   }
 
   /**
-   * Sets the pace for one round.
+   * Determines whether polling is throttled in this round of the engine.
    *
-   * @param waits whether this node has not reached its goal, or a member is unreachable
+   * @param waits whether this node's status is not RUNNING, or a member is unreachable
    */
   public void follow(Observation seen, List<NodeInfo> reachable, boolean waits, long now) {
     if (waits || lastSeen.isEmpty()) {
       waitedNanos = now;
     }
-    // Forget states sooner while the cluster is healthy, so that it reacts to a repeated failure as
-    // fast as to the first.
+    // Forget past circumstances sooner while the cluster is healthy, so that the node reacts to a
+    // repeated failure as fast as to the first.
     long kept = now - waitedNanos > BURST_NANOS ? BURST_NANOS : REPEAT_NANOS;
     lastSeen.values().removeIf(nanos -> now - nanos > kept);
     if (lastSeen.put(Circumstances.of(seen, reachable), now) == null) {
@@ -87,12 +88,12 @@ public final class DiscoveryPace {
     slow = now - changedNanos > BURST_NANOS;
   }
 
-  /** Returns to the usual intervals for this round. */
+  /** Suspends the throttling for the current round of the engine. */
   public void hurry() {
     slow = false;
   }
 
-  /** Returns the interval to use instead of a waiting node's usual one: longer while throttled. */
+  /** Returns a waiting node's polling interval: the usual one, or a longer one if throttled. */
   public Duration stretch(Duration usual) {
     return slow && isLimited()
         ? usual.multipliedBy(waitingInterval.toMillis()).dividedBy(BUSY.toMillis())
@@ -100,8 +101,8 @@ public final class DiscoveryPace {
   }
 
   /**
-   * Whether the next decision needs fresh discovery results, because a node without a quorum would
-   * take a step, promise a recovery, or claim the backup store.
+   * Whether the next decision needs fresh discovery results. It does if the node has no quorum and
+   * is about to take a step, promise its support for a recovery, or claim the backup store.
    */
   public static boolean needsFreshAnswers(Decision last, Decision next, Observation seen) {
     if (seen.cluster().value().isPresent()) {
@@ -109,7 +110,7 @@ public final class DiscoveryPace {
     }
     if (next.step().isPresent()) {
       Step step = next.step().get();
-      // These steps are urgent, and no list of machines could rule them out.
+      // These two steps are exempt: they are urgent, and no discovery result could cancel them.
       return !(step instanceof Step.StopReplaced || step instanceof Step.StoreRemains);
     }
     Optional<RecoveryBallot> promise = next.memory().quorumLoss().promise();

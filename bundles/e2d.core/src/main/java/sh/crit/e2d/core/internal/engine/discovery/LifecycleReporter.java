@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 
 /**
- * Tells a platform that is waiting for this node's machine when to proceed. Used on the decision
- * thread only.
+ * Reports this node's readiness to the platform, which may be waiting for it before it puts the
+ * machine into service or terminates it. Used on the decision thread only.
  */
 final class LifecycleReporter {
   private static final Logger LOG = LoggerFactory.getLogger(LifecycleReporter.class);

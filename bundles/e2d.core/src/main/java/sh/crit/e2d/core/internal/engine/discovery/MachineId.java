@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distinguishes a machine from its clones. A clone may keep the operating system's machine ID, and
- * containers have none, so the address is included too.
+ * Computes IDs that distinguish a machine from its clones. A clone may keep the operating system's
+ * machine ID, and containers have none, so the IDs also include an address.
  */
 public final class MachineId {
   private static final Logger LOG = LoggerFactory.getLogger(MachineId.class);
@@ -22,8 +22,8 @@ public final class MachineId {
 
   /**
    * Returns a hash that distinguishes this machine from another with the same address, which may
-   * come from the same image. If the hash changes, the node must first check with the cluster that
-   * owns the backup store.
+   * come from the same image. If the hash changes, the node may be a clone, and must first check
+   * with the cluster that owns the backup store.
    */
   public static String fingerprint() {
     String card = "";
@@ -45,8 +45,8 @@ public final class MachineId {
   }
 
   /**
-   * Returns a hash of the file's content and the host, because the operating system's machine ID
-   * must not be disclosed.
+   * Returns a hash of the file's content and the host. The content is hashed because the operating
+   * system's machine ID must not be disclosed.
    */
   public static String read(Path file, String host) {
     String id = "";

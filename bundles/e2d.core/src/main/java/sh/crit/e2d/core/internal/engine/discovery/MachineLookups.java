@@ -14,26 +14,25 @@ import sh.crit.e2d.core.internal.engine.observe.FactPoller;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Looks up the machines that the backup store lists for the cluster that owns it, but that are
- * missing from the platform's list. Used on the decision thread only.
+ * Asks the cloud platform about individual machines that are missing from its list. They are the
+ * machines of the cluster that owns the backup store, as recorded in that store. Used on the
+ * decision thread only.
  */
 final class MachineLookups {
-  /**
-   * The interval grows with the number of machines, so a node makes at most 120 lookups an hour.
-   */
+  /** Multiplied by the number of machines, so that a node makes at most 120 lookups an hour. */
   private static final Duration INTERVAL_PER_MACHINE = Duration.ofSeconds(30);
 
   /**
-   * How long a lookup counts as pending. Shorter than the concurrent timeout for the answer of the
-   * cluster that owns the store.
+   * How long a lookup counts as pending. This is shorter than the time for which the node
+   * concurrently waits for an answer from the cluster that owns the store.
    */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
 
   /**
-   * The time allowed for booting. A platform reports a machine as running long before its node can
-   * answer through the backup store.
+   * The time allowed for booting. A platform reports a machine as running long before the node on
+   * it can show, through the backup store, that its cluster is alive.
    */
   private static final Duration BOOT_TIME = Duration.ofMinutes(5);
 

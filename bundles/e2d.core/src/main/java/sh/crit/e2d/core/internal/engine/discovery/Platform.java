@@ -10,16 +10,16 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Asks the configured discovery provider about machines, as {@link DiscoveryProvider} describes.
- * Blocks, so it is not called on the decision thread.
+ * Queries the configured discovery provider about machines; see {@link DiscoveryProvider}. Calls
+ * block, so they must not be made on the engine's decision thread.
  */
 public interface Platform {
-  /** Lists the machines. Their hosts have the form in which their nodes announce them. */
+  /** Lists the machines. Each host is written in the form that the machine's node announces. */
   Optional<List<CloudMachine>> machines(Set<String> ids) throws E2dException;
 
   Optional<CloudMachine.State> state(String id) throws E2dException;
 
-  /** Returns at once. See {@link DiscoveryProvider#waitingInterval}. */
+  /** See {@link DiscoveryProvider#waitingInterval}. Does not block. */
   Duration waitingInterval();
 
   MachineNotice notice() throws E2dException;

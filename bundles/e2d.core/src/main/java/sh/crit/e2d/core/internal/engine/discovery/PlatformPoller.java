@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Polls the platform for the state of this machine and the others. Used on the decision thread
- * only.
+ * Polls the platform (such as a cloud) for the states of this machine and the other nodes'
+ * machines. Used on the decision thread only.
  */
 public final class PlatformPoller {
   private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(2);
@@ -38,8 +38,8 @@ public final class PlatformPoller {
   private static final Duration LAST_QUESTION = Duration.ofSeconds(3);
 
   /**
-   * How long the node may take to leave the cluster, so that there is still time to stop etcd and
-   * back up its writes.
+   * How long a node on a terminating machine may take to leave the cluster. The limit leaves time
+   * to stop etcd and back up its writes.
    */
   private static final Duration LAST_CHANCE = Duration.ofSeconds(35);
 
@@ -61,7 +61,7 @@ public final class PlatformPoller {
   private Optional<CompletableFuture<Boolean>> shutdown = Optional.empty();
   private long shutdownNanos;
 
-  /** The time of the last discovery answer that has triggered a request for the machines. */
+  /** The time of the last discovery result that triggered a refresh of the machine list. */
   private long followedNanos;
 
   public PlatformPoller(
@@ -95,8 +95,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * Selects the machines to look up. Called before a decision, which must know which lookups are
-   * pending.
+   * Selects the machines to look up individually. Must be called before the engine decides, because
+   * the decision depends on which lookups are pending.
    */
   public void follow(Fact<StoreStanding> store, Fact<DataDescriptor> data, boolean hasCluster) {
     if (hasCluster || data.value().filter(DataDescriptor::isIntact).isPresent()) {
@@ -124,8 +124,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * Returns the notice for this machine. If the platform lists the machine as gone while it runs,
-   * that counts as a termination only once the node is shutting down.
+   * Returns the platform's notice for this machine, such as a termination. If the platform lists
+   * this machine as gone, that counts as a termination only once the node is shutting down.
    */
   private MachineNotice notice(List<CloudMachine> list) {
     boolean terminates =
@@ -173,8 +173,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * Polls again at once. After a failure the answer counts as pending again, because the provider
-   * may have become available.
+   * Makes the next poll list the machines again. If the last request failed, the list becomes
+   * pending again, because the provider may have become available.
    */
   public void refresh() {
     if (machines.fact().value().isEmpty()) {
@@ -237,9 +237,9 @@ public final class PlatformPoller {
   }
 
   /**
-   * Returns the machines in the backup store's owner record if this machine's ID is not among them.
-   * New credentials can change all IDs, and this machine's old ID then shows the provider that the
-   * other machines belong to the same account.
+   * Returns the machine IDs that the backup store records for the cluster that owns it, unless this
+   * machine's ID is among them. New credentials can change all IDs. This machine's old ID then
+   * shows the provider that the other recorded machines belong to the same account.
    */
   private static Set<String> recordedUnderOtherIds(Observation seen) {
     Set<String> recorded =
@@ -250,8 +250,8 @@ public final class PlatformPoller {
   }
 
   /**
-   * Returns the machines of the cluster that owns the backup store. If they are gone, that cluster
-   * need not be asked.
+   * Returns the machines of the cluster that owns the backup store. If they are gone, this node
+   * need not ask that cluster whether it is alive.
    */
   private static Set<String> ownerMachines(Observation seen) {
     return seen.peers()
@@ -263,7 +263,7 @@ public final class PlatformPoller {
         .orElse(Set.of());
   }
 
-  /** Lists the machines again when a new machine appears in the backup store's owner record. */
+  /** Refreshes the machine list when the cluster that owns the backup store has a new machine. */
   private void refreshForNews(Set<String> owners) {
     if (!knownOwners.containsAll(owners)) {
       knownOwners = owners;
@@ -271,7 +271,7 @@ public final class PlatformPoller {
     }
   }
 
-  /** Begins {@link Engine#depart}. */
+  /** Starts the shutdown check that {@link Engine#depart} describes. */
   public void shutDown(CompletableFuture<Boolean> done) {
     if (!listsMachines()) {
       done.complete(false);

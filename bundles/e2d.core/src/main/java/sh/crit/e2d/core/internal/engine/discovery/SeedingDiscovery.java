@@ -10,11 +10,11 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Seeds gossip with the peers of a partial discovery result, in addition to those of the last
- * complete one, so that a node can join their cluster. If discovery has never succeeded, the
- * members in this node's data are seeds too, because discovery may depend on their cluster. A
- * request with a partial result still fails, so the decision rules treat the set of peers as
- * unknown. Only one request may run at a time.
+ * Wraps discovery, and gives gossip seed addresses even when discovery fails, so that the node can
+ * still join a cluster. The seeds are the peers of the partial result and of the last complete one.
+ * If discovery has never succeeded, the members listed in the local etcd data are added, because
+ * discovery may depend on their cluster. The failure is still thrown, so the decision rules treat
+ * the set of peers as unknown. Only one request may run at a time.
  */
 public final class SeedingDiscovery {
   private final Discovery discovery;
@@ -29,8 +29,8 @@ public final class SeedingDiscovery {
   }
 
   /**
-   * Sets the members in this node's data. Their nodes usually have the same gossip port as this
-   * node.
+   * Sets the members listed in the local etcd data. Their nodes are assumed to use the same gossip
+   * port as this node.
    */
   public void members(List<Member> inData, int ownPort) {
     gossipPort = ownPort;

@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /**
- * Reads the cluster with a quorum, through any member that answers. Used on the decision thread
- * only.
+ * Polls the cluster's state with quorum reads, through any member that answers. Used on the
+ * decision thread only.
  */
 final class ClusterPoller {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
@@ -71,7 +71,7 @@ final class ClusterPoller {
     boolean wasLate = running && fact().problem().equals(clientUrl + ": no answer in time");
     boolean reconnects = wasLate || (hasServed && !serves);
     if (!knowsMember && !Endpoints.of(running, clientUrl, members, data, sightings).isEmpty()) {
-      // The earlier readings had no member to ask, so read again without waiting for the interval.
+      // The first endpoint has just become known, so read again without waiting for the interval.
       knowsMember = true;
       watch.refresh();
     }
@@ -114,9 +114,9 @@ final class ClusterPoller {
   }
 
   /**
-   * Reads the cluster, with a longer deadline when reconnecting after a timeout has closed the
-   * connection. On a busy machine, connecting takes longer than one member's share of the usual
-   * deadline, so the node would stay unready although its etcd is healthy.
+   * Reads the cluster. The deadline is longer if a timeout has closed the connection. All endpoints
+   * share the deadline, and on a busy machine reconnecting takes longer than the usual share, so
+   * the node would stay unready although its etcd is healthy.
    */
   private ClusterReading read(List<String> endpoints, boolean reconnects) throws E2dException {
     if (endpoints.isEmpty()) {

@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Finds a node that should recover a cluster from its data instead of this node. Of any two nodes
- * that can reach each other, at most one may do so, which prevents split brain.
+ * Finds another node that should recover the cluster from quorum loss instead of this node. Of any
+ * two nodes that can reach each other, at most one may recover, which prevents split brain.
  */
 public final class CompetingNodes {
   private CompetingNodes() {}
@@ -24,11 +24,11 @@ public final class CompetingNodes {
   }
 
   /**
-   * Finds a node whose state prevents this node from recovering the cluster. Does not compare the
-   * Raft logs, which is possible only after the local etcd has stopped.
+   * Finds a node whose state prevents this node from recovering the cluster. The Raft logs are not
+   * compared, because that is possible only after the local etcd has stopped.
    *
    * @param peerUrl this node's peer URL
-   * @return a one-line message with what to do; empty if there is no such node
+   * @return one line that tells the operator what to do; empty if there is no such node
    */
   public static Optional<String> findBlocker(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
@@ -40,7 +40,7 @@ public final class CompetingNodes {
    * disk, because a running etcd does not report the term of its last entry.
    *
    * @param peerUrl this node's peer URL
-   * @return a one-line message with what to do; empty if there is no such node
+   * @return one line that tells the operator what to do; empty if there is no such node
    */
   public static Optional<String> fresher(
       DataDescriptor own, String peerUrl, List<NodeInfo> present) {
@@ -49,9 +49,9 @@ public final class CompetingNodes {
   }
 
   /**
-   * Excludes messages of this node's earlier instances, which peers may relay. They are recognized
-   * by this node's address. The address at which the member is listed cannot be used, because the
-   * local data may be a copy.
+   * Filters out gossip from earlier runs of this node, which peers may relay. Such gossip has this
+   * node's peer URL. The URL in the member list cannot be used for the comparison, because the
+   * local data may be a copy of another node's.
    */
   private static Stream<NodeInfo> others(String peerUrl, List<NodeInfo> present) {
     return present.stream().filter(p -> !p.peerUrl().equals(peerUrl));
@@ -108,8 +108,8 @@ public final class CompetingNodes {
   }
 
   /**
-   * Describes the last log entry. A running etcd reports its current term instead of the term of
-   * that entry.
+   * Describes the last Raft log entry. A running etcd does not report the term of that entry, so
+   * the current term is used instead.
    */
   public static String entry(DataDescriptor data) {
     long term = data.lastTerm() == 0 ? data.term() : data.lastTerm();

@@ -13,9 +13,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
 
 /**
- * Observes the local data directory. Reads the disk while etcd does not run, and asks etcd while it
- * does. If a running etcd does not answer, only whether the cluster lists the member is known. Used
- * on the decision thread only.
+ * Polls the state of the local etcd data: from disk while etcd is stopped, and from etcd while it
+ * runs. If a running etcd has never answered, the files on disk are used only in the cases of
+ * {@code beforeQuorum} and {@code unlisted}. Used on the decision thread only.
  */
 public final class DataPoller {
   private static final Duration DISK_INTERVAL = Duration.ofSeconds(5);
@@ -52,14 +52,14 @@ public final class DataPoller {
   }
 
   /**
-   * The descriptor of the data. An etcd that does not answer still has the data that it last had,
-   * because no other process writes there.
+   * Returns the last known state of the data. It stays valid while etcd does not answer, because no
+   * other process writes to the data directory.
    */
   Fact<DataDescriptor> fact() {
     return watch.fact();
   }
 
-  /** Sets what was read before the engine started. */
+  /** Sets the initial state of the data, as read before the engine started. */
   void begin(DataDescriptor read) {
     watch.reset(new Fact.Known<>(read, "data directory", scheduler.nanos()));
   }
@@ -125,17 +125,17 @@ public final class DataPoller {
   }
 
   /**
-   * Reads the data directory as an ordinary start would have done before starting etcd. This is
-   * still valid, because etcd adds nothing to its log before it has a quorum.
+   * Reads the data directory of an etcd that e2d's launcher started ahead of the engine. The result
+   * is valid although etcd runs, because etcd adds nothing to its log before it has a quorum.
    */
   private Optional<DataDescriptor> beforeQuorum() {
     return Optional.of(directory.inspect()).filter(DataDescriptor::isIntact);
   }
 
   /**
-   * Returns the members that the local etcd knows. Without a quorum this list is the relevant one,
-   * because etcd waits for their votes. The membership that the cluster last reported may have been
-   * decided by members that are lost.
+   * Returns the local etcd's own member list. Without a quorum this is the list that matters,
+   * because etcd waits for the votes of these members. The list that the cluster last reported may
+   * have been decided by members that have since been lost.
    */
   private List<Member> ownMembers(DataDescriptor before) {
     try {
@@ -146,10 +146,10 @@ public final class DataPoller {
   }
 
   /**
-   * Returns the local data if the cluster does not list its member ID. A new member gets the ID of
-   * a previous one if the member that it asked had missed the last changes, and its etcd would then
-   * hang forever. In the files of a running etcd only the IDs are reliable: they are written once,
-   * before anything else.
+   * Returns the data on disk if the cluster does not list its member ID. This happens when a
+   * joining etcd gets a previous member's ID from a member with an outdated list, and it then hangs
+   * forever. While etcd runs, only the IDs in its files are reliable: they are written once, before
+   * anything else.
    */
   private Optional<DataDescriptor> unlisted(List<Member> members) {
     if (members.isEmpty()) {
@@ -168,7 +168,7 @@ public final class DataPoller {
     watch.reset(keeps ? before : unknown("etcd has just started"));
   }
 
-  /** Discards the last reading. To be called when etcd has stopped or the directory was changed. */
+  /** Discards the known state. To be called when etcd has stopped or the directory has changed. */
   void changed() {
     watch.reset(unknown("being read after a change"));
   }

@@ -14,13 +14,13 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
-/** The client URLs at which the cluster may answer. */
+/** Collects the client URLs at which the cluster may answer. */
 public final class Endpoints {
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   /**
-   * Limits how many endpoints of last-seen peers are tried. All endpoints share one deadline, so
-   * those of replaced machines must not pile up.
+   * The maximum number of URLs that are taken from old gossip. All endpoints share one deadline, so
+   * the URLs of replaced machines must not pile up.
    */
   private static final int LAST_SEEN = 5;
 
@@ -38,8 +38,8 @@ public final class Endpoints {
   }
 
   /**
-   * Adds this node's own client URL to its member in the reading. After the machine's address has
-   * changed, the cluster lists the previous, unreachable address until etcd restarts.
+   * Adds this node's client URL to its own entry in the member list. After the machine's address
+   * has changed, the cluster lists the previous, unreachable address until etcd restarts.
    */
   public static ClusterReading withOwn(
       ClusterReading read, boolean running, Optional<DataDescriptor> data, String ownUrl) {
@@ -107,7 +107,7 @@ public final class Endpoints {
     return List.copyOf(found);
   }
 
-  /** The endpoint that gave a reading, then those of all its members. */
+  /** Returns the endpoint at which the cluster was read, then the URLs of all its members. */
   public static List<String> of(ClusterReading basis) {
     return Stream.concat(
             Stream.of(basis.endpoint()),

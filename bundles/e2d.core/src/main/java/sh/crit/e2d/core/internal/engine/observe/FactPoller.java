@@ -8,10 +8,11 @@ import sh.crit.e2d.core.internal.engine.EngineErrors;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 
 /**
- * Keeps one fact up to date. It polls outside the decision thread, one request at a time, after an
- * interval or on demand, and drops outdated answers. Used on the decision thread only.
+ * Keeps one fact (an observed value with its source and time) up to date. Requests run in the
+ * background, one at a time, after an interval or on demand. Outdated answers are dropped. The
+ * methods must be called on the engine's decision thread.
  *
- * @param <T> the type of the fact
+ * @param <T> the type of the fact's value
  */
 public final class FactPoller<T> {
   private final Scheduler scheduler;
@@ -49,9 +50,9 @@ public final class FactPoller<T> {
   }
 
   /**
-   * Starts a request if the interval has passed.
+   * Starts a request if the interval has passed or a refresh was requested.
    *
-   * @param interval the minimum time since the last request; a shorter one takes effect at once
+   * @param interval the minimum time since the last request; it may differ from call to call
    */
   public void poll(Duration interval, Callable<T> question) {
     long now = scheduler.nanos();
@@ -71,7 +72,10 @@ public final class FactPoller<T> {
     askedNanos = now;
   }
 
-  /** Polls at the longer interval {@code stretched}, to stay within a rate limit. */
+  /**
+   * Polls at the longer interval {@code stretched}, to stay within a rate limit. The interval
+   * {@code usual} only determines when the value counts as stale.
+   */
   public void poll(Duration usual, Duration stretched, Callable<T> question) {
     if (!asking && !isDue(stretched)) {
       postponed = isDue(usual);
@@ -79,7 +83,7 @@ public final class FactPoller<T> {
     poll(stretched, question);
   }
 
-  /** Whether the value would have been replaced by now at the usual interval. */
+  /** Whether a request is overdue by the usual interval, and was postponed for the rate limit. */
   public boolean isStale() {
     return postponed && fact.value().isPresent();
   }
@@ -108,12 +112,12 @@ public final class FactPoller<T> {
     }
   }
 
-  /** Makes the next poll ask again. */
+  /** Makes the next poll start a request, regardless of the interval. */
   public void refresh() {
     again = true;
   }
 
-  /** Forgets the fact and drops the pending answer, because something has changed. */
+  /** Replaces the fact, discards the answer to any pending request, and requests a refresh. */
   public void reset(Fact<T> now) {
     generation++;
     fact = now;

@@ -14,8 +14,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Checks that an etcd may join a cluster, by the same rules that hold for a change of version on
- * existing data. etcd itself would let a later minor version join any earlier one.
+ * Checks that this node's etcd version may join a cluster, by the same rules as for a version
+ * change on existing data. etcd itself would let any later minor version join the cluster.
  */
 public final class JoiningVersion {
   private static final Logger LOG = LoggerFactory.getLogger(JoiningVersion.class);
@@ -29,10 +29,10 @@ public final class JoiningVersion {
   }
 
   /**
-   * Compares this node's version with those of the members that answer.
+   * Compares this node's etcd version with those of the members that answer.
    *
-   * @return the version of the oldest member; empty if none answers
-   * @throws E2dException REFUSED_FOR_NOW when it must not join, with the reason
+   * @return the oldest version among the members; empty if none answers
+   * @throws E2dException REFUSED_FOR_NOW, with the reason, if this node must not join
    */
   public static String require(EtcdCluster client, Offer program, List<Member> members)
       throws E2dException {

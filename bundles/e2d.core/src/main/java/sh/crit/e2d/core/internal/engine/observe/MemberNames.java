@@ -23,16 +23,13 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
  * able to vote.
  */
 public final class MemberNames {
-  /** The topic of the request whether a node can resolve a host name. The answer is yes or no. */
+  /** The topic of the request that asks a node whether it can resolve a host name (yes or no). */
   public static final String TOPIC = "resolves";
 
   private static final String NO = "no";
   private static final int PEER_PORT = 2380;
 
-  /**
-   * The timeout of a request. It is long because unresponsive name servers are retried several
-   * times.
-   */
+  /** The timeout of that request. It is long because resolvers retry unresponsive name servers. */
   private static final Duration ANSWER = Duration.ofSeconds(15);
 
   private MemberNames() {}
@@ -44,11 +41,11 @@ public final class MemberNames {
 
   /**
    * Checks name resolution on this machine and on the members' nodes. Nodes that are unreachable or
-   * do not support the question are skipped.
+   * do not support the request are skipped.
    *
-   * @param peerUrl the new address of this node's member
-   * @param reachable the nodes that are reachable
-   * @throws E2dException REFUSED_FOR_NOW with the names, and the nodes that cannot resolve them
+   * @param peerUrl the new peer URL of this node's member
+   * @param reachable the nodes that are reachable by gossip
+   * @throws E2dException REFUSED_FOR_NOW if a name cannot be resolved; the message says where
    */
   public static void require(
       Questions questions, String peerUrl, List<Member> members, List<NodeInfo> reachable)
@@ -102,8 +99,8 @@ public final class MemberNames {
   }
 
   /**
-   * Returns the host and port of a URL. Java's URI is not used, because it has no host if the name
-   * contains an underscore.
+   * Returns the host and port of a URL. Java's URI class is not used, because it returns no host if
+   * the name contains an underscore.
    */
   public static HostPort address(String url) {
     return HostPort.parse(url.substring(url.indexOf("://") + 3), PEER_PORT);

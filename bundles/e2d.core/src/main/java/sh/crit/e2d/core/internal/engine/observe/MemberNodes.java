@@ -17,22 +17,24 @@ import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * The members of this node's cluster, and what their nodes announce about the ownership of the
- * backup store.
+ * Matches the etcd members of this node's cluster to their e2d nodes, and evaluates what those
+ * nodes gossip about which cluster owns the backup store.
  */
 public final class MemberNodes {
   private final EngineState at;
   private final long cluster;
   private final long presentSince;
 
-  /** Creates the view for the cluster ID in this node's data, which is 0 without data. */
+  /**
+   * @param cluster the cluster ID in the local etcd data; 0 if there is no data
+   */
   public MemberNodes(EngineConfig config, EngineState at, long cluster) {
     this.at = at;
     this.cluster = cluster;
     this.presentSince = at.atNanos() - config.spec().presence().toNanos();
   }
 
-  /** The cluster, if it has a quorum and this node's etcd runs in it. */
+  /** Returns the cluster if it has a quorum and the local etcd is a running member of it. */
   public Optional<ClusterReading> quorum() {
     Observation seen = at.seen();
     return seen.cluster()
@@ -60,7 +62,7 @@ public final class MemberNodes {
         .orElseGet(() -> member.isAt(at.seen().self().peerUrl()));
   }
 
-  /** The last message of another member's node, however old it is. */
+  /** Returns the last gossip message of another member's node, however old it is. */
   public Optional<NodeInfo> lastSeen(Member member) {
     return sighting(member).map(PeerSighting::info);
   }
@@ -95,7 +97,7 @@ public final class MemberNodes {
         .filter(node -> node.data().isOf(cluster));
   }
 
-  /** Returns the first non-empty value of this field that another member announces. */
+  /** Returns the first non-empty value of the given field in the other members' gossip. */
   public Optional<String> firstAnnounced(Function<OwnerInfo, String> what) {
     return others()
         .flatMap(node -> node.owner().stream())
@@ -108,7 +110,7 @@ public final class MemberNodes {
     return others().flatMap(node -> node.owner().stream()).anyMatch(info -> info.state() == state);
   }
 
-  /** Whether a majority of the voters is in one of these states, given this node's own state. */
+  /** Whether a majority of the voters is in one of these states. This node's is {@code own}. */
   public boolean isMajority(Set<OwnerInfo.State> states, OwnerInfo.State own) {
     List<Member> voters = members().stream().filter(member -> !member.learner()).toList();
     long count =

@@ -10,10 +10,10 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /**
- * Finds out whether a member's etcd is alive. It may vote although its client port is closed, as on
- * a standby whose e2d is down, or behind a firewall.
+ * Finds out whether a member's etcd is alive. An etcd may still vote although its client port is
+ * closed, for example behind a firewall, or in a standby cluster while its e2d process is down.
  *
- * @param proxied whether e2d serves the client ports of the cluster
+ * @param proxied whether e2d, rather than etcd, serves the members' client ports
  */
 public record MemberProbe(EtcdCluster client, long clusterId, boolean proxied) {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -35,8 +35,8 @@ public record MemberProbe(EtcdCluster client, long clusterId, boolean proxied) {
   }
 
   /**
-   * Returns the ID of the member that answers at a client URL. An error response counts as an
-   * answer of the expected member.
+   * Returns the ID of the member that answers at a client URL, or empty if it is unreachable. An
+   * error response is assumed to come from the expected member.
    */
   private Optional<Long> memberAt(String url, long expected) {
     try {

@@ -30,7 +30,8 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Polls, in the background, all facts that the engine decides on. Used on the decision thread only.
+ * Polls, in the background, all facts that the engine bases its decisions on. The methods must be
+ * called on the engine's decision thread.
  */
 public final class Observer {
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(500);
@@ -59,7 +60,7 @@ public final class Observer {
   private boolean waits = true;
   private boolean ownerLives;
 
-  /** Whether the last answer of the backup store was a failure. */
+  /** Whether the last read of the backup store failed. */
   private volatile boolean storeFailed;
 
   /**
@@ -95,9 +96,7 @@ public final class Observer {
     this.process = refusals.judge(found, found.sinceNanos());
   }
 
-  /**
-   * Returns the observer for a changed configuration: a new one if etcd's client URL has changed.
-   */
+  /** Returns a new observer if etcd's client URL has changed, and otherwise this one. */
   public Observer at(EngineConfig changed) {
     if (changed.clientUrl().equals(clientUrl)) {
       return this;
@@ -107,7 +106,7 @@ public final class Observer {
     return next;
   }
 
-  /** Sets the data that was read before. */
+  /** Sets the initial state of etcd's data, as read before this observer was created. */
   public void begin(DataDescriptor read) {
     data.begin(read);
   }
@@ -117,7 +116,7 @@ public final class Observer {
     onNews.run();
   }
 
-  /** Checks whether etcd was started or has stopped, which makes other facts outdated. */
+  /** Checks whether etcd has started or stopped, and if so, refreshes the dependent facts. */
   public void readProcessState() {
     EtcdProcessState now = parts.process().state();
     if (now.running() == process.running() && now.sinceNanos() == process.sinceNanos()) {
@@ -126,8 +125,8 @@ public final class Observer {
     if (now.running()) {
       data.started();
       storeFailed = false;
-      // A running etcd produces new backups, so the store must be read again when a backup is
-      // needed.
+      // Forget the newest backup: new ones are taken while etcd runs, so the store must be read
+      // again when a backup is needed.
       backup.reset(Fact.Unknown.failed("not checked yet", "backup store", now.sinceNanos()));
     } else {
       data.changed();
@@ -144,7 +143,7 @@ public final class Observer {
     return process.running() && data.isCorruptionReported();
   }
 
-  /** To be called when a step has changed the directory. */
+  /** To be called when a step has changed etcd's data directory. */
   public void dataChanged() {
     data.changed();
   }
@@ -204,12 +203,12 @@ public final class Observer {
     return seen;
   }
 
-  /** Whether an answer of the cloud is older than usual because of its rate limit. */
+  /** Whether a discovery or platform result is stale because of the cloud's rate limit. */
   public boolean isDiscoveryStale() {
     return discovered.isStale() || platform.isStale();
   }
 
-  /** Makes the next poll replace the stale answers. */
+  /** Suspends the throttling of discovery, so that the next poll replaces stale results. */
   public void hurryDiscovery() {
     pace.hurry();
   }
@@ -257,8 +256,8 @@ public final class Observer {
   }
 
   /**
-   * Reads the newest backup. A backup that awaits the operator's choice is still announced, so that
-   * no node restores an inferior one.
+   * Reads which backup is the newest. If the operator must first choose what to restore, that
+   * backup is still reported, so that no node restores an inferior one.
    */
   private BackupState readStore() throws E2dException {
     Restorer restorer = parts.restorer();
@@ -275,13 +274,14 @@ public final class Observer {
     }
   }
 
-  /** Makes the next poll ask the store again. */
+  /** Makes the next poll read the backup store again. */
   public void refreshBackup() {
     backup.refresh();
   }
 
   /**
-   * Polls the store, but only if this node has no data to continue with, or the majority is lost.
+   * Polls the backup store, but only while etcd is stopped, and either the majority is lost or this
+   * node has neither data nor a cluster to join.
    */
   private void pollBackup(EngineConfig config, boolean majorityLost) {
     boolean nothingElse =
@@ -295,9 +295,9 @@ public final class Observer {
   }
 
   /**
-   * Asks for the facts that are due.
+   * Starts the requests that are due.
    *
-   * @param atGoal whether nothing is left to do, so that longer intervals are enough
+   * @param atGoal whether the node's status is RUNNING, so that longer intervals are enough
    * @param busy whether a step is in progress, which may be changing the data
    * @param majorityLost whether the cluster must be recovered from the remaining data
    */
@@ -327,7 +327,10 @@ public final class Observer {
     discovered.poll(usual, waits ? pace.stretch(usual) : usual, discovery::ask);
   }
 
-  /** Polls the facts that this decision waits for, and reports the result to the platform. */
+  /**
+   * Runs the polls that depend on the engine's latest decision, and reports the node's readiness to
+   * the platform.
+   */
   public void pollAfter(EngineConfig config, EngineState at) {
     successors.poll(config, at);
     owner.poll(config, at);
@@ -342,7 +345,7 @@ public final class Observer {
     return platform;
   }
 
-  /** The interval for reading a healthy cluster, short enough that a reading never expires. */
+  /** The interval for reading a healthy cluster, short enough that the result never expires. */
   private static Duration idleInterval(EngineConfig config) {
     Duration most = Duration.ofNanos(config.spec().readingLifetime().toNanos() / 3);
     return config.healthCheckInterval().compareTo(most) < 0 ? config.healthCheckInterval() : most;

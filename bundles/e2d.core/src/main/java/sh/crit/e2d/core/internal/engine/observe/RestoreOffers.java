@@ -18,15 +18,15 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * Verifies the restore operations that other nodes announce. Such an operation stops this node's
- * etcd, and on unsecured gossip anybody can announce one. It is then accepted only while the
- * cluster's lock is held for it, which requires write access to etcd.
+ * Verifies the restore commands that other nodes announce by gossip. Such a command stops this
+ * node's etcd, and anybody can announce one if gossip is unsecured. In that case a command is
+ * accepted only while the cluster's lock is held for it, which requires write access to etcd.
  *
  * <p>Without a caKey, a node accepts only the commands restore, follow and defrag --all from other
- * nodes, and an attacker can still interfere with a real operation. A cluster with an alarm cannot
- * record the operation in the lock. With TLS, the operation is then refused. Without TLS, or in a
- * fenced cluster, the nodes carry it out unverified. A node that restarts in the meantime may be
- * unable to verify the operation, which is then withdrawn after a minute.
+ * nodes, and an attacker can still interfere with a real command. A cluster with an etcd alarm
+ * cannot write the lock. With TLS, the command is then refused. Without TLS, or if the cluster is
+ * fenced against writes, the command runs unverified. A node that restarts during a command may be
+ * unable to verify it, and the command is then withdrawn after a minute.
  */
 public final class RestoreOffers {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreOffers.class);
@@ -38,7 +38,7 @@ public final class RestoreOffers {
   private boolean warned;
 
   /**
-   * Used on the decision thread only.
+   * Creates the verifier, which must be used on the decision thread only.
    *
    * @param onNews called on that thread after etcd has answered
    */
@@ -53,9 +53,9 @@ public final class RestoreOffers {
   }
 
   /**
-   * Whether an operation may proceed without the lock, because the cluster rejects writes. This is
-   * allowed for a fenced cluster, which must be able to follow its successor, and for a cluster
-   * with an alarm and without TLS, whose etcd ports are as open as gossip.
+   * Whether a restore may proceed without the lock, because the cluster rejects writes. A fenced
+   * cluster may, because it must be able to follow the cluster that replaced it. So may a cluster
+   * with an alarm and without TLS, because its etcd ports are as unprotected as gossip.
    */
   public static boolean needsNoLock(EtcdCluster cluster, EngineConfig config) throws E2dException {
     List<String> problems = cluster.status(config.clientUrl(), DEADLINE).problems();
@@ -65,8 +65,8 @@ public final class RestoreOffers {
   }
 
   /**
-   * Returns the peers' announcements, without the restore operations that this node's running etcd
-   * has not confirmed.
+   * Returns the peers' gossip, without the restore commands that the cluster's lock has not
+   * confirmed.
    */
   List<PeerSighting> verifiedSightings(
       List<PeerSighting> sightings, NodeState state, EngineConfig config) {

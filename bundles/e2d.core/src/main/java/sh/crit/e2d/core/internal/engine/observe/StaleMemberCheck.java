@@ -12,19 +12,19 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * The last check before a node without data removes the member that is listed at its address. The
- * member must be dead, and the other members must have a quorum. A member that runs at another
- * address than the listed one may be needed for that quorum.
+ * The last check before a node without data removes the member that is listed at the node's
+ * address. That member must be dead, and the other members must have a quorum without it. The
+ * member may still be running at another address, and be needed for the quorum.
  */
 public final class StaleMemberCheck {
   private final MemberProbe probe;
   private final List<NodeInfo> reachable;
 
   /**
-   * Creates a check against the current state.
+   * Creates the check.
    *
-   * @param reachable the recently reachable nodes; messages from the member's peer URL came from an
-   *     earlier instance of this node
+   * @param reachable the recently reachable nodes. A node at the member's peer URL is ignored,
+   *     because it is an earlier run of this node
    */
   public StaleMemberCheck(MemberProbe probe, List<NodeInfo> reachable) {
     this.probe = probe;
@@ -57,7 +57,10 @@ public final class StaleMemberCheck {
     return peer.data().isOf(clusterId, listed.id()) && !listed.isAt(peer.peerUrl());
   }
 
-  /** A read with quorum does not show which members answered, so each one is asked. */
+  /**
+   * Checks that the remaining voters have a quorum. Each one is probed, because a quorum read does
+   * not show which members answered.
+   */
   private void confirmQuorum(ClusterReading now, Member listed) throws E2dException {
     List<Member> rest =
         now.members().stream().filter(m -> !m.learner() && m.id() != listed.id()).toList();

@@ -22,9 +22,9 @@ final class StoreReading {
   private long movedNanos;
 
   /**
-   * Whether the store is being read, and has made no progress for too long.
+   * Whether a read of the store is under way and has made no progress for too long.
    *
-   * @param current see {@link Restorer#progress}
+   * @param current the current value of {@link Restorer#progress}
    */
   boolean hangs(boolean reading, long current, long nowNanos) {
     if (!reading || !begun || current != progress) {

@@ -20,15 +20,15 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Probes for a successor, a cluster that has replaced this node's cluster, while the start of etcd
- * waits for that check. Used on the decision thread only.
+ * Probes the discovered addresses for a successor: a cluster that has replaced this node's cluster.
+ * Probes run only while etcd's start is waiting for this check. Used on the decision thread only.
  */
 public final class SuccessorPoller {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * The most addresses that are probed, because each probe takes a thread. Further addresses count
-   * as unreachable.
+   * The maximum number of addresses to probe, because each probe takes a thread. Further addresses
+   * count as unreachable.
    */
   private static final int MAX_ADDRESSES = 64;
 
@@ -37,7 +37,7 @@ public final class SuccessorPoller {
   private final LoadingPause loading;
   private final Map<HostPort, FactPoller<Occupant>> addresses = new LinkedHashMap<>();
 
-  /** Whether discovery has answered. The timeout for the discovered nodes starts at that moment. */
+  /** Whether discovery has answered. The wait for the discovered nodes is timed from then on. */
   private boolean answered;
 
   private OptionalLong since = OptionalLong.empty();
@@ -52,8 +52,8 @@ public final class SuccessorPoller {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
-    // Pause the timeout for class loading only while an answer is outstanding. Class loading can
-    // delay discovery, a probe and gossip, but it does not make a probe time out.
+    // Extend the wait by the time spent loading classes, but only while an answer is outstanding.
+    // Class loading can delay discovery, a probe and gossip, but it does not make a probe time out.
     boolean pending =
         !answered
             || found.size() < addresses.size()
@@ -64,7 +64,7 @@ public final class SuccessorPoller {
         found, store, since.orElse(parts.scheduler().nanos()), outranked, startedFirst);
   }
 
-  /** Probes the addresses that are due, if the decision depends on them. */
+  /** Starts the probes that are due, if the engine is waiting for their results. */
   void poll(EngineConfig config, EngineState at) {
     if (!at.decision().reason().equals(SuccessorSigns.AWAITED)) {
       if (at.decision().status() != NodeStatus.STARTING && since.isPresent()) {
@@ -88,8 +88,8 @@ public final class SuccessorPoller {
   }
 
   /**
-   * Drops the findings when the node waits for something else, because they would be stale by the
-   * time they are needed.
+   * Drops the probe results when the node waits for something else, because they would be stale by
+   * the time they are needed.
    */
   private void forget() {
     since = OptionalLong.empty();

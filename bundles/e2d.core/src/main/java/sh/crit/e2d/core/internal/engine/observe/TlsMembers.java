@@ -9,8 +9,8 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /**
- * Finds out which members could connect to another member with TLS. A member that serves its
- * clients with TLS was started with certificates, so it can.
+ * Finds out which members can connect to a peer with TLS. A member that serves its clients with TLS
+ * can, because it was started with certificates.
  */
 public final class TlsMembers {
   private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -33,10 +33,10 @@ public final class TlsMembers {
   }
 
   /**
-   * Checks that the members can connect to a new member that uses TLS. Members that already use TLS
-   * among themselves can.
+   * Checks that all members can connect to a new member that uses TLS. Members with an https peer
+   * URL are assumed to be able to.
    *
-   * @throws E2dException REFUSED_FOR_NOW when a member could not connect
+   * @throws E2dException REFUSED_FOR_NOW if a member would be unable to connect
    */
   public static void require(EtcdCluster client, String peerUrl, List<Member> members)
       throws E2dException {

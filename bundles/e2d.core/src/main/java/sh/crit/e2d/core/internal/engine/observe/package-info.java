@@ -1,5 +1,5 @@
 /**
- * Collects the facts about etcd, its data and the other nodes that {@code Brain} decides on. Start
- * at {@code Observer}.
+ * Collects the facts about etcd, its data and the other nodes on which {@code Brain} bases its
+ * decisions. Start reading at {@code Observer}.
  */
 package sh.crit.e2d.core.internal.engine.observe;

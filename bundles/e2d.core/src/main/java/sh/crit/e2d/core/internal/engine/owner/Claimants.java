@@ -29,7 +29,7 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
   /**
    * Describes this node as a claimant: a participant in the ownership protocol.
    *
-   * @param lastTerm the Raft term to use while an etcd without a quorum does not report one
+   * @param lastTerm the last known Raft term, used if etcd has no quorum and reports no term
    */
   Claimant of(OwnerKnowledge known, long lastTerm) {
     long cluster = known.saved().cluster();
@@ -57,8 +57,9 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
   }
 
   /**
-   * Chooses what this node does in the next round of the protocol. A node that is about to join
-   * must not mistake its own cluster's answer for that of a competing cluster.
+   * Chooses whether this node only watches the store's owner, asks whether the owner is alive, or
+   * claims the store. A node that is about to join a cluster does not ask, because it could mistake
+   * its own cluster's answer for that of a competing cluster.
    */
   private Intent intent(OwnerMemory.Content known) {
     if (known.stopped()) {
@@ -75,8 +76,8 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
   }
 
   /**
-   * Where a member actually runs. The member list of a disk clone still has the addresses of the
-   * original.
+   * Where a member actually runs. The member list is not enough, because on a cloned disk it still
+   * has the addresses of the original cluster.
    */
   private record Host(String address, String fingerprint, String machine) {}
 

@@ -16,8 +16,9 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Lets a joining node ask whether its cluster {@link BinaryManager#keepsHistory keeps its history}.
- * Even one member that compacts would compact the whole cluster once it becomes the leader.
+ * Lets a joining node ask whether its cluster {@link BinaryManager#keepsHistory keeps its history},
+ * that is, runs without e2d's default compaction. The node must use the same setting, because a
+ * member with compaction would compact the whole cluster once it became the leader.
  */
 public final class HistoryQuestion {
   private static final String TOPIC = "keeps-history";
@@ -52,7 +53,8 @@ public final class HistoryQuestion {
   }
 
   /**
-   * Evaluates the replies. A node that does not support the question is assumed to compact.
+   * Whether any node replied that it keeps its history. A node that does not support the request is
+   * assumed to compact.
    *
    * @throws E2dException REFUSED_FOR_NOW if all nodes fail to answer
    */

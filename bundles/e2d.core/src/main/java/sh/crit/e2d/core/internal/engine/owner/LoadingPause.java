@@ -5,9 +5,9 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 
 /**
- * Pauses a timeout while this node loads classes. Under a CPU limit, loading a cloud's client
- * library takes minutes. If the timeout counted this time, the node could start its old cluster
- * before checking whether another one has replaced it. Used on the decision thread only.
+ * Pauses a timeout while the JVM loads classes. Under a CPU limit, loading a cloud's client library
+ * takes minutes. If the timeout expired meanwhile, the node could start its old cluster without
+ * knowing whether another cluster has replaced it. Used on the decision thread only.
  */
 public final class LoadingPause {
   /**
@@ -34,9 +34,9 @@ public final class LoadingPause {
   }
 
   /**
-   * Returns the nanoseconds since the last call that the timeout must not count.
+   * Returns how many nanoseconds to add to the timeout for class loading since the last call.
    *
-   * @param pending whether an answer is outstanding that class loading may delay
+   * @param pending whether the node is waiting for an answer that class loading may delay
    */
   public long take(boolean pending) {
     long now = scheduler.nanos();

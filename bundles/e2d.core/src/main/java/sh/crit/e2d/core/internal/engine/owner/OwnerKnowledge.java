@@ -19,17 +19,18 @@ import sh.crit.e2d.internal.owner.Claimant.Mark;
 
 /**
  * What a node knows about whether another cluster has replaced its own as the owner of the backup
- * store, and how each event changes that knowledge. All methods are pure.
+ * store. The store names its owner in an owner record. This type is immutable: the method for each
+ * event returns the updated knowledge.
  *
  * @param saved the part that survives a restart
- * @param unlisted whether etcd was started based on the store's owner record alone, without a
- *     listing of the backups
+ * @param unlisted whether etcd was started based on the owner record alone, before the store's
+ *     backups had been listed
  * @param outdated whether this node has found that it started after its cluster was replaced
  */
 record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   /**
-   * The placeholder for a new member's home (address and fingerprint) until the store confirms it,
-   * because the member may have joined a clone.
+   * A placeholder for a new member's home (its address and machine fingerprint). It stays until the
+   * store confirms the member's cluster, which may be a clone of the real owner.
    */
   private static final String JOINED = "joined";
 
@@ -54,15 +55,18 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return saved.startedMillis() != 0;
   }
 
-  /** The start time that is compared with the time of a replacement; 0 if there is none. */
+  /**
+   * Returns when etcd started without a quorum, or 0. The time shows whether the cluster had
+   * already been replaced.
+   */
   long startMillis() {
     return isUnchecked() ? saved.startedMillis() : saved.coldStartMillis();
   }
 
   /**
-   * Returns fresh knowledge after the store or the data has changed. The home (address and
-   * fingerprint) is kept for the same store, because a disk clone that restores in place is still a
-   * clone.
+   * Returns fresh knowledge after the backup store or the cluster ID has changed. The home (address
+   * and fingerprint) is kept for the same store, because a node on a cloned disk is still a clone
+   * after an in-place restore.
    */
   OwnerKnowledge startingOver(String store, long cluster) {
     boolean keepsHome =
@@ -80,7 +84,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return with(saved.servedAt(home, saved.outranked()));
   }
 
-  /** Returns the knowledge after a round of the store's ownership protocol. */
+  /** Returns the knowledge after a round of the protocol that decides who owns the store. */
   OwnerKnowledge after(StoreStanding standing) {
     if (isOwner(standing)) {
       return cleared();
@@ -102,17 +106,17 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     };
   }
 
-  /** Returns the knowledge after the store or the operator has confirmed this cluster. */
+  /** Returns the knowledge after the store or the operator has allowed this cluster to run. */
   OwnerKnowledge cleared() {
     return of(saved.cleared());
   }
 
-  /** Returns the knowledge after the operator has given the store to this cluster. */
+  /** Returns the knowledge after the operator has made this cluster the store's owner. */
   OwnerKnowledge ordered() {
     return of(saved.cleared().withColdStart(0));
   }
 
-  /** Whether this decision starts etcd without a running quorum. */
+  /** Whether the engine's decision starts etcd while the cluster has no running quorum. */
   boolean startsCold(EngineState at, MemberNodes nodes) {
     return at.decision()
             .step()
@@ -124,7 +128,10 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns the knowledge after a start without a running quorum, given the store's last answer.
+   * Returns the knowledge after etcd was started while the cluster had no running quorum.
+   *
+   * @param standing the store's last answer about its owner
+   * @param directory whether the store is a directory
    */
   OwnerKnowledge startedAt(long millis, Optional<StoreStanding> standing, boolean directory) {
     long start = Math.max(1, millis);
@@ -135,8 +142,9 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns the knowledge after e2d's launcher has started etcd ahead of the engine. That start
-   * counts as later than any replacement that the next round of the protocol finds.
+   * Returns the knowledge after e2d's launcher has started etcd ahead of the engine. If the store
+   * then shows that the cluster was replaced, etcd is assumed to have started after the
+   * replacement.
    */
   OwnerKnowledge startedFirst() {
     return new OwnerKnowledge(saved.withTimes(0, Long.MAX_VALUE), true, outdated);
@@ -152,8 +160,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns the knowledge after the other members' announcements. A single node's finding never
-   * stops a cluster, because that node may have restarted while the others served.
+   * Returns the knowledge, updated from the other members' gossip. The cluster is stopped only if a
+   * majority finds it outdated, because a single node may have restarted while the others served.
    */
   OwnerKnowledge afterPeerAnnouncements(MemberNodes nodes, Optional<StoreStanding> standing) {
     if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
@@ -170,7 +178,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
           : with(saved.withTimes(0, saved.startedMillis()).withSuccessor(successor, true));
     }
     if (saved.stopped()) {
-      // This node may have missed the operator's command that started the other members again.
+      // If a majority reports that the cluster owns the store, this node may have missed the
+      // operator's takeover command, and accepts it too.
       return nodes.isMajority(Set.of(State.OWNER), State.NONE) ? ordered() : this;
     }
     Content next = hasJoinedUnchecked(nodes) ? saved.withColdStart(0) : saved;
@@ -181,7 +190,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return !isUnchecked() && nodes.isMajority(Set.of(State.UNCHECKED, State.OUTDATED), State.NONE);
   }
 
-  /** Returns the knowledge after a round in which the cluster has a quorum. */
+  /** Returns the knowledge after a round of the engine in which the cluster has a quorum. */
   OwnerKnowledge servingAt(String home, MemberNodes nodes, StoreStanding standing) {
     if (!isOwner(standing)) {
       return standing.verdict() == Verdict.VACANT && saved.home().equals(JOINED) ? at(home) : this;
@@ -208,8 +217,9 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /**
-   * Returns this node's history for the ownership protocol. A node that joined a majority which
-   * started without checking the store does not know when that was, and assumes the worst.
+   * Returns this node's history for the ownership protocol. If the node joined a majority that had
+   * started without checking the store, it does not know their start time. It then assumes the
+   * worst: that they started after any replacement.
    */
   Claimant.Past past(MemberNodes nodes, String home) {
     Set<Mark> marks = EnumSet.noneOf(Mark.class);

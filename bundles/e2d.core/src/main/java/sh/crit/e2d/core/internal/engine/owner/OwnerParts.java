@@ -13,10 +13,11 @@ import sh.crit.e2d.internal.owner.StoreOwnership;
 /**
  * The dependencies that the engine needs to find out which cluster owns its backup store.
  *
- * @param service empty until the OSGi bundle for backups has started
- * @param site distinguishes networks that have the same addresses; may be empty
- * @param fingerprint identifies this machine if there is no site; may be empty
- * @param boot identifies the running kernel; may be empty
+ * @param service supplies the ownership protocol; empty until the OSGi bundle for backups has
+ *     started
+ * @param site an ID that distinguishes networks with the same addresses; may be empty
+ * @param fingerprint identifies this machine if there is no site ID; may be empty
+ * @param boot the kernel's boot ID; may be empty
  * @param loadedClasses counts the classes that this process has loaded
  */
 public record OwnerParts(
@@ -42,7 +43,7 @@ public record OwnerParts(
         () -> ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount());
   }
 
-  /** Converts a peer URL to the address that is written to the store's owner record. */
+  /** Converts a peer URL to the address under which the backup store records its owner's nodes. */
   String address(String peerUrl) {
     return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
   }
@@ -53,9 +54,9 @@ public record OwnerParts(
   }
 
   /**
-   * Returns an ID of the site if the address alone is ambiguous: every machine has the same
-   * loopback addresses, and the pods of a Helm chart have the same names in every Kubernetes
-   * cluster.
+   * Returns an ID of the machine or the Kubernetes cluster if the address alone is ambiguous. Every
+   * machine has the same loopback addresses, and the pods of a Helm chart have the same names in
+   * every Kubernetes cluster.
    */
   private static String siteOf(String peerUrl) {
     if (peerUrl.matches(".*://(127\\.[\\d.]+|localhost|\\[::1]):\\d+")) {

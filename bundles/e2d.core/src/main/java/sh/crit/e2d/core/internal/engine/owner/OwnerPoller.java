@@ -27,18 +27,18 @@ import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 import sh.crit.e2d.internal.owner.Claimant;
 
 /**
- * Tracks which cluster owns the backup store. Feeds the store's answers, the members' messages and
- * {@code e2d takeover} into the {@link OwnerKnowledge}, and saves it. Used on the decision thread
- * only.
+ * Tracks which cluster owns the backup store. Updates the {@link OwnerKnowledge} from the store's
+ * answers, the members' gossip and the command {@code e2d takeover}, and saves it to disk. Used on
+ * the decision thread only.
  */
 public final class OwnerPoller {
-  /** If the wall clock and the monotonic clock drift apart by more, the wall clock was set. */
+  /** A larger drift between the wall clock and the monotonic clock means that the time was set. */
   private static final long CLOCK_STEP_MILLIS = 2000;
 
   /**
-   * How long to listen for a cluster that has replaced this one, after e2d's launcher has started
-   * etcd early. An ordinary start waits equally long, for discovery and then for the discovered
-   * nodes.
+   * How long to listen for a cluster that has replaced this one, if e2d's launcher has started etcd
+   * ahead of the engine. An ordinary start waits equally long, for discovery and then for the
+   * discovered nodes.
    */
   private static final Duration LISTENING = Duration.ofSeconds(20);
 
@@ -51,8 +51,8 @@ public final class OwnerPoller {
   private boolean startedFirst;
 
   /**
-   * The time of the first quorum after the launcher's start, or of the latest sign since then that
-   * other nodes are restoring.
+   * When that listening began: at the first quorum after the launcher started etcd, and again
+   * whenever another node is seen restoring a backup.
    */
   private OptionalLong listeningSince = OptionalLong.empty();
 
@@ -65,7 +65,8 @@ public final class OwnerPoller {
   private boolean ordered;
 
   /**
-   * The ID of the takeover command that was run on this node. Each other member repeats it once.
+   * The ID of the takeover command that was run on this node. It is gossiped, and each other member
+   * repeats the command once.
    */
   private String ownStoreTakeover = "";
 
@@ -73,8 +74,8 @@ public final class OwnerPoller {
   private boolean saving;
 
   /**
-   * Whether to save even without a change. Each answer of the store sets this, so that a failed
-   * save is retried.
+   * Whether to save even without a change. Set after each answer from the backup store, so that a
+   * failed save is retried.
    */
   private boolean saveDue;
 
@@ -89,7 +90,7 @@ public final class OwnerPoller {
     forget();
   }
 
-  /** Initializes the poller with what the last run has saved. */
+  /** Initializes the poller with the knowledge that the last run of e2d saved. */
   public void begin(Content content, boolean first) {
     known = OwnerKnowledge.of(content);
     saved = content;
@@ -111,7 +112,7 @@ public final class OwnerPoller {
     ownStoreTakeover = "";
   }
 
-  /** Returns who owns the store, for a node with this data. */
+  /** Returns what is known about the store's owner, from the view of this node's cluster. */
   public Fact<StoreStanding> standing(
       EngineConfig config, NodeState state, Fact<DataDescriptor> data) {
     follow(config, cluster(state, data));
@@ -134,8 +135,8 @@ public final class OwnerPoller {
   }
 
   /**
-   * Returns this node's cluster ID. A node that restores in place represents its old cluster until
-   * it has the data of the new one.
+   * Returns this node's cluster ID. During an in-place restore, this remains the old cluster's ID
+   * until the node has the new cluster's data.
    */
   private long cluster(NodeState state, Fact<DataDescriptor> data) {
     return data.value()
@@ -213,8 +214,8 @@ public final class OwnerPoller {
   }
 
   /**
-   * Tracks an etcd that the launcher has started. That start counts as ongoing until etcd has a
-   * quorum, because the cluster can be replaced until then.
+   * Tracks an etcd that the launcher has started ahead of the engine. The start counts as ongoing
+   * until etcd has a quorum, because another cluster can replace this one until then.
    */
   private void noteEarlyStart(EngineConfig config, EngineState at) {
     EtcdProcessState etcd = at.seen().etcd().process();
@@ -254,8 +255,9 @@ public final class OwnerPoller {
   }
 
   /**
-   * Records the time of a start without a quorum, and corrects it by the monotonic clock. A machine
-   * that boots without its uplink often sets its wall clock later.
+   * Records when etcd is started without a quorum. If the wall clock is set later, the recorded
+   * time is corrected with the monotonic clock. That is common on a machine that boots without a
+   * network.
    */
   private void noteStart(EngineConfig config, EngineState at, MemberNodes nodes) {
     boolean starts =
@@ -282,8 +284,9 @@ public final class OwnerPoller {
   }
 
   /**
-   * Whether the start time is a real timestamp. A start by the launcher gets one when the cluster
-   * has a quorum and the store's owner record has confirmed it.
+   * Whether the start time is a real timestamp, rather than 0 or a placeholder. If the launcher
+   * started etcd, the placeholder stays until the cluster has a quorum and the store names it as
+   * the owner.
    */
   private boolean isStartDated() {
     return known.startMillis() == Long.MAX_VALUE
@@ -339,7 +342,8 @@ public final class OwnerPoller {
   }
 
   /**
-   * Takes over the store at the operator's request. The takeover applies even if the store fails.
+   * Makes this cluster the store's owner at the operator's request. The takeover applies on this
+   * node even if the request to the store fails.
    */
   public void takeOver(EngineConfig config, CompletableFuture<Void> done) {
     order(() -> {
@@ -359,7 +363,10 @@ public final class OwnerPoller {
         });
   }
 
-  /** Runs one round of the ownership protocol with {@link Claimant.Intent#PROBE}. */
+  /**
+   * Asks through the backup store whether this node's cluster has a quorum elsewhere. See {@link
+   * Claimant.Intent#PROBE}.
+   */
   public void probe(CompletableFuture<StoreStanding> done) {
     turns.once(
         Claimant.Intent.PROBE,

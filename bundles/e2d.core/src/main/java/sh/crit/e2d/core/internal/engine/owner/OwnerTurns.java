@@ -27,7 +27,8 @@ final class OwnerTurns {
   static final String SOURCE = "owner of the store";
 
   /**
-   * How long etcd's start waits for a store that returns errors. The store may have lost power too.
+   * How long etcd's start waits for a store that returns errors. After a power failure, the store
+   * may still be starting too.
    */
   private static final Duration FAILING = Duration.ofSeconds(10);
 
@@ -35,8 +36,8 @@ final class OwnerTurns {
   private static final Duration HANGING = Duration.ofSeconds(30);
 
   /**
-   * How long etcd's start waits for the OSGi bundles for backups, which start slowly when a whole
-   * site boots.
+   * How long etcd's start waits for the OSGi bundles that access the store. They start slowly when
+   * a whole site boots.
    */
   private static final Duration UNASKED = Duration.ofMinutes(2);
 
@@ -60,7 +61,7 @@ final class OwnerTurns {
     forget();
   }
 
-  /** Drops all answers. To be called when the store or the data has changed. */
+  /** Drops all verdicts. To be called when the store or this node's cluster has changed. */
   void forget() {
     answeredNanos = scheduler.nanos();
     loading.restart();
@@ -76,7 +77,7 @@ final class OwnerTurns {
     return new Fact.Unknown<>(BackupState.STILL_READ, SOURCE, answeredNanos, true);
   }
 
-  /** Returns the verdict of a turn that has ended since the last call. */
+  /** Returns the verdict (who owns the store) if a turn has ended since the last call. */
   Optional<StoreStanding> takeAnswer() {
     pauseWhileLoading();
     Fact<StoreStanding> fact = turns.fact();
@@ -134,8 +135,8 @@ final class OwnerTurns {
   }
 
   /**
-   * Takes a turn if one is due, or if this node's description has changed. An idle, healthy node
-   * builds its description only when a turn is due, because that takes time.
+   * Runs a turn if one is due, or if this node's description (its {@code Claimant}) has changed.
+   * Building the description takes time, so an idle, healthy node does it only when a turn is due.
    */
   void poll(Claimants self, OwnerKnowledge known) {
     Duration interval = isAwaited() ? StoreOwnership.ASKING_INTERVAL : StoreOwnership.INTERVAL;
@@ -171,7 +172,7 @@ final class OwnerTurns {
             .orElse(true);
   }
 
-  /** Takes an extra turn for a command. */
+  /** Runs one extra turn with the given intent, for an operator's command. */
   void once(Claimant.Intent intent, Consumer<Scheduler.Result<StoreStanding>> then) {
     Optional<Claimant> me = claimant.map(c -> c.with(intent));
     scheduler.call(

@@ -18,8 +18,9 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 
 /**
- * Grants a permit, while the cluster is healthy, for the member to restart immediately after an
- * interruption. Every step and every operation revokes the permit before it does anything.
+ * Manages the permit that lets the local member restart immediately after an interruption, before
+ * the rest of e2d runs. The permit is granted while the cluster is healthy. It is revoked before
+ * most steps of the engine, and before any change of the node's saved state.
  */
 public final class RestartPermits {
   private static final Logger LOG = LoggerFactory.getLogger(RestartPermits.class);
@@ -36,10 +37,9 @@ public final class RestartPermits {
   }
 
   /**
-   * Grants a permit if the permit or the configuration has changed.
+   * Grants a new permit in the background if its content or the configuration has changed.
    *
-   * @param then called on the decision thread when the permit is granted; no step may begin before
-   *     that
+   * @param then called on the decision thread when the attempt has ended; no step may begin earlier
    * @return whether a permit is being granted
    */
   public boolean grant(EngineState at, Runnable then) {
@@ -74,9 +74,9 @@ public final class RestartPermits {
   }
 
   /**
-   * Returns the permit for a healthy voter whose node waits for nothing; otherwise empty. A node
-   * that has recovered without its cluster's majority gets none, because it must first check
-   * whether that majority has come back.
+   * Returns the permit if the local member is a healthy voter and the node is idle; otherwise
+   * empty. A node that has recovered from quorum loss gets none, because before a restart it must
+   * check whether the lost majority has come back.
    */
   static Optional<RestartPermit> of(EngineState at) {
     Observation seen = at.seen();
@@ -100,7 +100,7 @@ public final class RestartPermits {
         .map(others -> new RestartPermit(data.clusterId(), data.memberId(), peerUrl, others));
   }
 
-  /** Returns the other members; empty unless the node of each one is reachable. */
+  /** Returns the other members; empty unless gossip was received from the node of each one. */
   private static Optional<List<RestartPermit.Other>> others(
       Observation seen, ClusterReading cluster, Member me) {
     List<RestartPermit.Other> others = new ArrayList<>();

@@ -12,14 +12,14 @@ import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /**
- * Allows one change of the cluster at a time, whichever node makes it. Each change is planned for
+ * A cluster-wide lock that allows one change of the cluster at a time. Each change is planned for
  * the current members, so two changes that are safe in sequence could break the quorum if they
  * overlap.
  *
  * <p>The lock is the key {@code /_e2d/lock/orders} with a lease. etcd's lock service is unsuitable,
  * because it queues its callers instead of reporting that the lock is taken. A full database
- * rejects writes, so most operations then proceed without the lock, because {@code defrag} must
- * still work.
+ * rejects writes, so the lock cannot be taken. Most changes then proceed without it, because {@code
+ * defrag} must still work.
  */
 public final class ClusterChangeLock {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterChangeLock.class);
@@ -58,7 +58,7 @@ public final class ClusterChangeLock {
     this(lock, (InstantSource) scheduler::wallClock);
   }
 
-  /** For a companion, which has no scheduler. */
+  /** Creates the lock for a companion, which has no scheduler. */
   public ClusterChangeLock(EtcdLock lock, InstantSource clock) {
     this.lock = lock;
     this.clock = clock;
@@ -69,7 +69,7 @@ public final class ClusterChangeLock {
     /**
      * Makes the change.
      *
-     * @param lease to be renewed before each part that may take a minute
+     * @param lease the held lock, which must be renewed before each part that may take a minute
      */
     T run(Lease lease) throws E2dException;
   }
@@ -79,10 +79,10 @@ public final class ClusterChangeLock {
    *
    * @param endpoints client URLs of the cluster's members
    * @param node the name of this node
-   * @param what describes the change, shown to other nodes that want the lock
-   * @param life the lock's TTL, which must be longer than any one part of the work takes
-   * @throws E2dException REFUSED_FOR_NOW when another change is in progress; also failures of the
-   *     cluster and of the work
+   * @param what a description of the change, shown to other nodes that want the lock
+   * @param life the lock's TTL, which must exceed the time between two renewals
+   * @throws E2dException REFUSED_FOR_NOW if another change is in progress; errors from etcd and
+   *     from the work are passed on
    */
   public <T> T whileHeld(
       List<String> endpoints, String node, String what, Duration life, Work<T> work)
@@ -155,9 +155,9 @@ public final class ClusterChangeLock {
   /** The lock while it is held. Used by one thread at a time. */
   public interface Lease {
     /**
-     * Extends the lock for one more part of the work.
+     * Renews the lock's TTL.
      *
-     * @throws E2dException PRECONDITION_FAILED when the lock is lost, or a failure of the cluster
+     * @throws E2dException PRECONDITION_FAILED if the lock is lost; errors from etcd are passed on
      */
     void renew() throws E2dException;
 

@@ -8,11 +8,11 @@ import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 /**
- * Decides when data that etcd refuses to load counts as corrupt. A disk, or the network to it, may
- * fail briefly, and etcd then exits as it does on corrupt data. If that happened to a majority of
- * the members, the rest would recover without them and could lose acknowledged writes. So data
- * counts as corrupt only if etcd refuses it a second time, and after an I/O error only if the error
- * persists. Not thread-safe.
+ * Decides when data that etcd refuses to load counts as corrupt. A disk or network storage may fail
+ * briefly, and etcd then exits as it does on corrupt data. If a majority of the members gave up
+ * their data for that reason, the rest would recover without them and could lose acknowledged
+ * writes. So data counts as corrupt only if etcd refuses it a second time. An I/O error must also
+ * persist for ten minutes. Not thread-safe.
  */
 public final class DataRefusals {
   private static final Pattern UNREADABLE =
@@ -26,10 +26,10 @@ public final class DataRefusals {
   private Optional<EtcdProcessState> before = Optional.empty();
 
   /**
-   * Returns the process state, with an unconfirmed corruption exit treated as a crash. An exit that
-   * was seen before is not judged again.
+   * Returns the process state, in which an exit for corrupt data is reported as a crash until the
+   * corruption is confirmed. Repeated calls for the same exit count only once.
    *
-   * @param answeredNanos when etcd last answered, which it does only when it has read its data
+   * @param answeredNanos when etcd last answered, which proves that it had loaded its data
    */
   public EtcdProcessState judge(EtcdProcessState now, long answeredNanos) {
     if (before.filter(known -> isSame(known, now)).isPresent()) {

@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
 /**
- * Stops etcd and starts it again. A new version is monitored until it serves. If it exits instead,
- * the same step starts the previous version again. Without this rollback, the next decision would
- * treat the data as corrupt only because the new version cannot read it.
+ * Stops etcd and starts it again. After a version change, the new version is monitored until it
+ * serves. If it exits instead, the previous version is started again. Without this rollback, the
+ * engine would treat the data as corrupt only because the new version cannot read it.
  */
 final class EtcdRestart {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdRestart.class);
@@ -33,8 +33,6 @@ final class EtcdRestart {
   private final Duration haltTimeout;
 
   /**
-   * Creates the restart for one step.
-   *
    * @param haltTimeout how long etcd may take to stop
    */
   EtcdRestart(EngineParts parts, Duration haltTimeout) {
@@ -45,8 +43,8 @@ final class EtcdRestart {
   /**
    * Restarts etcd.
    *
-   * @throws E2dException FAILED if the previous version was started again; otherwise with the
-   *     reason why no etcd runs
+   * @throws E2dException FAILED after a rollback to the previous version; any other exception says
+   *     why etcd is not running
    */
   void run(Step.RestartEtcd renew, String name) throws E2dException {
     parts.process().stop(renew.atOnce() ? Duration.ZERO : haltTimeout);
@@ -65,8 +63,9 @@ final class EtcdRestart {
   }
 
   /**
-   * Defragments, and starts etcd even after a failure or an interrupt. The database stays intact in
-   * any case, and etcd must keep running if the e2d process detaches.
+   * Defragments the database, and then starts etcd even after a failure or an interrupt. The
+   * database stays intact in any case, and etcd must be left running if the e2d process detaches
+   * from it.
    */
   private void defragmentAndStart(String name) throws E2dException {
     try {
@@ -88,8 +87,8 @@ final class EtcdRestart {
   }
 
   /**
-   * Starts the new version, and returns why it failed. Empty if it serves, or if it runs but makes
-   * no progress.
+   * Starts the new version, and returns the reason if it fails. Returns empty if etcd serves, and
+   * also if etcd is running but stalled.
    */
   private Optional<String> tried(Step.RestartEtcd renew, String name) {
     try {

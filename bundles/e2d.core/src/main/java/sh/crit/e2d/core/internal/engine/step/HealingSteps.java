@@ -38,8 +38,8 @@ final class HealingSteps {
   }
 
   /**
-   * Requests the leadership transfer only from the unhealthy leader, so that a late request cannot
-   * take the leadership from a member that has already taken over.
+   * Transfers the leadership to the local member. The request is sent only to the unhealthy leader,
+   * so that a late request cannot take the leadership from a newly elected one.
    */
   private void takeLeadership(Step.TakeLeadership take) throws E2dException {
     EtcdCluster.MemberStatus own = parts.cluster().status(take.clientUrl(), STATUS_DEADLINE);
@@ -51,8 +51,8 @@ final class HealingSteps {
 
   private void giveUp(Step.GiveUpLeadership give) throws E2dException {
     Member successor = successor(give);
-    // Check once more whether the leader serves. After one long request to all members, a follower
-    // may merely have finished a moment sooner.
+    // Check once more whether the local leader serves. A long request may have blocked all members,
+    // and the follower may merely have finished it a moment sooner.
     if (reading(List.of(give.clientUrl()), HURRIED).isPresent()) {
       throw EngineErrors.outdated("etcd serves again");
     }
@@ -79,8 +79,8 @@ final class HealingSteps {
   }
 
   /**
-   * Picks a successor that serves a read. Such a member has applied the whole log, so it is not
-   * stuck like the leader.
+   * Picks the next leader: a voter that serves a read. Such a member has applied the whole log, so
+   * it is not stuck like the current leader.
    */
   private Member successor(Step.GiveUpLeadership give) throws E2dException {
     for (Member member : give.successors()) {

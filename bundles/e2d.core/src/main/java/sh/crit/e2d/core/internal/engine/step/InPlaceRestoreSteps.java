@@ -12,7 +12,8 @@ import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Carries out the steps of an in-place restore. Each step saves the node's state before it acts.
+ * Carries out the steps of an in-place restore, which replaces a running cluster's data with a
+ * backup. Each step saves the node's state before it acts.
  */
 final class InPlaceRestoreSteps {
   private final EngineParts parts;
@@ -45,7 +46,7 @@ final class InPlaceRestoreSteps {
     if (before.filter(inPlaceRestore::isSame).isEmpty()) {
       throw refused("the restore command has not been saved");
     }
-    // Once the restore is decided, no etcd may acknowledge any write, including this node's.
+    // Stop the local etcd too: once the restore is decided, no member may acknowledge a write.
     parts.process().stop(StepRunner.STOP_TIMEOUT);
     if (!before.get().decided()) {
       confirm(inPlaceRestore, parts.reachable());
@@ -60,10 +61,10 @@ final class InPlaceRestoreSteps {
   }
 
   /**
-   * Checks that the restore is already decided, or that all other members have just announced that
-   * they accept it and have stopped their etcds.
+   * Checks that a peer reports the restore as decided, or that all other members currently announce
+   * that they accept it and have stopped etcd.
    *
-   * @throws E2dException PRECONDITION_FAILED with the member that has not accepted it
+   * @throws E2dException PRECONDITION_FAILED if a member has not accepted the restore
    */
   static void confirm(InPlaceRestoreRecord inPlaceRestore, List<NodeInfo> reachable)
       throws E2dException {
@@ -96,7 +97,7 @@ final class InPlaceRestoreSteps {
         && peer.rewind().filter(inPlaceRestore::isSame).isPresent();
   }
 
-  /** Refuses if the data belongs to another cluster, because such data is never moved aside. */
+  /** Throws if the data is not from the cluster being restored. Such data is never moved aside. */
   static void confirmData(InPlaceRestoreRecord inPlaceRestore, DataDescriptor data)
       throws E2dException {
     Optional<Long> other =

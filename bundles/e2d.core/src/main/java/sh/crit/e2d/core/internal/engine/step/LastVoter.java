@@ -34,7 +34,10 @@ public final class LastVoter {
     this.clientUrl = clientUrl;
   }
 
-  /** Handles a new cluster reading. After a failure, the next reading triggers another attempt. */
+  /**
+   * Writes the extra entry if the local member is the only voter and the membership has changed.
+   * After a failure, the next call tries again.
+   */
   public void settleIfAlone(ClusterReading now) {
     Set<Long> members = now.members().stream().map(Member::id).collect(Collectors.toSet());
     if (now.voters() != 1) {

@@ -19,8 +19,10 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Carries out membership changes. Each one reads the cluster again right before it acts. Joins take
- * no lock, so that a start never waits. This is safe because no operation relies on a stale member.
+ * Carries out membership changes. Each change reads the cluster again right before it acts. A
+ * joining node does not take the cluster's lock, so that its start never waits. This is safe
+ * although it may remove a stale member at its address, because no other change relies on such a
+ * member.
  */
 final class MembershipSteps {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
@@ -59,8 +61,8 @@ final class MembershipSteps {
   }
 
   /**
-   * Runs an action under the cluster's lock, so that an automatic removal and an operator's command
-   * cannot both rely on the same voters.
+   * Wraps an action so that it runs under the cluster's lock. Otherwise an automatic removal and an
+   * operator's command could overlap, each assuming that the other's voter stays.
    */
   private <S extends Step.MembershipChange> StepTable.Action<S> locked(StepTable.Action<S> action) {
     return (step, run) ->
@@ -170,7 +172,7 @@ final class MembershipSteps {
   }
 
   /**
-   * Checks that the member also fails a client's read, because no member is removed based on gossip
+   * Checks that a read from the member really fails, because no member is removed based on gossip
    * alone.
    */
   private void confirmUseless(Step.RemoveUseless useless) throws E2dException {
@@ -183,8 +185,8 @@ final class MembershipSteps {
   }
 
   /**
-   * Checks the removal again: leadership may have moved while this process was suspended, and the
-   * member may be back.
+   * Checks that the removal is still justified. The leadership may have moved while this process
+   * was suspended, and the member may have come back.
    */
   private void confirmEviction(Step.RemoveMember evict, ClusterReading now) throws E2dException {
     if (now.leaderId() != evict.basis().leaderId()) {
@@ -198,10 +200,7 @@ final class MembershipSteps {
     }
   }
 
-  /**
-   * Whether a node in gossip has the member's data, or may have it because it uses the member's
-   * address.
-   */
+  /** Whether a reachable node has the member's data, or is at its address and may have it. */
   private boolean isReachable(Member member, long cluster) {
     return parts.reachable().stream()
         .anyMatch(p ->

@@ -18,16 +18,16 @@ public interface PreChangeBackup {
   Made make(Consumer<String> progress) throws E2dException;
 
   /**
-   * An existing backup.
+   * The backup that {@code make} has taken or reused.
    *
    * @param id identifies the backup in its store
-   * @param revision the backup holds at least everything up to this revision
+   * @param revision the etcd revision up to which the backup is known to be complete
    */
   record Made(String id, long revision) {}
 
   /**
-   * Backs up the writes that the stopped local member has and the backup store lacks. Blocks until
-   * it is done.
+   * Uploads the writes of the stopped local member that the backup store does not have yet. Blocks
+   * until it is done.
    */
   void storeRemains() throws E2dException;
 }

@@ -14,10 +14,11 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Takes a backup before a voter is removed. The backup runs in the background while the step is
- * retried, because a blocked step would keep the node from watching the other members. The removal
- * restores redundancy, so it waits at most a minute, and proceeds without a backup if none can be
- * taken. A slower backup is not stopped, because it holds the data from before the removal.
+ * Takes a backup before a voter is removed. The backup runs in the background, and the removal is
+ * refused and retried meanwhile, because blocking would keep the node from monitoring the other
+ * members. The removal is needed to regain redundancy, so it waits at most a minute, and proceeds
+ * if the backup fails. A backup that takes longer continues, because it holds the data from before
+ * the removal.
  */
 final class PreRemovalBackup {
   /** The longest time that a removal waits. */
@@ -40,7 +41,7 @@ final class PreRemovalBackup {
     this.scheduler = scheduler;
   }
 
-  /** A backup that was started. {@code over} is set after a failure too. */
+  /** A backup that was started. {@code over} is set when it has succeeded or failed. */
   private static final class Attempt {
     private final long memberId;
     private final long sinceNanos;

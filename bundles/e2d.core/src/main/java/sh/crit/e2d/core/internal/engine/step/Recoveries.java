@@ -13,8 +13,9 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * Tracks the recoveries from quorum loss that a node's data has gone through. A member that joined
- * later learns them from the others, so that they stay known as long as the cluster exists.
+ * Tracks the recoveries from quorum loss that a node's data has gone through. In a recovery, one
+ * member continues alone and abandons the others. Members that join later learn of the recoveries
+ * by gossip, so that they stay known as long as the cluster exists.
  */
 public final class Recoveries {
   private Recoveries() {}
@@ -27,8 +28,8 @@ public final class Recoveries {
   }
 
   /**
-   * Returns all known recoveries if the other members know more than this node; otherwise empty. A
-   * member that is not listed by a cluster with a quorum learns only of the recoveries that
+   * Returns the updated list of recoveries if gossip has changed it; otherwise empty. Unless a
+   * cluster with a quorum lists the local member, this node learns only of recoveries that
    * abandoned it.
    */
   public static Optional<List<RecoveryRecord>> newlyReported(NodeState state, Observation seen) {
@@ -62,8 +63,8 @@ public final class Recoveries {
   }
 
   /**
-   * Updates this node's saved promise to support a recovery. The promise is dropped when the data
-   * that it refers to is gone, or belongs to a cluster with a quorum again.
+   * Updates this node's saved promise to support a recovery. The promise is dropped when the node's
+   * data is gone, or when its member is part of a cluster with a quorum again.
    */
   public static NodeState withPromise(NodeState state, Observation seen, QuorumLossState loss) {
     Optional<ClusterReading> cluster = seen.cluster().value().filter(c -> seen.etcd().running());

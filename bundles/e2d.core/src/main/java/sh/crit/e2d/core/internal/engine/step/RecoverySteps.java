@@ -65,8 +65,8 @@ final class RecoverySteps {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
-      // The backup store has a history that takes precedence over this member's, so no retry can
-      // succeed.
+      // The backup store already has a history that takes precedence over this member's writes. No
+      // retry can succeed, so only log the failure.
       LOG.warn("{}", e.getMessage());
     }
   }
@@ -77,8 +77,9 @@ final class RecoverySteps {
   }
 
   /**
-   * Saves the abandoned members and the last log entry, and then starts the recovery. If the
-   * recovery does not happen, the record is ignored, because those members are still in the data.
+   * Saves a record of the members that are abandoned and of the last log entry, and then starts
+   * etcd as a single member. If that recovery fails, the record is later ignored, because etcd's
+   * data still lists those members.
    */
   private void recoverAlone(DataDescriptor data, boolean ordered, StepRun run) throws E2dException {
     if (ordered || !isMajorityHere(data)) {
@@ -95,10 +96,10 @@ final class RecoverySteps {
   }
 
   /**
-   * Whether the data of a majority of the voters is reachable, as after a change of addresses. The
-   * most recent copy then has everything that clients have seen, so their watches can continue.
-   * This is also true when a recovery is repeated, because only one voter is left, so the
-   * preparation of the first attempt is kept.
+   * Whether this node and the reachable nodes have the data of a majority of the voters, as after a
+   * change of addresses. The most recent data then has everything that clients have seen, so their
+   * watches can continue without preparation. The result is also true when a recovery is repeated,
+   * because only one voter is left. The first attempt's preparation is then kept.
    */
   private boolean isMajorityHere(DataDescriptor own) {
     List<DataDescriptor> copies =
@@ -111,9 +112,7 @@ final class RecoverySteps {
     return here > voters.size() / 2;
   }
 
-  /**
-   * Checks that the data is exactly what all nodes agreed on, because no other data may be used.
-   */
+  /** Checks that the local data is exactly the data that all nodes agreed to recover from. */
   private DataDescriptor confirmUnchanged(RecoveryBallot ballot) throws E2dException {
     DataDescriptor now = parts.data().inspect();
     boolean same =
@@ -129,8 +128,8 @@ final class RecoverySteps {
   }
 
   /**
-   * Checks that no other node has fresher data. This is done here because the end of etcd's log is
-   * known only after etcd has stopped.
+   * Checks that no other node has more recent data. The check runs this late because the last entry
+   * of etcd's log is known only after etcd has stopped.
    */
   private DataDescriptor confirmFreshest(Step.GoOnAlone alone) throws E2dException {
     DataDescriptor now = parts.data().inspect();
@@ -153,8 +152,8 @@ final class RecoverySteps {
   /**
    * First saves that the node has no data, and then moves the data aside. After a crash in between,
    * the data is found again; in the opposite order, the node would wait for data that it had moved
-   * aside itself. If a cluster that still exists has removed the node, the removal is saved
-   * instead, so that the node does not bootstrap another cluster.
+   * aside itself. If the node was removed from a cluster that still exists, it saves that fact
+   * instead, so that it does not bootstrap a second cluster.
    */
   private void moveAside(Step.MoveAside aside, StepRun run) throws E2dException {
     NodeState next =
@@ -162,8 +161,8 @@ final class RecoverySteps {
             ? run.state().withRemovedBy(aside.removedBy())
             : run.state().withHeldData(false);
     if (aside.reason().equals(Step.MoveAside.BEHIND_BACKUP)) {
-      // Drop the bootstrap promises, because the initial members of the lost cluster may have been
-      // replaced long ago.
+      // Drop this node's votes for bootstrapping the lost cluster, because the initial members that
+      // they list may have been replaced long ago.
       next = next.withoutPromises();
     }
     if (!next.equals(run.state())) {

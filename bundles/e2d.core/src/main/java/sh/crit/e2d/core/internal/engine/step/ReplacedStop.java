@@ -12,9 +12,9 @@ import sh.crit.e2d.core.internal.engine.EngineErrors;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 
 /**
- * Stops etcd when another cluster has replaced this one, after an attempt to back it up. Clients
- * keep writing to outdated data meanwhile, so the wait for that backup is short. The data directory
- * keeps all writes in any case.
+ * Stops etcd when another cluster has replaced this node's cluster. A last backup is attempted
+ * first. The wait for it is short, because clients keep writing to the outdated cluster meanwhile.
+ * The data directory keeps all writes in any case.
  */
 final class ReplacedStop {
   private static final Duration BOUND = Duration.ofSeconds(30);
@@ -23,7 +23,7 @@ final class ReplacedStop {
   private final EngineParts parts;
   private volatile Optional<Attempt> attempt = Optional.empty();
 
-  /** The backup of one etcd process. */
+  /** The attempt to take a last backup from the etcd process with this PID. */
   private record Attempt(long pid, long sinceNanos, AtomicBoolean over) {}
 
   ReplacedStop(EngineParts parts) {

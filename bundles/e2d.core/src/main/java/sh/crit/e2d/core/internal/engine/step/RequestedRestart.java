@@ -10,18 +10,18 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * The status that nodes report while one of them restarts its etcd on purpose. That node's engine
- * makes no decisions until the step ends, which can take minutes, and load balancers must not send
- * clients to the stopped etcd meanwhile.
+ * Provides the status that nodes report while one of them restarts its etcd on request. The
+ * restarting node's engine does not update its status until the restart ends, which can take
+ * minutes, and load balancers must not send clients to the stopped etcd meanwhile.
  */
 public final class RequestedRestart {
-  // The other nodes recognize these reasons in gossip.
+  // The other nodes detect a restart by finding these exact texts in gossip.
   private static final String RESTARTING = "the local etcd is restarting";
   private static final String DEFRAGMENTING = "the local etcd is stopped for defragmentation";
 
   private RequestedRestart() {}
 
-  /** The state while a requested step runs. Only a restart changes it. */
+  /** Returns the state to report while a requested step runs. Only a restart changes it. */
   public static EngineState during(Step requested, EngineState before) {
     if (!(requested instanceof Step.RestartEtcd restart)) {
       return before;
@@ -45,7 +45,7 @@ public final class RequestedRestart {
     return isRestart(state.decision().reason());
   }
 
-  /** Returns a waiting notice for each peer that reports a restart. */
+  /** Returns a notice that this node is waiting, for each peer that reports a restart. */
   public static List<Notice> waitsFor(List<NodeInfo> peers) {
     return peers.stream()
         .filter(peer -> isRestart(peer.reason()))

@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * The backup functions that the engine needs. All calls block, so they are not made on the decision
- * thread. An {@link E2dException} says what the operator must fix.
+ * The backup functions that the engine needs. Calls block unless stated otherwise, so they must not
+ * be made on the decision thread. An {@link E2dException} says what the operator must fix.
  */
 public interface Restorer {
   /** The newest usable backup. Empty when the store answers and has none. */
@@ -26,15 +26,14 @@ public interface Restorer {
   Optional<RestoreView> underWay();
 
   /**
-   * Returns the backup that {@link #newest} withholds until an operator's command releases it. This
-   * may be an unencrypted backup. If some incremental backups cannot be applied, it may be the last
-   * state before them, written as ID@REVISION.
+   * Returns the ID of the backup that {@link #newest} does not offer until the operator releases
+   * it. This may be an unencrypted backup. If some incremental backups cannot be applied, it may be
+   * the last revision before them, written as ID@REVISION.
    */
   Optional<String> withheld();
 
   /**
-   * Returns the choice that the operator was last asked to make: which state to restore. Does not
-   * block.
+   * Returns the last request for the operator to choose which backup to restore. Does not block.
    */
   Optional<BackupState.Choice> choice();
 
@@ -48,21 +47,21 @@ public interface Restorer {
   boolean isReady();
 
   /**
-   * Completes the ballot, the proposal for a restore, with its terms: all settings that affect the
-   * restored database. This node then votes for the returned ballot.
+   * Returns the ballot (a proposal to bootstrap a cluster from a backup) with its terms added: all
+   * settings that affect the restored database. This node then votes for the returned ballot.
    *
    * @throws E2dException if the terms cannot be decided now, or the restore would do harm
    */
   Ballot withTerms(Ballot ballot) throws E2dException;
 
   /**
-   * Fetches the backup of the ballot and prepares this initial member's data from it, next to the
-   * data directory. Replaces leftovers of an earlier attempt.
+   * Fetches the ballot's backup and builds this member's data from it, next to the data directory.
+   * Replaces leftovers of an earlier attempt.
    */
   void prepare(Ballot ballot, String name) throws E2dException;
 
   /**
-   * Looks up one backup, or for an empty ID the newest state.
+   * Looks up a backup by its ID. An empty ID selects the newest backup.
    *
    * @throws E2dException NOT_FOUND when the store has none with that ID
    */
@@ -71,14 +70,14 @@ public interface Restorer {
   /**
    * A backup as operators see it.
    *
-   * @param id identifies it permanently in the store
+   * @param id the backup's permanent ID in the store
    * @param time when it was made, ISO-8601 in UTC
-   * @param revision the backup holds everything up to this revision
+   * @param revision the etcd revision up to which it is complete
    * @param bytes the size of its database
    * @param verified whether it was read back successfully
    * @param problem what is wrong with it, in one line; or empty
    * @param etcdVersion the version of the member that it was taken from; empty if unknown
-   * @param found how the store describes it
+   * @param found the store's own description of it
    */
   record Known(
       String id,
@@ -91,7 +90,7 @@ public interface Restorer {
       Optional<Snapshots.Target> found) {
 
     /**
-     * Returns the lines of a plan that say which cluster the backup comes from.
+     * Returns lines that tell the operator which cluster and store the backup comes from.
      *
      * @param running the ID of the cluster that the backup replaces; empty for none
      */
@@ -108,8 +107,8 @@ public interface Restorer {
   }
 
   /**
-   * Lists the nodes that have backups newer than the chosen one in stores that this node does not
-   * see, one line each. Leaves out nodes that do not answer.
+   * Returns one line for each node whose store has a backup newer than the chosen one and is not
+   * visible to this node. Nodes that do not answer are left out.
    */
   List<String> newerElsewhere(List<NodeInfo> others, Known chosen);
 
@@ -127,12 +126,12 @@ public interface Restorer {
    */
   void prepareRecovery(long clusterId, boolean ordered) throws E2dException;
 
-  /** Reads a backup to its end and verifies it. Keeps nothing of it. */
+  /** Reads a whole backup and verifies it, without keeping a copy. */
   void prove(String backup) throws E2dException;
 
   /**
-   * Asks other nodes whether they could restore a backup as well. The answers may soon be outdated,
-   * but nothing better can be known in advance.
+   * Asks other nodes whether they could restore the backup as well. This is a best-effort check,
+   * because the answers may soon be outdated.
    *
    * @throws E2dException PRECONDITION_FAILED with the nodes that could not, and their reasons
    */
@@ -147,14 +146,14 @@ public interface Restorer {
   void adopt(Ballot ballot) throws E2dException;
 
   /**
-   * Deletes what a finished or abandoned restore left next to the data. Ignores files that cannot
-   * be deleted.
+   * Deletes the leftovers of a finished or abandoned restore, which are next to the data directory.
+   * Ignores files that cannot be deleted.
    */
   void tidy();
 
   /**
-   * Clears the volatile keys of the cluster and records which backup it comes from, unless that is
-   * done already.
+   * Deletes e2d's volatile keys, such as its lock, from a restored cluster, and records which
+   * backup the cluster comes from. Does nothing if that was done before.
    */
   void mark(List<String> endpoints, Ballot ballot, Duration deadline) throws E2dException;
 }

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Carries out the steps by which etcd starts: bootstrap, joining and restarting. */
+/** Carries out the steps that start etcd: bootstrapping, joining and restarting. */
 final class StartSteps {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
   private static final Duration MARK_DEADLINE = Duration.ofSeconds(10);
@@ -52,8 +52,9 @@ final class StartSteps {
   }
 
   /**
-   * Bootstraps the cluster. The node saves its commitment before etcd can write anything. The same
-   * save clears any request to bootstrap an empty cluster.
+   * Bootstraps the cluster that the nodes have agreed on in the ballot. The node saves its
+   * commitment to the ballot before etcd can write anything. The same save clears any request to
+   * bootstrap an empty cluster.
    */
   private void bootstrap(Ballot ballot, StepRun run) throws E2dException {
     NodeState before = run.state();
@@ -79,7 +80,8 @@ final class StartSteps {
       throw e;
     }
     if (ballot.restores()) {
-      // The restored data stays even if etcd fails to start, so the commitment is not undone.
+      // Start etcd outside the try block: the restored data stays even if the start fails, so the
+      // commitment must stay too.
       restart(run);
     }
   }
@@ -123,8 +125,9 @@ final class StartSteps {
 
   /**
    * Checks that all members already list the new member. A new etcd takes its member ID from the
-   * first member that answers. A member that missed the last changes would give it the ID of a
-   * previous member at its address, whose acknowledged entries it does not have.
+   * first member that answers. If that member's list is outdated, the new etcd gets the ID of the
+   * previous member at its address, without having the entries that were acknowledged under that
+   * ID.
    */
   private void mustBeKnown(Step.Join join) throws E2dException {
     for (Member member : join.basis().members()) {
@@ -141,8 +144,8 @@ final class StartSteps {
   }
 
   /**
-   * Whether the member at this URL lists the new member. An unreachable member passes, because it
-   * is unlikely to be the first to answer the new etcd.
+   * Whether the member at this URL lists the new member. Also returns true for an unreachable
+   * member, because that member is unlikely to be the first to answer the new etcd.
    */
   private boolean knows(String url, long memberId) throws E2dException {
     try {

@@ -6,7 +6,10 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.internal.cluster.Member;
 
-/** One run of a step. It tracks the last saved state, because a step may fail between two saves. */
+/**
+ * One execution of an engine step. It tracks the node state that was last saved, because a step may
+ * save several times and fail in between.
+ */
 final class StepRun {
   private final StateStore store;
   private final String name;

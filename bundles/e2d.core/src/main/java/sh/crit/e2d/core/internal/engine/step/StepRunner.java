@@ -11,14 +11,14 @@ import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Carries out one step, outside the decision thread. Right before it acts, each action checks again
- * the facts that the decision was based on.
+ * Carries out the steps that the engine has decided on, one at a time and outside the decision
+ * thread. Right before it acts, each step rechecks the facts that the decision was based on.
  */
 public final class StepRunner {
 
   /**
-   * How long etcd may take to stop before it is killed, which loses no data. A stopping etcd may
-   * wait for peers that are gone, and serves no client meanwhile.
+   * How long etcd may take to stop before it is killed. Killing it loses no data. The time is short
+   * because a stopping etcd may wait for peers that are gone, and serves no clients meanwhile.
    */
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -44,13 +44,13 @@ public final class StepRunner {
   /**
    * The result of a step.
    *
-   * @param state what the node must remember now, even if the step failed after saving it
+   * @param state the node's saved state, including what a failed step saved before it failed
    * @param added the member that was added, if any
-   * @param failure null when the step succeeded
+   * @param failure the exception; null if the step succeeded
    */
   public record Outcome(NodeState state, Optional<Member> added, Exception failure) {}
 
-  /** Carries out the step. Failures are part of the outcome. */
+  /** Carries out the step. A failure is returned in the outcome, not thrown. */
   public Outcome run(Step step, String name, NodeState state) {
     StepRun run = new StepRun(parts.store(), name, state);
     last = run;
@@ -74,7 +74,7 @@ public final class StepRunner {
     return turn;
   }
 
-  /** Saves what the node must remember from now on. */
+  /** Saves a new node state without running a step. */
   Outcome save(NodeState state, NodeState next) {
     StepRun run = new StepRun(parts.store(), state.name(), state);
     last = run;
@@ -88,8 +88,8 @@ public final class StepRunner {
   }
 
   /**
-   * Returns the outcome for a call that failed without returning one. It keeps the state that the
-   * call had saved.
+   * Returns the outcome for a call of {@code run} or {@code save} that threw instead of returning.
+   * The outcome includes the state that the call had saved.
    */
   Outcome lost(NodeState before, Exception failure) {
     return new Outcome(last == null ? before : last.state(), Optional.empty(), failure);

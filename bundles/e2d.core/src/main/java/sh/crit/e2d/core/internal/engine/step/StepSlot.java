@@ -11,9 +11,9 @@ import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.step.StepRunner.Outcome;
 
 /**
- * Holds the one step, or change of the saved state, that an engine has in progress. Even after an
- * OutOfMemoryError at any point, the slot is occupied only by work that really runs, and that
- * work's outcome is not lost. Used on the decision thread only.
+ * Holds the engine's single piece of work in progress: a step, or a change of the saved state. Even
+ * after an OutOfMemoryError at any point, the slot is never occupied by work that did not start,
+ * and no outcome is lost. Used on the decision thread only.
  */
 public final class StepSlot {
   private final Scheduler scheduler;
@@ -31,7 +31,7 @@ public final class StepSlot {
       CompletableFuture<Void> over) {}
 
   /**
-   * @param onEnd called when work has ended, and should call {@link #settle}
+   * @param onEnd called when the work has ended; it should call {@link #settle}
    */
   public StepSlot(Scheduler scheduler, StepRunner runner, Runnable onEnd) {
     this.scheduler = scheduler;
@@ -72,7 +72,7 @@ public final class StepSlot {
     current = next;
   }
 
-  /** Whether a step is brief. All other steps may read, copy or load the whole database. */
+  /** Whether a step always ends quickly. Other steps may read, copy or load the whole database. */
   private static boolean isBrief(Step step) {
     return (step instanceof Step.Vote vote && !vote.ballot().restores())
         || step instanceof Step.Uncommit
@@ -94,8 +94,8 @@ public final class StepSlot {
   }
 
   /**
-   * Passes on the outcome of work that has ended, and frees the slot. If that throws, the next call
-   * does it again.
+   * Passes the outcome of finished work to its callback, and frees the slot. If the callback
+   * throws, the next call of this method tries again.
    */
   public void settle() {
     if (result == null) {

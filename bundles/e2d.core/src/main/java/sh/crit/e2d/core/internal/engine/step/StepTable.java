@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.brain.Step;
 
 /**
- * The action for each type of step. Several classes fill this table, and no engine can be created
- * while a step has no action.
+ * Maps each type of step to the action that carries it out. Several classes fill this table.
+ * Creating the engine fails if any type has no action.
  */
 final class StepTable {
   private final Map<Class<?>, Action<Step>> actions = new HashMap<>();

@@ -14,8 +14,9 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
  * Keeps two nodes from taking voters out of service at the same time, even when an etcd alarm makes
- * the cluster's lock unavailable. A node first records its intent, and then asks the others about
- * theirs. If two nodes overlap, at least one sees the other and refuses. Thread-safe.
+ * the cluster's lock unavailable. A node first marks itself as busy (takes its turn), and then asks
+ * the others whether they are busy. If two nodes overlap, at least one sees the other and refuses.
+ * Thread-safe.
  */
 public final class Turn {
   private static final String TOPIC = "restarting";
@@ -34,7 +35,7 @@ public final class Turn {
     T run() throws E2dException;
   }
 
-  /** Answers the other nodes until the returned subscription is closed. */
+  /** Answers other nodes that ask whether this node is busy, until the subscription is closed. */
   public Gossip.Subscription answer() {
     return questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> taken.toString());
   }
@@ -52,11 +53,11 @@ public final class Turn {
   }
 
   /**
-   * Refuses if the node of any of these members reports that it is busy. Called inside {@link
-   * #during}.
+   * Throws if the node of any of these members reports that it is busy. Must be called inside
+   * {@link #during}.
    *
-   * @param locked whether this node holds the cluster's lock. If so, it still asks, because another
-   *     node may have begun during an alarm, but it does not require an answer
+   * @param locked whether this node holds the cluster's lock. If so, a missing answer is tolerated.
+   *     The nodes are still asked, because one may have begun without the lock during an alarm
    */
   public void requireFree(List<NodeInfo> present, List<Member> others, boolean locked)
       throws E2dException {
@@ -73,7 +74,7 @@ public final class Turn {
     }
   }
 
-  /** The failure of an operation that may succeed later. */
+  /** Returns the error for a command that is refused but may succeed later. */
   public static E2dException refused(String why) {
     return new E2dException(
         ErrorCode.REFUSED_FOR_NOW,
