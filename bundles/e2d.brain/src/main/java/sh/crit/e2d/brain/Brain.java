@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.notice.Notice;
 
-/** Makes the decisions. Stateless and pure: the same arguments always give the same decision. */
+/** Decides what a node does next. Stateless and pure: the same arguments give the same decision. */
 public final class Brain {
   private Brain() {}
 
@@ -24,9 +24,9 @@ public final class Brain {
    *
    * @param spec the cluster that the operator wants
    * @param seen what was observed
-   * @param memory from the previous decision, or {@link Memory#fresh}
-   * @param nowNanos e2d's monotonic clock
-   * @return never null; if it is too early for a step after a failure, the decision says so
+   * @param memory the memory from the previous decision, or {@link Memory#fresh}
+   * @param nowNanos the current time on e2d's monotonic clock
+   * @return the decision, never null; during the backoff after a failure, it is a decision to wait
    */
   public static Decision decide(ClusterSpec spec, Observation seen, Memory memory, long nowNanos) {
     Memory now = EventMemory.update(seen, memory, nowNanos);

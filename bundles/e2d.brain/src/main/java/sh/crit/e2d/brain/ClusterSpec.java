@@ -3,23 +3,25 @@ package sh.crit.e2d.brain;
 import java.time.Duration;
 
 /**
- * The cluster that the operator wants, and the timeouts of decisions.
+ * The cluster that the operator wants, and the timeouts that decisions use.
  *
- * @param requiredClusterSize 1, 3, 5 or 7
- * @param clusterToken separates clusters whose nodes can reach each other
- * @param bootstrapTimeout how long the node looks for a cluster before it asks for its operator
+ * @param requiredClusterSize the number of voters: 1, 3, 5 or 7
+ * @param clusterToken the token that separates clusters whose nodes can reach each other
+ * @param bootstrapTimeout how long the node looks for a cluster before it asks the operator for
+ *     help
  * @param healthTimeout how long a member may be unreachable before the cluster removes it
- * @param presence a peer not heard for this long is not present, which does not mean that it is
- *     dead
+ * @param presence how long a peer counts as present after its last message. A peer that is not
+ *     present is not necessarily dead
  * @param hasDataOfAnotherMachine whether this node's data may come from another machine
- * @param readingLifetime a reading of the cluster older than this proves nothing any more
- * @param operatorRecovers whether a cluster that has lost the majority of its data waits for its
- *     operator, instead of recovering automatically
- * @param sendsBackups whether nodes send each other backups that not all of them can read
+ * @param readingLifetime how long the result of reading the cluster's state stays valid
+ * @param operatorRecovers whether the nodes wait for the operator, instead of recovering
+ *     automatically, when a majority of the members have lost their data
+ * @param sendsBackups whether a node that cannot read a backup receives it from a node that can
  * @param heals whether the node acts on unhealthy members, instead of only warning about them
- * @param zone the configured zone of this node; empty to take that of its platform
- * @param keepsVolume whether the data of a terminated machine comes back on its replacement
- * @param sizeUndecided whether the size is only a default, which nobody has ever set for this node
+ * @param zone the configured zone of this node; empty to use the zone that the platform reports
+ * @param keepsVolume whether a terminated machine's data comes back on the machine that replaces it
+ * @param sizeUndecided whether the cluster size is only the default, and was never set for this
+ *     node
  */
 public record ClusterSpec(
     int requiredClusterSize,
@@ -146,8 +148,8 @@ public record ClusterSpec(
   }
 
   /**
-   * Returns a copy that says whether this node's data may come from another machine. That machine
-   * may only be restarting, and would lose its membership to a clone of its disk.
+   * Returns a copy with {@code hasDataOfAnotherMachine} changed. The flag matters because the other
+   * machine may only be restarting, and a clone of its disk must not take over its member.
    */
   public ClusterSpec withDataOfAnotherMachine(boolean other) {
     return new ClusterSpec(
@@ -167,8 +169,8 @@ public record ClusterSpec(
   }
 
   /**
-   * How long a node whose member is listed at another address waits to see whether another node has
-   * the same data.
+   * How long a node listens for another node with the same data, when the cluster lists its member
+   * at another address.
    */
   public Duration listening() {
     return hasDataOfAnotherMachine ? healthTimeout : presence;

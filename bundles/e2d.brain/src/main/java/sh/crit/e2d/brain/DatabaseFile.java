@@ -14,7 +14,9 @@ import java.time.Duration;
 public record DatabaseFile(long size, long inUse, long quota) {
   private static final long MIB = 1 << 20;
 
-  /** The minimum free space that justifies a defragmentation, which briefly stops the member. */
+  /**
+   * The minimum reclaimable space that justifies a defragmentation, which briefly stops the member.
+   */
   private static final long MIN = 64 * MIB;
 
   private static final long MUCH = 200 * MIB;
@@ -47,7 +49,7 @@ public record DatabaseFile(long size, long inUse, long quota) {
     return outage().multipliedBy(20).plusMinutes(15);
   }
 
-  /** Whether four fifths of the quota are reached. */
+  /** Whether the file has reached 80% of the quota. */
   public boolean nearQuota() {
     return quota > 0 && size >= quota / 5 * 4;
   }
@@ -66,8 +68,8 @@ public record DatabaseFile(long size, long inUse, long quota) {
   }
 
   /**
-   * The minimum time between two defragmentations. If keys are constantly created and deleted, the
-   * file soon regains its previous size, and nothing is gained.
+   * The minimum time between two defragmentations. Repeating them sooner gains nothing: if keys are
+   * constantly created and deleted, the file soon regains its previous size.
    *
    * @param full whether etcd accepts no writes because of its quota
    */

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The used size of a database over the last hours, from which the time until it reaches its quota
- * is estimated.
+ * Samples of how many bytes a database has used in the last hours. They serve to estimate when the
+ * database will reach its quota.
  *
- * @param samples the oldest first
+ * @param samples the samples, oldest first
  */
 public record DatabaseGrowth(List<Sample> samples) {
   /** No samples yet. */
@@ -19,27 +19,25 @@ public record DatabaseGrowth(List<Sample> samples) {
   private static final long WINDOW = Duration.ofHours(12).toNanos();
 
   /**
-   * The minimum observation time. A shorter one shows no trend, because each compaction frees
-   * space.
+   * The minimum observation time for a forecast. A shorter period shows no trend, because each
+   * compaction frees space.
    */
   private static final long MIN = Duration.ofHours(2).toNanos();
 
-  /**
-   * A growth rate is extrapolated for at most this multiple of the time for which it was observed.
-   */
+  /** A forecast reaches at most this many times as far ahead as the growth has been observed. */
   private static final long TRUST = 24;
 
   /**
-   * No forecast is made below 1/PART of the quota, because many clusters are filled with data right
-   * after their start.
+   * No forecast is made while less than 1/PART of the quota is used, because many clusters are
+   * filled with data right after they start.
    */
   private static final long PART = 10;
 
   /**
-   * A sample.
+   * One measurement of the database.
    *
-   * @param nanos on the monotonic clock
-   * @param inUse bytes in use
+   * @param nanos the time of the measurement, on the monotonic clock
+   * @param inUse the bytes in use
    */
   public record Sample(long nanos, long inUse) {}
 
@@ -47,7 +45,7 @@ public record DatabaseGrowth(List<Sample> samples) {
     samples = List.copyOf(samples);
   }
 
-  /** Adds a sample if it is time for one. */
+  /** Returns a copy with this sample added, unless the previous sample is too recent. */
   public DatabaseGrowth with(long nanos, long inUse) {
     if (!samples.isEmpty() && nanos - last().nanos() < BETWEEN) {
       return this;
@@ -80,7 +78,7 @@ public record DatabaseGrowth(List<Sample> samples) {
         : Optional.empty();
   }
 
-  /** Bytes per nanosecond, by linear regression. */
+  /** Returns the growth rate in bytes per nanosecond, computed by linear regression. */
   private double pace() {
     long begin = samples.get(0).nanos();
     double meanTime = samples.stream().mapToDouble(s -> s.nanos() - begin).average().orElse(0);

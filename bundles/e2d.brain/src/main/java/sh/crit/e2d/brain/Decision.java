@@ -8,13 +8,13 @@ import sh.crit.e2d.internal.notice.Notice;
 /**
  * The next step of a node, the reason for it, and the state to keep for the next decision.
  *
- * @param situation what the rules have recognised
+ * @param situation the situation that the rules have recognised
  * @param status what the node is doing
- * @param reason one line
+ * @param reason the reason for the decision, in one line
  * @param step the one thing to do now; empty to do nothing
- * @param waits what must happen first; empty when there is a step or nothing is missing
- * @param refused what the node refuses, with the reason
- * @param memory passed to the next decision
+ * @param waits what the node waits for; empty if there is a step or nothing to wait for
+ * @param refused what the node refuses to do, and why
+ * @param memory the state that is passed to the next decision
  */
 public record Decision(
     Situation situation,
@@ -35,7 +35,7 @@ public record Decision(
     refused = List.copyOf(refused);
   }
 
-  /** The messages of the waits. */
+  /** Returns the messages that describe what the node waits for. */
   public List<String> waitingFor() {
     return Notice.messages(waits);
   }

@@ -3,8 +3,8 @@ package sh.crit.e2d.brain;
 import java.util.Optional;
 
 /**
- * An observed value, or the knowledge that it could not be observed. Unknown never counts as absent
- * or dead.
+ * An observed value, or the reason why it could not be observed. An unknown value is never taken to
+ * mean that something is absent or dead.
  *
  * @param <T> the type of the value
  */
@@ -20,7 +20,7 @@ public sealed interface Fact<T> {
     return this instanceof Known<T> known ? Optional.of(known.what()) : Optional.empty();
   }
 
-  /** Why it is unknown; empty when it is known. */
+  /** Why the value is unknown; empty if it is known. */
   default String problem() {
     return this instanceof Unknown<T> unknown ? unknown.reason() : "";
   }

@@ -7,12 +7,12 @@ import java.util.TreeMap;
 /**
  * What a node remembers about unhealthy members.
  *
- * @param leaderSince since when this member would be a much better leader than the current one,
- *     keyed by the current term
- * @param unattendedSince since when the leader's node has been unreachable, keyed by the current
- *     term
- * @param uselessSince since when a voter has served no clients, by member ID; kept by the leader's
- *     node
+ * @param leaderSince since when this node's member has been much fitter to lead than the current
+ *     leader, keyed by the current Raft term
+ * @param unattendedSince since when the leader's e2d process has been unreachable, keyed by the
+ *     current Raft term
+ * @param uselessSince since when a voter has served no clients, by member ID; tracked by the
+ *     leader's node
  */
 public record HealthHistory(
     Map<Long, Long> leaderSince,
@@ -32,7 +32,7 @@ public record HealthHistory(
    * The period after a health problem in which this member does not take over the leadership.
    *
    * @param unhealthyNanos when the member was last unhealthy
-   * @param terms in how many terms it was the leader while unhealthy
+   * @param terms the number of Raft terms in which it was the leader while unhealthy
    * @param lastTerm the last of those terms
    */
   public record Probation(long unhealthyNanos, long untilNanos, int terms, long lastTerm) {

@@ -7,7 +7,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
  * The name and addresses of this node.
  *
  * @param name the etcd member name
- * @param instance random, new at each start of e2d
+ * @param instance a random ID that changes each time e2d starts
  * @param peerUrl advertised etcd peer URL
  * @param clientUrl advertised etcd client URL
  * @param gossip advertised gossip address

@@ -5,15 +5,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Since when members of the cluster have been failing, as seen by this node. Time counts only while
- * the node sees a quorum and observes regularly. After a suspension, the count starts from zero.
+ * Records since when members of the cluster have been failing, as seen by this node. Time counts
+ * only while this node sees a quorum and observes regularly. If this node's process was suspended,
+ * the count starts again from zero.
  *
  * @param absentSince by member ID, since when neither the member's node nor its etcd has been
  *     reachable
  * @param learnerSince by member ID, since when a learner has been waiting for promotion
  * @param lookedNanos the time of this node's last observation
- * @param quorumNanos when this node last saw a cluster with a quorum, under any leader; until then,
- *     when it started to observe
+ * @param quorumNanos when this node last saw a cluster with a quorum, under any leader; if it has
+ *     seen none yet, when it started to observe
  */
 public record MemberFailures(
     Map<Long, Long> absentSince, Map<Long, Long> learnerSince, long lookedNanos, long quorumNanos) {

@@ -7,11 +7,12 @@ import java.util.OptionalLong;
  * must survive a restart does not belong here.
  *
  * @param startedNanos since when this node has been listening for other nodes
- * @param joining the member ID under which this node was added but has not started yet
+ * @param joining the member ID under which this node was added to a cluster, until that member has
+ *     started
  * @param retries consecutive failures and the resulting backoff
- * @param hadData whether this node saw member data here that it did not move aside
+ * @param hadData whether this node has seen local member data, and has not moved it aside
  * @param bootstrappedHere whether etcd was started as an initial member since e2d started
- * @param memberFailures since when other members have had failures
+ * @param memberFailures since when other members have been failing
  * @param quorumLoss whether the majority is lost, and from which node's data this node wants to
  *     recover the cluster
  * @param restoreProgress the progress of a restore
@@ -30,10 +31,10 @@ public record Memory(
     HealthHistory healthHistory,
     Turnover turnover) {
   /**
-   * Failures, and the pause that follows them.
+   * Consecutive failures, and the backoff that follows them.
    *
-   * @param failures consecutive failures of steps and of etcd
-   * @param notBeforeNanos no step starts before this time
+   * @param failures the number of consecutive failures of steps and of etcd
+   * @param notBeforeNanos the end of the backoff, before which no step starts
    * @param seenStepNanos the time of the last step report that was processed
    * @param seenExitNanos the time of the last etcd exit that was processed
    */

@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
  * The state that a node must never forget, and therefore saves on disk.
  *
  * @param name the member name; empty until the node has one
- * @param bootstrap the node's promises to bootstrap clusters
- * @param stance whether the operator wants the node to take part
- * @param heldData whether member data existed here that this node has not moved aside since
+ * @param bootstrap the node's promises, which are its votes for proposals to bootstrap a cluster
+ * @param stance whether the operator wants the node to be active, to be paused or to leave
+ * @param heldData whether this node has had member data, and has not moved it aside since
  * @param removedBy the ID of the cluster that removed this node and may still exist; 0 for none.
  *     Reset as soon as the node has member data again
  * @param startEmpty whether the operator requested an empty cluster, regardless of what a backup
@@ -25,10 +25,10 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
  *     them, and some may have excluded this node's data
  * @param inPlaceRestore the request to restore a backup in place, until it is carried out or
  *     withdrawn
- * @param machine the machine for which the name was generated, until this node has used the name in
- *     a cluster; empty for all other names
- * @param promisedTo the node that may have recovered the cluster without the local data, because
- *     this node has agreed to that; empty for none
+ * @param machine the machine for which the member name was generated; empty if the name was not
+ *     generated for a machine, or has been used in a cluster
+ * @param promisedTo the node that this node has allowed to recover the cluster without the local
+ *     data, and that may have done so; empty for none
  * @param placements the machines of the other nodes
  */
 public record NodeState(
@@ -84,7 +84,7 @@ public record NodeState(
         placements);
   }
 
-  /** Returns a copy with one more bootstrap promise, and no commitment to the previous one. */
+  /** Returns a copy that adds a promise for this ballot, and is not committed to any ballot. */
   public NodeState withVote(Ballot ballot) {
     List<Ballot> votes = new ArrayList<>(bootstrap.votes());
     votes.add(ballot);
@@ -241,8 +241,8 @@ public record NodeState(
   }
 
   /**
-   * Returns a copy without the in-place restore request, unless this node knows that the restore is
-   * decided.
+   * Returns a copy without the in-place restore request, unless this node knows that the final
+   * decision to restore has been made.
    */
   public NodeState withoutOffer() {
     return withInPlaceRestore(inPlaceRestore.filter(InPlaceRestoreRecord::decided));

@@ -20,11 +20,12 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
  * @param etcd the local etcd and its data
  * @param state this node's saved state, including the operator's commands
  * @param peers what is known about the other nodes
- * @param cluster the cluster as read with a quorum, whichever member answered
+ * @param cluster the cluster's state, from a quorum read on any member
  * @param backup what the backup store holds
  * @param lastStep the outcome of the last step, if there was one
- * @param wallMillis the wall clock, in milliseconds since 1970. It may be wrong, and no decision
- *     depends on it; initial members agree on it to expire leases in a backup
+ * @param wallMillis the wall-clock time, in milliseconds since 1970. It may be wrong, so no
+ *     decision depends on it. In a restore, the initial members agree on one such time to determine
+ *     which of the backup's leases have expired
  */
 public record Observation(
     LocalNode self,
@@ -36,7 +37,7 @@ public record Observation(
     Optional<StepReport> lastStep,
     long wallMillis) {
 
-  /** Whether this node or any other has measured anything. */
+  /** Whether this node or any peer has health measurements. */
   public boolean hasMeasurements() {
     for (PeerSighting peer : peers.sightings()) {
       if (!peer.info().vitals().orElse(Measurements.NONE).equals(Measurements.NONE)) {
@@ -47,8 +48,8 @@ public record Observation(
   }
 
   /**
-   * The configuration key that a failure message mentions only if giving this node an etcd user
-   * would fix the failure.
+   * The configuration key of e2d's etcd user. A failure message mentions this key only if
+   * configuring that user would fix the failure.
    */
   private static final String USER_KEY = "etcd.user";
 
@@ -60,7 +61,7 @@ public record Observation(
     return Optional.of(cluster.problem()).filter(problem -> problem.contains(USER_KEY));
   }
 
-  /** Whether the local etcd has refused the password, which only a voter with a quorum does. */
+  /** Whether the local etcd has rejected e2d's password. Only a voter with a quorum does so. */
   public boolean isPasswordRefusedHere() {
     return lockout()
         .filter(why -> why.contains(self.clientUrl() + ": ") && why.contains("invalid user ID"))
@@ -71,8 +72,8 @@ public record Observation(
    * The local etcd.
    *
    * @param process whether etcd is running, and how its last process exited
-   * @param data the data directory; while etcd runs, what etcd reports about itself
-   * @param measurements what this node has measured
+   * @param data the state of the data directory; while etcd runs, as reported by etcd itself
+   * @param measurements this node's health measurements
    * @param leaderId the leader that etcd reported when it last answered; 0 for none
    */
   public record LocalEtcd(
@@ -96,8 +97,8 @@ public record Observation(
     }
 
     /**
-     * Returns the last exit of etcd if etcd rejected the current data as corrupt. This overrides
-     * the node's own inspection, because etcd reads more of the data.
+     * Returns etcd's last exit, if etcd exited because it found the current data corrupt. This
+     * overrides e2d's own inspection of the data, because etcd reads more of it.
      */
     public Optional<EtcdExit> refusal() {
       return running()
@@ -109,13 +110,13 @@ public record Observation(
   /**
    * The other nodes.
    *
-   * @param discovered the gossip addresses from discovery, resolved
-   * @param sightings every peer that was ever heard from, by name and instance, including
-   *     unreachable ones
+   * @param discovered the resolved gossip addresses that discovery lists
+   * @param sightings every peer that has ever been reachable, with one entry per name and run of
+   *     e2d
    * @param heartbeats when the etcd of each member last answered this node; only for members that
    *     were asked
-   * @param signs the evidence that another cluster has replaced the local one
-   * @param platform what is known about the machines
+   * @param signs any evidence that another cluster has replaced the local one
+   * @param platform what the platform reports about the machines
    */
   public record Peers(
       Fact<List<HostPort>> discovered,
@@ -133,7 +134,7 @@ public record Observation(
    * When a member's etcd last answered this node.
    *
    * @param memberId etcd's member ID
-   * @param answeredNanos on e2d's monotonic clock
+   * @param answeredNanos the time of the answer, on e2d's monotonic clock
    */
   public record Heartbeat(long memberId, long answeredNanos) {}
 
@@ -141,10 +142,10 @@ public record Observation(
    * The outcome of a step.
    *
    * @param step the step
-   * @param failure empty on success
+   * @param failure the error code; empty on success
    * @param message the failure in one line; empty on success
    * @param added the member that an {@link Step.AddLearner} added
-   * @param atNanos when it ended
+   * @param atNanos when the step finished
    */
   public record StepReport(
       Step step,

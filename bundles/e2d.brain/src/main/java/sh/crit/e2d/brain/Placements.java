@@ -16,15 +16,15 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Placement;
 
 /**
- * Tracks which node ran on which machine (a placement), and which machines are gone. A placement
- * without a machine refers to one run of a node's e2d process, which only the operator can declare
- * gone.
+ * Tracks which node ran on which machine (a placement), and which machines are gone, meaning that
+ * they will never return. A placement without a machine refers to one run (instance) of a node's
+ * e2d process, which only the operator can declare gone.
  *
  * <p>Platforms soon forget terminated machines, so each node saves the machines of its peers and
  * passes them on to nodes that start later.
  */
 public final class Placements {
-  /** The instance prefix of a placement that stands for every node on one machine. */
+  /** A placement whose instance has this prefix stands for every node on one machine. */
   private static final String ANY_NODE_ON = "machine:";
 
   private final Observation seen;
@@ -81,8 +81,9 @@ public final class Placements {
   }
 
   /**
-   * Returns the placements that this node sends to its peers. Without a cluster, the unreachable
-   * nodes are included, so that one command on any node can declare all of them lost.
+   * Returns the placements that this node sends to its peers. While there is no quorum, they
+   * include the unreachable nodes, so that the operator can declare all of those nodes lost with
+   * one command on any node.
    */
   public List<Placement> toAnnounce() {
     List<Placement> saved = seen.state().placements();
@@ -117,7 +118,10 @@ public final class Placements {
     return all().anyMatch(forgotten(machine)::equals);
   }
 
-  /** The machines about which the platform should be asked. */
+  /**
+   * Returns the IDs of the machines to look up on the platform: those whose nodes are unreachable,
+   * but that are not known to be gone.
+   */
   public List<String> inDoubt() {
     return seen.state().placements().stream()
         .filter(p -> !p.gone() && !isPresent(p))
@@ -126,8 +130,8 @@ public final class Placements {
   }
 
   /**
-   * Whether some node knows that the placement is gone, and neither gossip nor the platform
-   * contradicts that.
+   * Whether the platform or some node reports that the placement's machine or node is gone. False
+   * if the node is reachable, or if the platform lists the machine in another state.
    */
   public boolean isGone(Placement placement) {
     return !isPresent(placement)
@@ -138,7 +142,7 @@ public final class Placements {
             .orElseGet(() -> all().anyMatch(p -> p.gone() && key(p).equals(key(placement))));
   }
 
-  /** Whether a placement is about this run of a node, or about its machine. */
+  /** Whether the placement refers to the given run of a node, or to that node's machine. */
   public static boolean isOf(Placement placement, NodeInfo node) {
     return placement.instance().equals(node.instance())
         || announced(node)
@@ -173,8 +177,8 @@ public final class Placements {
   }
 
   /**
-   * Returns the member ID of a peer. Falls back to the member lists, because a joining node is a
-   * member before it can announce that, and may be killed in between.
+   * Returns the member ID of a peer. Falls back to the member lists, because a joining node becomes
+   * a member before it can announce its ID, and may be killed in between.
    */
   private Optional<Long> memberOf(PeerSighting sighting) {
     NodeInfo node = sighting.info();

@@ -8,15 +8,15 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 
 /**
- * What the discovery provider's platform reports about machines.
+ * What the discovery provider's platform, such as a cloud provider, reports about machines.
  *
- * @param machines the machines that match the discovery, and those that are gone; pending until the
- *     platform has been asked once
- * @param own this node's machine when it was last listed
- * @param notice what is planned for this node's machine
+ * @param machines the machines that match the discovery settings, and those that are known to be
+ *     gone; pending until the platform has been asked once
+ * @param own this node's machine, as it was last listed
+ * @param notice what the platform plans for this node's machine
  * @param shuttingDown whether the node has been asked to stop
  * @param unlisted the machines that are recorded in the backup store, but do not match the
- *     discovery
+ *     discovery settings
  */
 public record PlatformReport(
     Fact<List<CloudMachine>> machines,
@@ -35,14 +35,14 @@ public record PlatformReport(
           new Unlisted(List.of(), List.of()));
 
   /**
-   * The results of lookups by ID, for {@link StoppedMachines} only.
+   * The results of looking up unlisted machines by ID. Only {@link StoppedMachines} uses them.
    *
    * @param returning the machines that are stopped, or whose nodes may still be starting
-   * @param pending the IDs whose lookups are still awaited
+   * @param pending the IDs whose lookups have not finished
    */
   public record Unlisted(List<CloudMachine> returning, List<String> pending) {}
 
-  /** The machines that exist; none if that is not known. */
+  /** Returns the machines that are not gone; an empty list if the machines are unknown. */
   public List<CloudMachine> existing() {
     return machines.value().orElse(List.of()).stream()
         .filter(m -> m.state() != CloudMachine.State.GONE)
@@ -50,7 +50,8 @@ public record PlatformReport(
   }
 
   /**
-   * Returns the machine of a running node. Empty if two networks have a machine at that address.
+   * Returns the machine of the running node at this address. Empty if there is none, or if several
+   * machines in different networks have that address.
    */
   public Optional<CloudMachine> at(HostPort gossip) {
     List<CloudMachine> found =
@@ -69,8 +70,9 @@ public record PlatformReport(
   }
 
   /**
-   * Returns whether this node's machine is staying. If the platform fails or lists no running
-   * machine, that does not block the node.
+   * Returns the tenure of this node's machine, which says whether it is expected to keep running. A
+   * platform that fails or lists no running machine gives STAYING, so that it cannot block the
+   * node.
    */
   public MachineInfo.Tenure tenure(HostPort self) {
     if (notice != MachineNotice.NONE) {

@@ -5,13 +5,13 @@ import java.util.OptionalLong;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
- * The permanent loss of a cluster's majority, as this node knows it.
+ * What this node knows about the permanent loss of its cluster's majority.
  *
  * @param sinceNanos since when this node has seen the loss without interruption; empty while no
  *     loss is certain
- * @param promise the recovery that this node last agreed to, and announces to its peers
- * @param binding whether the promise must be saved before it is announced, because the members
- *     whose data the recovery discards could form a majority
+ * @param promise the recovery that this node last agreed to, which it announces to its peers
+ * @param binding whether the promise must be saved before it is announced. This is necessary if the
+ *     members whose data the recovery discards could form a majority
  */
 public record QuorumLossState(
     OptionalLong sinceNanos, Optional<RecoveryBallot> promise, boolean binding) {
@@ -20,8 +20,8 @@ public record QuorumLossState(
       new QuorumLossState(OptionalLong.empty(), Optional.empty(), false);
 
   /**
-   * Returns the name of the node to recover from, if it must still be saved before the promise is
-   * announced.
+   * Returns the name of the node to recover from, if this node must still save that name before it
+   * announces its promise.
    */
   public Optional<String> unsaved(NodeState state) {
     return promise

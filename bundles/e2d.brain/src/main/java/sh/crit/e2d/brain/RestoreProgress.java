@@ -15,13 +15,14 @@ import sh.crit.e2d.internal.cluster.BackupState;
  * @param prepared the token of the ballot (bootstrap proposal) whose data is ready; empty for none
  * @param marked the token of the ballot whose cluster is known to be marked as restored; empty for
  *     none
- * @param proven a backup that was verified before data is moved aside for it; forgotten when etcd
- *     starts again
- * @param rejected backups that are damaged, or that no node can read; forgotten when etcd starts
+ * @param proven the backup that was verified so that the local data can be moved aside to restore
+ *     it; cleared when etcd starts again
+ * @param rejected the backups that are damaged, or that no node can read; cleared when etcd starts
  *     again
- * @param offeredNanos since when this node's own restore request has been waiting for a decision
- * @param untoldSince the instances of nodes that have not yet announced which backups they can
- *     read, and since when this node has waited for each
+ * @param offeredNanos since when the in-place restore that was requested on this node has been
+ *     undecided
+ * @param untoldSince since when this node has waited for each node to announce which backups it can
+ *     read, keyed by the node's instance ID
  */
 public record RestoreProgress(
     String prepared,
@@ -49,13 +50,13 @@ public record RestoreProgress(
     return new RestoreProgress(prepared, token, proven, rejected, offeredNanos, untoldSince);
   }
 
-  /** With a verified backup. */
+  /** Returns a copy that records this backup as verified. */
   public RestoreProgress withProven(BackupState.Offer backup) {
     return new RestoreProgress(
         prepared, marked, Optional.of(backup), rejected, offeredNanos, untoldSince);
   }
 
-  /** With one more rejected backup. */
+  /** Returns a copy that also records this backup as rejected. */
   public RestoreProgress withRejected(String backup) {
     return new RestoreProgress(
         prepared,
@@ -66,10 +67,7 @@ public record RestoreProgress(
         untoldSince);
   }
 
-  /**
-   * Returns a copy without the findings about backups, which are not needed once the node has data
-   * again.
-   */
+  /** Returns a copy without the verified and rejected backups, for a node that has data again. */
   public RestoreProgress withData() {
     return new RestoreProgress(
         prepared, marked, Optional.empty(), List.of(), offeredNanos, untoldSince);

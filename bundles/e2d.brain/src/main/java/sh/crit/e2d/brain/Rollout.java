@@ -14,14 +14,14 @@ import sh.crit.e2d.internal.cluster.PodSet;
 import sh.crit.e2d.internal.cluster.PodSet.Pod;
 
 /**
- * Decides how the cluster follows its StatefulSet: which outdated pod is replaced next, and which
- * member is removed because the set has shrunk. Every node applies the same rules, so that an
+ * Decides how the cluster follows changes to its StatefulSet: which outdated pod is replaced next,
+ * and which member is removed after a scale-down. Every node applies the same rules, so that an
  * update never depends on a node that the update has broken.
  *
  * @param self the name of the node that decides
  * @param stopping whether that node is shutting down, and so will not join again
  * @param unchanged for how long each pod has been in its current state
- * @param cluster empty without a quorum
+ * @param cluster the cluster's state; empty without a quorum
  * @param nodes the reachable nodes, including this one, by name
  * @param answering the names of the members whose etcd answers, with or without a quorum
  * @param serving the members that answer a quorum read, and so have caught up
@@ -39,8 +39,8 @@ public record Rollout(
     List<String> paused) {
 
   /**
-   * A delay that lets a Service route to a new pod, and reveals a pod that fails right after its
-   * start.
+   * A delay that gives a Service time to route traffic to a new pod, and that reveals whether the
+   * pod fails right after its start.
    */
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
@@ -58,7 +58,7 @@ public record Rollout(
    */
   public record Peer(boolean etcdRunning, boolean restoring, List<String> unreached) {}
 
-  /** What is to be done. */
+  /** The next action of the rollout. */
   public sealed interface Move {}
 
   /** Nothing can be done yet. {@code line} gives the reason. */
@@ -67,7 +67,7 @@ public record Rollout(
   /** Evicts a pod, which Kubernetes then recreates. */
   public record Replace(Pod pod) implements Move {}
 
-  /** Removes the member of a pod that is not wanted any more. */
+  /** Removes the member of a surplus pod, which the StatefulSet has dropped in a scale-down. */
   public record Retire(Member member) implements Move {}
 
   /** Returns the next move; empty if the cluster matches the StatefulSet. */
@@ -77,7 +77,7 @@ public record Rollout(
       return update();
     }
     Move shrinking = shrink(surplus);
-    // The removal may be waiting for a broken pod, so a replacement may go first.
+    // A broken pod may be what blocks the removal, so allow a pod to be replaced first.
     return shrinking instanceof Defer
         ? update().filter(Replace.class::isInstance).or(() -> Optional.of(shrinking))
         : Optional.of(shrinking);
@@ -93,15 +93,15 @@ public record Rollout(
         : member.name();
   }
 
-  /** The voters that serve, and whose pods are wanted. */
+  /** Returns the serving voters whose pods the StatefulSet keeps. */
   public List<Member> staying() {
     return voters().filter(m -> !set.isSurplus(podOf(m)) && serving.contains(podOf(m))).toList();
   }
 
   /**
-   * Picks the next surplus member to remove. Members that are down go first, so that no removal
-   * leaves a smaller share of working voters than the final one. A serving member is removed only
-   * by its own node, which would otherwise join again.
+   * Picks the next surplus member to remove. Members that are down go first, so that the proportion
+   * of working voters never drops below its final value. A serving member is removed only by its
+   * own node, as that node stops, because a running node would join again.
    */
   private Move shrink(List<Member> surplus) {
     String removal =
@@ -147,10 +147,13 @@ public record Rollout(
     return new Defer("the update of pod " + pod.name() + ": " + obstacle(pod).orElseThrow());
   }
 
-  /** Whether this pod can be stopped without weakening the quorum or the chance to regain one. */
+  /**
+   * Whether the pod is down, so that stopping it harms neither the quorum nor the chance to regain
+   * one.
+   */
   private boolean isDown(Pod pod) {
-    // An unreachable member or node is not enough evidence, because this node may be the one that
-    // is cut off.
+    // Also rely on the pod's status in Kubernetes. That its member or node is unreachable proves
+    // too little, because this node may be the one that is cut off.
     if (cluster.isPresent()) {
       long others = voters().map(Rollout::podOf).filter(serving::contains).count();
       return !pod.ready()
@@ -224,7 +227,8 @@ public record Rollout(
     if (!serving.contains(name)) {
       return Optional.of(answering.contains(name) ? "is catching up" : "does not answer");
     }
-    // Pods that serve but fail a misconfigured readiness probe must not wait for each other.
+    // Require readiness only if the pod to replace is ready. Otherwise pods that serve but fail a
+    // misconfigured readiness probe would wait for each other.
     if (!pod.get().ready() && away.ready()) {
       return Optional.of("is not ready");
     }

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
  * change.
  */
 public sealed interface Step {
-  /** Describes the step in one line, for the log, the plan and the explanation. */
+  /** Describes the step in one line, for the log, {@code e2d plan} and {@code e2d explain}. */
   String describe();
 
   /** A step that changes the membership of a running cluster. */
@@ -27,8 +27,8 @@ public sealed interface Step {
   }
 
   /**
-   * Vote for a bootstrap proposal: set the terms of its restore if it has none, save the vote, and
-   * then announce it.
+   * Vote for a ballot (a bootstrap proposal). If it restores a backup and has no restore parameters
+   * yet, set them. Then save the vote, and only then announce it.
    */
   record Vote(Ballot ballot) implements Step {
     @Override
@@ -41,7 +41,7 @@ public sealed interface Step {
     }
   }
 
-  /** Save this node's commitment to the ballot, then start etcd as an initial member. */
+  /** Save that this node is committed to the ballot, then start etcd as an initial member. */
   record Bootstrap(Ballot ballot) implements Step {
     @Override
     public String describe() {
@@ -54,8 +54,8 @@ public sealed interface Step {
   }
 
   /**
-   * Fetch the agreed backup and prepare its data next to the data directory. This makes no promise
-   * and replaces no data.
+   * Fetch the ballot's backup, and prepare a database from it next to the data directory. This
+   * commits the node to nothing and replaces no data.
    */
   record Prepare(Ballot ballot) implements Step {
     @Override
@@ -65,8 +65,8 @@ public sealed interface Step {
   }
 
   /**
-   * Verify a backup before any data is moved aside for it. The backup catalog's "verified" flag may
-   * be outdated, and data that was moved aside cannot be compared any more.
+   * Verify a backup before any data is moved aside to restore it. The backup catalog's "verified"
+   * flag may be outdated, and data that was moved aside cannot be compared with backups any more.
    */
   record Prove(BackupState.Offer backup) implements Step {
     @Override
@@ -76,8 +76,8 @@ public sealed interface Step {
   }
 
   /**
-   * Delete the volatile keys of the restored cluster, and record which backup it was restored from.
-   * Doing this twice changes nothing.
+   * Delete e2d's volatile keys, such as its locks, from the restored cluster, and record which
+   * backup it was restored from. Repeating this changes nothing.
    */
   record MarkRestored(ClusterReading basis, Ballot ballot) implements Step {
     @Override
@@ -86,7 +86,7 @@ public sealed interface Step {
     }
   }
 
-  /** Revert the commitment because etcd stopped before it wrote anything. */
+  /** Revert this node's commitment to the ballot, because etcd stopped before it wrote anything. */
   record Uncommit(Ballot ballot) implements Step {
     @Override
     public String describe() {
@@ -103,14 +103,14 @@ public sealed interface Step {
   }
 
   /**
-   * Stop a serving etcd and start it again with its data. The brain never chooses this step, but
-   * the restart and upgrade commands use it.
+   * Stop a serving etcd and start it again with its data. The decision rules never choose this
+   * step, but the restart and upgrade commands use it.
    *
-   * @param previous the binary to roll back to if etcd does not start with the change; empty when
-   *     nothing has changed
+   * @param previous the binary to roll back to if etcd fails to start after an upgrade or a
+   *     configuration change; empty if nothing has changed
    * @param clientUrl this node's client URL, used to check when etcd serves
    * @param atOnce whether etcd is killed instead of being given time to send its clients elsewhere
-   * @param defragment whether the database is defragmented in between
+   * @param defragment whether the database is defragmented while etcd is stopped
    */
   record RestartEtcd(String previous, String clientUrl, boolean atOnce, boolean defragment)
       implements Step {
@@ -184,7 +184,7 @@ public sealed interface Step {
    * Remove another member from the cluster: a dead one, a learner that does not catch up, or a
    * surplus one. Only the leader's node does this.
    *
-   * @param dead whether it is removed because it does not answer, so that an answer cancels the
+   * @param dead whether the reason is that the member does not answer; if so, an answer cancels the
    *     removal
    */
   record RemoveMember(ClusterReading basis, Member member, boolean dead)
@@ -222,7 +222,8 @@ public sealed interface Step {
   }
 
   /**
-   * Try to back up a cluster that started although another one had replaced it, and stop its etcd.
+   * Try to back up this node's cluster, and stop etcd, because the cluster has started although
+   * another cluster had replaced it.
    */
   record StopReplaced() implements Step {
     @Override
@@ -267,12 +268,13 @@ public sealed interface Step {
   }
 
   /**
-   * Continue with this node's data alone, because the operator has declared the others lost. An
-   * etcd that runs without a quorum is stopped first; its log may then be longer, but never
-   * shorter.
+   * Recover the cluster from this node's data alone, because the operator has declared the other
+   * members lost. An etcd that runs without a quorum is stopped first. Its log may then turn out to
+   * be longer than this step records, but never shorter.
    *
-   * @param lastTerm 0 if unknown because etcd is running
-   * @param peerUrl this node's peer URL, which distinguishes its earlier instances from other nodes
+   * @param lastTerm the Raft term of the last log entry; 0 if it is unknown because etcd is running
+   * @param peerUrl this node's peer URL, which distinguishes earlier runs of this node from other
+   *     nodes
    */
   record GoOnAlone(long clusterId, long lastTerm, long lastIndex, String peerUrl) implements Step {
     @Override
@@ -315,9 +317,9 @@ public sealed interface Step {
    * Transfer the leadership away from this node's member, which applies no entries or is far
    * behind.
    *
-   * @param successors healthy voters; the first that serves a read becomes the leader
-   * @param suspension how long etcd may be suspended if it cannot be asked, so that the others
-   *     elect a leader; zero if they have no quorum without it
+   * @param successors the healthy voters; the first one that serves a read becomes the leader
+   * @param suspension how long the etcd process may be suspended to force an election, if it cannot
+   *     be asked to transfer the leadership; zero if the other voters have no quorum without it
    * @param clientUrl this node's client URL
    */
   record GiveUpLeadership(
@@ -345,9 +347,9 @@ public sealed interface Step {
     }
   }
 
-  /** Remove a voter that serves no clients, so that a spare can take its place. */
+  /** Remove a voter that serves no clients, so that a spare node can take its place. */
   record RemoveUseless(ClusterReading basis, Member member) implements MembershipChange {
-    /** The removal itself, which does not require the member to be gone. */
+    /** Returns this step as a plain removal, which proceeds even if the member answers. */
     public RemoveMember removal() {
       return new RemoveMember(basis, member, false);
     }
@@ -359,11 +361,11 @@ public sealed interface Step {
   }
 
   /**
-   * Move the member data aside.
+   * Move the member data aside, without deleting it.
    *
-   * @param reason one word
-   * @param removedBy the cluster that still exists without this node, so that the node must never
-   *     automatically bootstrap a second one; 0 for none
+   * @param reason the reason, in one word
+   * @param removedBy the ID of the cluster that continues without this node; 0 for none. If it is
+   *     set, the node must never automatically bootstrap a second cluster
    */
   record MoveAside(String reason, long removedBy) implements Step {
     /** The cluster has removed the member. */
@@ -372,7 +374,7 @@ public sealed interface Step {
     /** The node has left on the operator's command. */
     public static final String LEFT = "left";
 
-    /** All nodes have agreed to restore a fresher backup. */
+    /** All nodes have agreed to restore a backup that is newer than their data. */
     public static final String BEHIND_BACKUP = "behind-backup";
 
     /** Whether a cluster still exists without this node. */
@@ -387,8 +389,8 @@ public sealed interface Step {
   }
 
   /**
-   * Accept a request to restore a backup in place: save it, then stop etcd until the requesting
-   * node decides.
+   * Accept a request to restore a backup in place: save the request, then stop etcd until the
+   * requesting node decides whether to proceed.
    */
   record StandBy(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
@@ -398,8 +400,8 @@ public sealed interface Step {
   }
 
   /**
-   * Decide on an in-place restore, or follow that decision: save it, stop etcd if it runs, and move
-   * the data aside.
+   * Decide to proceed with an in-place restore, or follow another node's decision to do so: save
+   * the decision, stop etcd if it runs, and move the data aside.
    */
   record MoveDataAsideForRestore(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
@@ -408,7 +410,7 @@ public sealed interface Step {
     }
   }
 
-  /** Drop an in-place restore request that was not decided. The data is used again. */
+  /** Cancel an in-place restore that has not been decided. The node keeps using its data. */
   record Withdraw(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
     public String describe() {

@@ -11,11 +11,11 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Finds the machines that may come back with the cluster's data. Discovery omits stopped machines,
- * so empty nodes would otherwise consider their cluster lost.
+ * so nodes without data would otherwise consider their cluster lost.
  *
  * <p>If this node's backup store has a record of the cluster's machines, the node waits only for
- * those, even if discovery does not match them. Otherwise it considers every machine that the
- * platform lists.
+ * those, even if they do not match the discovery settings. Otherwise it considers every machine
+ * that the platform lists.
  */
 public final class StoppedMachines {
   private final Observation seen;
@@ -49,7 +49,7 @@ public final class StoppedMachines {
         .toList();
   }
 
-  /** The IDs of the recorded machines whose lookups this node waits for. */
+  /** The IDs of the machines that the backup store records, and that are still being looked up. */
   public List<String> pending() {
     return platform.unlisted().pending().stream()
         .filter(id -> !isAnnounced(id) && !placements.isForgotten(id))
@@ -70,8 +70,8 @@ public final class StoppedMachines {
   private static boolean mayComeBack(CloudMachine machine) {
     return switch (machine.state()) {
       case STOPPED, STARTING -> true;
-      // A running machine counts too, because discovery is polled separately and disagrees with
-      // this list just after a start or a stop.
+      // A running machine counts too, because discovery is polled separately, and may disagree with
+      // the platform's list just after the machine starts or stops.
       case RUNNING -> !machine.host().isEmpty();
       case TERMINATING, GONE -> false;
     };

@@ -6,16 +6,17 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * What a node without a quorum has found out about another cluster that may have replaced its own.
+ * What a node without a quorum has found out about a successor: another cluster that may have
+ * replaced its own.
  *
- * @param addresses what runs at the discovered addresses whose node was never reachable
+ * @param addresses what runs at each discovered address at which no node was ever reachable
  * @param store which cluster owns the backup store
- * @param sinceNanos the start of the checks: the time when a majority of the members was present,
- *     plus any delay caused by loading e2d's own code
- * @param outranked the clusters whose nodes were present while this node's cluster served as the
- *     store's owner
- * @param startedFirst whether the launcher started etcd before these checks, and etcd has served
- *     only while e2d was loading and for a few seconds more
+ * @param sinceNanos when the search for a successor began, which is when a majority of the members
+ *     was reachable; any time spent loading e2d's own code is added
+ * @param outranked the IDs of other clusters whose nodes were reachable while this node's cluster
+ *     was serving and owned the store
+ * @param startedFirst whether e2d's launcher started etcd before this search, and etcd has since
+ *     served at most while e2d was loading and for a few seconds more
  */
 public record SuccessorSigns(
     Map<HostPort, Occupant> addresses,
@@ -24,28 +25,29 @@ public record SuccessorSigns(
     Set<Long> outranked,
     boolean startedFirst) {
   /**
-   * The reason of a node that waits for these signs. The core bundle polls for them only while a
-   * decision has this reason.
+   * The reason in a decision to wait for signs of a successor. The core OSGi bundle polls for the
+   * signs only while the current decision has this reason.
    */
   public static final String AWAITED =
       "this cluster may have been restored on other nodes while it was off";
 
-  /** Why a node stops an etcd that the launcher has started. */
+  /** The reason in a decision to stop an etcd that the launcher has started. */
   public static final String FOUND =
       "other nodes run a restored cluster that may have replaced this one";
 
   /**
-   * The reason of a node that waits for the backup store's owner to answer through the store. Empty
-   * nodes query the owner only with this reason or {@code OWNER_LIVES}.
+   * The reason in a decision to wait for the backup store's owner to answer through the store. A
+   * node without data queries the owner only while its decision has this reason or {@code
+   * OWNER_LIVES}.
    */
   public static final String OWNER_ASKED = "another cluster may own the backup store";
 
-  /** Why a node waits for the operator after the store's owner has answered. */
+  /** The reason in a decision to wait for the operator, after the store's owner has answered. */
   public static final String OWNER_LIVES = "another cluster owns the backup store";
 
   /**
-   * The reason of a node that waits to own the backup store before it starts etcd. The core bundle
-   * takes ownership only while a decision has this reason.
+   * The reason in a decision to delay etcd's start until this cluster owns the backup store. The
+   * core OSGi bundle takes ownership only while the current decision has this reason.
    */
   public static final String CLAIMING = "this cluster is taking the backup store over";
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * What a node remembers while machines are replaced.
  *
  * @param since the conditions that hold, and since when each has held without interruption
- * @param named the members that discovery has listed at some time
+ * @param named the IDs of the members that discovery has listed at some time
  */
 public record Turnover(Map<Condition, Long> since, List<Long> named) {
   public static final Turnover NONE = new Turnover(Map.of(), List.of());
@@ -19,19 +19,19 @@ public record Turnover(Map<Condition, Long> since, List<Long> named) {
     named = List.copyOf(named);
   }
 
-  /** What a node keeps track of. */
+  /** A condition whose duration the node tracks. */
   public enum Condition {
-    /** The platform has sent a notice for this node's machine. */
+    /** The platform has sent a notice that it will take this node's machine out of service. */
     NOTICE,
     /** It is the turn of this node's member to leave. */
     TURN,
-    /** All machines are being taken away, and no replacement is coming. */
+    /** All machines are being taken out of service, and no replacement is coming. */
     ALL_GO,
     /** The backup store has all the data of this node's stopped member. */
     STORED,
-    /** This node's machine has a notice, and may be terminated. */
+    /** This node's machine has a notice, and nothing depends on it, so it may be terminated. */
     RELEASED,
-    /** This node is a spare, and the cluster needs another voter. */
+    /** This node is a spare (it waits to join), and the cluster needs another voter. */
     VACANCY,
     /** This node is a spare, and the cluster needs nothing from it. */
     STANDING_BY,

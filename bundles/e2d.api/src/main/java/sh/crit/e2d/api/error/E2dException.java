@@ -3,8 +3,8 @@ package sh.crit.e2d.api.error;
 import java.util.Objects;
 
 /**
- * A failure with an operation, its subject, the problem and the solution. The message is one line
- * for operators and contains no secrets.
+ * A failure that records which operation failed, and on what (the subject). The message is one line
+ * that tells the operator the problem and its solution, and contains no secrets.
  */
 public final class E2dException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ public final class E2dException extends Exception {
   /**
    * @param code the kind of failure
    * @param operation what failed, for example {@code etcd.member-add}
-   * @param subject an address, a path, a key
+   * @param subject what the operation acted on, such as an address or a path
    * @param message one line with the problem and the solution
    */
   public E2dException(ErrorCode code, String operation, String subject, String message) {

@@ -1,9 +1,10 @@
 package sh.crit.e2d.api.error;
 
 /**
- * The kinds of failure that callers distinguish. The meaning of a code never changes; messages may.
+ * The kinds of failure that callers distinguish. The meaning of a code never changes, although the
+ * wording of error messages may.
  *
- * <p>{@link #exitCode()} is the exit code of commands that fail with it.
+ * <p>A command that fails with one of these codes exits with its {@link #exitCode()}.
  */
 public enum ErrorCode {
   /** The configuration cannot be used: syntax, unknown key, value out of range, contradiction. */
@@ -16,17 +17,20 @@ public enum ErrorCode {
   ADDRESS_IN_USE(2),
   /** A file or directory cannot be read, written or locked. */
   STORAGE_UNUSABLE(2),
-  /** No e2d runs for this data directory. */
+  /** No e2d process is running for this data directory. */
   NOT_RUNNING(3),
   /** The other side did not answer in time. It may have executed the request nevertheless. */
   UNREACHABLE(1),
   /** The cluster has no leader or no quorum at the moment. */
   NO_QUORUM(1),
-  /** The cluster refuses a change at the moment (not in sync yet, unhealthy, too many learners). */
+  /**
+   * The cluster refuses a change for now, for example because a learner is not in sync yet, the
+   * cluster is unhealthy, or it has too many learners.
+   */
   REFUSED_FOR_NOW(1),
   /** The preconditions of an action have changed since e2d decided to take it. */
   PRECONDITION_FAILED(1),
-  /** The subject does not exist. */
+  /** The subject of the operation does not exist. */
   NOT_FOUND(1),
   /** The requested history was compacted; a full copy is needed. */
   COMPACTED(1),
@@ -47,7 +51,7 @@ public enum ErrorCode {
     this.exitCode = exitCode;
   }
 
-  /** The exit code of commands that fail with this: 1 degraded, 2 usage, 3 not running. */
+  /** The exit code of a command that fails with this error: 1 degraded, 2 usage, 3 not running. */
   public int exitCode() {
     return exitCode;
   }

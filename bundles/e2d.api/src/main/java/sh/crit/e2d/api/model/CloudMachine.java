@@ -3,11 +3,11 @@ package sh.crit.e2d.api.model;
 import java.util.Objects;
 
 /**
- * A machine as its platform describes it.
+ * A machine as its platform, such as a cloud provider, describes it.
  *
- * @param id identifies this machine, and is never reused; not empty
- * @param host the address that discovery lists for it while it runs; empty if it has none
- * @param zone its failure domain; empty if that is not known
+ * @param id the machine's ID, which is never empty and never reused
+ * @param host the address that discovery lists for the running machine; empty if it has none
+ * @param zone the machine's failure domain; empty if it is unknown
  */
 public record CloudMachine(String id, String host, String zone, State state) {
   public CloudMachine {
@@ -32,8 +32,8 @@ public record CloudMachine(String id, String host, String zone, State state) {
     /** The platform has begun to terminate the machine, which may still be running. */
     TERMINATING,
     /**
-     * The machine may run again with its disks. Report this for any state that the provider does
-     * not know.
+     * The machine may run again with its disks. A discovery provider should also report this for
+     * any state that it does not recognise.
      */
     STOPPED,
     /** The platform has confirmed that the machine is not running and will never run again. */

@@ -26,8 +26,8 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
    * Parses {@code host:port} or {@code [v6]:port}, with an optional port.
    *
    * @param text the text, not null
-   * @param defaultPort used if the text has no port
-   * @throws IllegalArgumentException with the problem, if the text is invalid
+   * @param defaultPort the port to use if the text has none
+   * @throws IllegalArgumentException if the text is invalid; the message says why
    */
   public static HostPort parse(String text, int defaultPort) {
     String trimmed = text.trim();

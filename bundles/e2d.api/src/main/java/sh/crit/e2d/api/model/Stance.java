@@ -4,7 +4,7 @@ package sh.crit.e2d.api.model;
 public enum Stance {
   /** The node works normally. */
   ACTIVE,
-  /** The node observes and changes nothing. */
+  /** The node keeps observing, but changes nothing. */
   PAUSED,
   /** The node leaves its cluster and does not join again. */
   LEFT

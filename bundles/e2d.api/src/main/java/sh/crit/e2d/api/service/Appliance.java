@@ -5,10 +5,11 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The running e2d, through which a plugin observes the cluster.
+ * The running e2d process, through which a plugin observes the cluster.
  *
- * <p><b>Lifecycle.</b> Every node and every companion registers this OSGi service. A component gets
- * it with {@code @Reference}, and is recreated when a new configuration replaces the service.
+ * <p><b>Lifecycle.</b> Every node registers this OSGi service, and so does every companion (an e2d
+ * process that serves an etcd cluster which it does not run). A component gets the service with
+ * {@code @Reference}, and is recreated when a new configuration replaces the service.
  *
  * <p><b>Threading.</b> Any thread may call any method. A call blocks for up to a few seconds.
  *

@@ -4,11 +4,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The findings of {@code e2d doctor}. A plugin needs only {@link Result}, to rate the advice of a
- * discovery provider.
+ * The findings of {@code e2d doctor}. Plugins need only {@link Result}, with which a discovery
+ * provider gives the severity of its advice.
  *
- * @param running whether a running node answered; otherwise the checks were based on the
- *     configuration
+ * @param running whether a running node answered; if not, the checks used only the configuration
  */
 public record DoctorView(boolean running, List<Finding> findings) {
   public DoctorView {
@@ -18,8 +17,8 @@ public record DoctorView(boolean running, List<Finding> findings) {
   /**
    * The result of one check.
    *
-   * @param node the node that has made the check, or should have
-   * @param check a stable name
+   * @param node the node that ran the check, or should have run it
+   * @param check the name of the check, which is stable
    * @param remedy what the operator can do; empty if the check has passed
    */
   public record Finding(String node, String check, Result result, String detail, String remedy) {
@@ -35,7 +34,7 @@ public record DoctorView(boolean running, List<Finding> findings) {
   /** The outcome of a check. */
   public enum Result {
     PASSED,
-    /** The cluster works, but has little margin. */
+    /** The cluster works, but has little safety margin. */
     WARNING,
     FAILED,
     /** The check could not be run, so the checked item may or may not be healthy. */

@@ -4,18 +4,18 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.Stance;
 
 /**
- * A member of the cluster, for operators.
+ * A member of the cluster, as it is shown to operators.
  *
- * @param name empty until the member has started
- * @param id hexadecimal
+ * @param name the member's name; empty until it has started
+ * @param id the member ID, in hexadecimal
  * @param peerUrl its first peer URL
  * @param clientUrl its first client URL, empty until it has started
  * @param role its role in the cluster
  * @param status whether it is reachable and healthy
- * @param revision etcd's revision there, 0 if it did not answer
+ * @param revision the revision that it reports; 0 if it did not answer
  * @param dbSize the size of its database file in bytes, 0 if it did not answer
- * @param stance the mode that the operator has set for its node; empty if the node has not sent it
- *     recently or its version does not
+ * @param stance the mode that the operator has set for its node; empty if the node has not reported
+ *     its mode recently, or runs an e2d version that does not report it
  * @param ailment its health problem, in one sentence; empty if none is known
  * @param zone the zone of its machine; empty if it is not known
  */
@@ -61,9 +61,7 @@ public record MemberView(
     UNSTARTED,
     /** The member has a health problem that affects its clients. */
     SICK,
-    /**
-     * The member serves clients only on its own machine, so a companion elsewhere cannot query it.
-     */
+    /** The member accepts only local clients, so e2d cannot query it from another machine. */
     UNKNOWN
   }
 }

@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Local data that etcd cannot use (situation 8). A cluster with a quorum does not need it: this
- * member is removed, the data is moved aside, and the node joins as a new member. Without a quorum
- * the data stays where it is, because some of it may be needed.
+ * Rules for local data that etcd cannot use (situation 8). If the cluster has a quorum, it does not
+ * need the data: this node removes its member, moves the data aside, and joins as a new member.
+ * Without a quorum the data stays where it is, because some of it may be needed.
  */
 final class CorruptData {
   private CorruptData() {}

@@ -20,22 +20,23 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Rules for a node whose machine has a notice from the platform, and for the only member of a
- * cluster that was asked to leave (situation 27). The node serves as usual until it is {@linkplain
- * DepartureTurn its turn}. Then it gives up the leadership, lets load balancers send its clients
- * elsewhere, and leaves. If all machines are going away, it stops etcd and backs up its last
- * writes. Only then is its machine released.
+ * Rules for a node whose machine has a termination notice from the platform, and for a
+ * single-member cluster whose member was asked to leave (situation 27). The node serves as usual
+ * until it is {@linkplain DepartureTurn its turn}. Then it gives up the leadership, lets load
+ * balancers send its clients elsewhere, and leaves. If all machines are going away, it stops etcd
+ * and backs up its last writes. Only then does it let the platform terminate its machine.
  *
  * <p>None of this state is saved, so a machine that comes back without a notice takes part again.
  *
- * <p>A member leaves before its successor joins, because the leader's node removes any member
- * beyond the configured size. Only a cluster of one does it the other way round. No alarm is raised
- * to stop the last writes, because the backup would contain that alarm.
+ * <p>A member leaves before its replacement joins, because the leader's node removes any member
+ * beyond the configured size. Only in a single-member cluster does the replacement join first. No
+ * etcd alarm is raised to block writes before the last backup, because the backup would contain
+ * that alarm.
  */
 final class Departure {
   /**
-   * The time for nodes that leave together to inform each other, and for a new voter to receive
-   * clients.
+   * How long a member waits once it is its turn to leave. This lets nodes that leave together
+   * inform each other, and lets clients reach a new voter.
    */
   private static final Duration SETTLED = Duration.ofSeconds(3);
 
@@ -43,18 +44,21 @@ final class Departure {
   private static final Duration DRAINED = Duration.ofSeconds(7);
 
   /**
-   * The time that the platform needs to list a replacement that was launched together with the
-   * notice.
+   * How long to wait for a replacement machine if all machines are going away. The platform needs
+   * this time to list a machine that it launched when it sent the notice.
    */
   private static final Duration LAST_CALL = Duration.ofSeconds(10);
 
   /**
-   * The wait for a replacement after an interruption notice: most of the two minutes of a spot
-   * notice. A platform that gives less time stops the node earlier.
+   * How long to wait for a replacement machine after an interruption notice: most of the two
+   * minutes that a spot instance gets. A platform that gives less time stops the node earlier.
    */
   private static final Duration LAST_CALL_OF_INTERRUPTION = Duration.ofSeconds(75);
 
-  /** A node that is being shut down stops soon after this time, even if it is still a voter. */
+  /**
+   * A node that is being shut down skips the remaining delays this long after the notice, because
+   * it stops soon afterwards even if it is still a voter.
+   */
   private static final Duration LATE = Duration.ofSeconds(25);
 
   private Departure() {}
@@ -94,8 +98,8 @@ final class Departure {
   }
 
   /**
-   * Returns this node's member. Empty on a disk clone of another machine, which must not remove the
-   * member of the original.
+   * Returns this node's member. Empty if the data is a clone of another machine's disk, because
+   * this node must not remove that machine's member.
    */
   private static Optional<Member> member(RuleContext context) {
     DataDescriptor data = context.data();
@@ -131,8 +135,8 @@ final class Departure {
   }
 
   /**
-   * Returns the step that removes the learner that this node added just before its notice. That
-   * learner keeps other spares from joining.
+   * Returns the step that removes the learner that this node added for itself just before the
+   * notice arrived. That learner would keep other nodes from joining.
    */
   private static Optional<Step> unusedMembership(RuleContext context) {
     return context

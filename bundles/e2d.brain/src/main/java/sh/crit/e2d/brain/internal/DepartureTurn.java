@@ -16,10 +16,10 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Decides when a member whose machine is going away may leave. Members leave one at a time, after
- * dead voters were removed and vacancies were filled. A member that has no time to wait only makes
- * sure that the quorum is kept, because it would do more harm as a dead voter. A cluster shrinks to
- * one voter only if that voter is staying.
+ * Decides when a member whose machine is going away may leave. Members leave one at a time, and
+ * only after dead voters have been removed and replaced. A member that has no time to wait leaves
+ * as soon as the quorum allows it, because it would do more harm as a dead voter. A cluster shrinks
+ * to one voter only if that voter's machine is staying.
  */
 final class DepartureTurn {
   private static final String SUCCESSOR = "another node to join and take over";
@@ -54,7 +54,8 @@ final class DepartureTurn {
         context.platform().shuttingDown()
             || context.platform().notice() == MachineNotice.INTERRUPTION;
     if (hurries) {
-      // If all members sent their clients away at once, a load balancer would have no target left.
+      // The member with the lowest ID goes first. If all members sent their clients away at once, a
+      // load balancer would have no target left.
       return others.stream().allMatch(m -> Tenures.givesUpMembership(context, m))
               && others.stream().anyMatch(m -> m.id() < me.id())
           ? Optional.of("another member to leave first")
@@ -99,7 +100,7 @@ final class DepartureTurn {
         .isEmpty();
   }
 
-  /** Whether any node whose machine is staying is a spare or a learner. */
+  /** Whether a node whose machine is staying is waiting to join, or is already a learner. */
   private static boolean hasNewcomer(RuleContext context, ClusterReading cluster) {
     return context.clusterPeers().stream()
         .filter(p -> Tenures.wantsMembership(context, p) && p.status() != NodeStatus.REFUSED)
@@ -112,8 +113,8 @@ final class DepartureTurn {
     if (context.hasHeld(Turnover.Condition.NOTICE, context.spec().healthTimeout())) {
       return false;
     }
-    // If the platform lists no machines, there is no evidence that the unreachable nodes are
-    // leaving too.
+    // If the platform lists no machines, assume that an unreachable node is staying unless it has
+    // announced otherwise.
     boolean unaccounted =
         context.platform().existing().isEmpty()
             && context.unreachable().stream().anyMatch(p -> !Tenures.of(p).ends());

@@ -59,15 +59,16 @@ final class EtcdRunningRules {
   }
 
   /**
-   * Handles a running etcd whose member the cluster does not list. Usually etcd learns of its
-   * removal from the other members, and exits. With an empty log it knows no members, and would
-   * wait forever.
+   * Handles a running etcd whose member the cluster does not list. Usually etcd learns from the
+   * other members that it was removed, and exits. But if its log is empty, it knows no members and
+   * would wait forever.
    */
   private static Decision unlisted(RuleContext context) {
     String reason = "the cluster does not list this member";
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
-    // Waiting for etcd to exit is pointless in these cases: without a log entry nothing was
-    // acknowledged, and members that recovered their cluster without this member never notify it.
+    // Stop etcd if it will not exit on its own: its log is empty (so it has acknowledged nothing),
+    // the others recovered the cluster without it and will never notify it, or it has run for
+    // longer than the timeout.
     boolean unaware =
         context.data().index() == 0
             || AbandonedCopies.byOthers(context).isPresent()
@@ -154,16 +155,17 @@ final class EtcdRunningRules {
     return Optional.of("does not serve").filter(any -> self.onlyVotes());
   }
 
-  /** Nodes configured for this cluster that hold data of another one. */
+  /** Returns the peers that are configured for this cluster, but hold data of another cluster. */
   private static Stream<NodeInfo> strangers(RuleContext context, ClusterReading cluster) {
     return context.clusterPeers().stream()
         .filter(p -> p.data().isIntact() && p.data().clusterId() != cluster.clusterId());
   }
 
   /**
-   * Whether clients should use this cluster although data of another cluster exists. A cluster that
-   * was bootstrapped empty by mistake has a lower revision than the right one, and a restored
-   * cluster has a higher revision than its predecessor.
+   * Whether clients should use this cluster although another cluster's data exists. They should if
+   * that data is not in use and has a lower revision. A cluster that was bootstrapped empty by
+   * mistake has a lower revision than the right one, and a restored cluster has a higher revision
+   * than its predecessor.
    */
   private static boolean isUnrivalled(RuleContext context, ClusterReading cluster) {
     return DivergedClusters.runningApart(context, cluster).isEmpty()
@@ -194,8 +196,8 @@ final class EtcdRunningRules {
               WaitingState.OTHER_NODE.of(
                   "the leader's node to remove it, so that it can join again")));
     }
-    // Check this even if no voter is needed, because the leader's node finds a learner only at its
-    // listed address.
+    // Handle a changed address even if no voter is needed, because the leader's node looks for a
+    // learner only at its listed address.
     Optional<Decision> moved = AddressChange.haltLearner(context, me);
     if (moved.isPresent() && context.readingIsAfterLastStep()) {
       return moved.get();

@@ -57,8 +57,9 @@ final class Joining {
   }
 
   /**
-   * Removes this node's previous member. A node that lost its data and has a new address still has
-   * that member's name. If the member does not come back, it belonged to this node.
+   * Removes this node's previous member after the node has lost its data and changed its address. A
+   * member with this node's name at another address is taken to be that member if it does not come
+   * back.
    */
   static Optional<Decision> removePreviousSelf(RuleContext context, ClusterReading cluster) {
     if (!context.readingIsAfterLastStep()) {
@@ -76,7 +77,10 @@ final class Joining {
                     new Step.RemoveStale(cluster, m)));
   }
 
-  /** Returns the reasons not to join. Only conflicts with nodes that the cluster lists count. */
+  /**
+   * Returns the reasons not to join. Conflicts with unrelated nodes outside the cluster are
+   * ignored.
+   */
   static List<String> refusals(RuleContext context, ClusterReading cluster) {
     List<String> fromMembers =
         context.present().stream()
@@ -127,9 +131,10 @@ final class Joining {
   }
 
   /**
-   * Returns the agreed ballot if this node is an initial member whose etcd never ran, and so may
-   * still start as that member. If it cannot get the backup, it joins like any other node, because
-   * the cluster has all of the backup's content.
+   * Returns the agreed ballot (bootstrap proposal) if this node is an initial member whose etcd
+   * never ran, and so may still start as that member. If this node cannot get the ballot's backup,
+   * the caller lets it join like any other node, because the cluster has all of the backup's
+   * content.
    */
   private static Optional<Ballot> lateBootstrap(RuleContext context, Member listed) {
     boolean outlived = context.state().bootstrap().committed() || context.state().removedBy() != 0;
@@ -140,9 +145,10 @@ final class Joining {
   }
 
   /**
-   * Removes the member that is listed at this address but whose data is gone, so that the node can
-   * join as a new member. Under its old ID, it would have forgotten what it acknowledged. The
-   * cluster has a quorum without it, unless the member runs at another address.
+   * Removes the member that is listed at this node's address but whose data is gone, so that this
+   * node can join as a new member. Reusing the ID is unsafe, because the member would have
+   * forgotten the entries that it acknowledged. The cluster's current quorum does not depend on
+   * that member, unless the member runs at another address.
    */
   private static Decision removePreviousMember(
       RuleContext context, ClusterReading cluster, Member listed) {
@@ -232,7 +238,7 @@ final class Joining {
 
   /**
    * Lists the absent voters that block the join. etcd adds no member while a voter is missing, and
-   * the leader removes no voter if too few would remain.
+   * the leader's node removes no voter if too few would remain.
    */
   private static List<Awaited> missingVoters(RuleContext context, ClusterReading cluster) {
     return cluster.members().stream()

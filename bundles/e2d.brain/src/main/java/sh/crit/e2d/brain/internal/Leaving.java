@@ -58,8 +58,8 @@ final class Leaving {
   }
 
   /**
-   * Restarts a stopped etcd as usual, because leaving requires a quorum, which may need this
-   * member. Until then, nothing else is done with its data.
+   * Starts a stopped etcd by the usual rules, because leaving requires a quorum, which may need
+   * this member. Any other step that those rules choose is dropped, so the data is left alone.
    */
   private static Optional<Decision> restart(RuleContext context) {
     boolean member =

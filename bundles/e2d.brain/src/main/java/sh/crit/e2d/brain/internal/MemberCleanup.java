@@ -31,7 +31,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  * configured size.
  */
 final class MemberCleanup {
-  /** The peer URL of a StatefulSet's pod: its numbered name, a service and a namespace. */
+  /** Matches the peer URL of a StatefulSet's pod: pod name with ordinal, Service and namespace. */
   private static final Pattern POD =
       Pattern.compile("https?://[^.]+-[0-9]\\.[^.]+\\.[^.]+\\.svc[.:].*");
 
@@ -72,8 +72,9 @@ final class MemberCleanup {
   }
 
   /**
-   * A learner that does not answer is removed like a dead voter. One that answers has
-   * bootstrapTimeout to catch up, because a large database takes long.
+   * Removes a learner that is unreachable or does not catch up. An unreachable learner gets the
+   * same timeout as a dead voter. A reachable one gets bootstrapTimeout, because catching up on a
+   * large database takes a long time.
    */
   private static Optional<Decision> stalledLearner(
       RuleContext context, ClusterReading cluster, Member learner) {
@@ -144,9 +145,9 @@ final class MemberCleanup {
   }
 
   /**
-   * Removes a surplus member. All members must be present and configured with the smaller size,
-   * because a different size on a single node is a mistake. A learner is removed first, because it
-   * would never be promoted.
+   * Removes a surplus member. The nodes of all members must be reachable and configured with the
+   * smaller size, because a different size on a single node is a mistake. A learner is removed
+   * first, because it would never be promoted.
    */
   private static Optional<Decision> tooMany(RuleContext context, ClusterReading cluster) {
     if (cluster.voters() <= context.size()
@@ -176,9 +177,9 @@ final class MemberCleanup {
   }
 
   /**
-   * Lists what prevents shrinking. If the size is only a default, only the second voter of an
-   * abandoned handover is removed, because more voters mean that the size setting was lost from the
-   * configuration.
+   * Lists what prevents the cluster from shrinking. If the size is only the default, more than two
+   * voters mean that the size setting was lost from the configuration, so none is removed. Exactly
+   * two voters are left when a single member's handover to another node is abandoned.
    */
   private static List<Awaited> disagreements(RuleContext context, ClusterReading cluster) {
     if (context.spec().sizeUndecided() && cluster.voters() > 2) {
@@ -198,8 +199,8 @@ final class MemberCleanup {
   }
 
   /**
-   * Orders members for removal: the zone with the most voters loses one. Zones are ignored for the
-   * pods of a StatefulSet.
+   * Orders members so that the greatest is removed first: a learner, or else a member in the zone
+   * with the most voters. Zones are ignored for the pods of a StatefulSet.
    */
   private static Comparator<Member> dispensability(RuleContext context, ClusterReading cluster) {
     Zones zones = new Zones(context);
@@ -210,9 +211,9 @@ final class MemberCleanup {
   }
 
   /**
-   * Returns the member to which the leader transfers the leadership if its own pod is surplus. A
-   * StatefulSet keeps the pods with the lowest ordinals, and the leader would otherwise remove one
-   * of those members instead of its own.
+   * Returns the member that should take over the leadership if the leader's own pod is surplus. A
+   * StatefulSet keeps the pods with the lowest ordinals, and the leader's node would otherwise
+   * remove the member of such a pod instead of its own.
    */
   private static Optional<Member> heirOfSurplusPod(ClusterReading cluster, int size) {
     List<Member> kept =

@@ -25,7 +25,7 @@ final class NoQuorumRules {
   /** An etcd that was started this recently is still starting, not failing. */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** The machines of a cluster may boot this far apart. */
+  /** The maximum expected time between the boots of a cluster's machines. */
   private static final long BOOTING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final Pattern LATE =
@@ -51,8 +51,8 @@ final class NoQuorumRules {
   }
 
   /**
-   * Stops an etcd that the launcher started early, if it has never served and these rules would not
-   * have started it.
+   * Stops an etcd that e2d's launcher started before any rule ran, if that etcd has never served
+   * and the rules would not have started it.
    */
   static Optional<Decision> undoEarlyStart(RuleContext context) {
     Observation.LocalEtcd etcd = context.etcd();
@@ -125,8 +125,8 @@ final class NoQuorumRules {
   }
 
   /**
-   * Whether etcd was adopted after a restart of e2d within the given time. Such an etcd probably
-   * serves, but a busy node may need several attempts to read it and to hear from its peers.
+   * Whether e2d restarted and adopted an already running etcd within the given time. Such an etcd
+   * probably serves, but a busy node may need several attempts to query it and to reach its peers.
    */
   private static boolean isAdoptedWithin(RuleContext context, long nanos) {
     return context.nowNanos() - context.etcd().process().sinceNanos() < nanos
@@ -162,8 +162,9 @@ final class NoQuorumRules {
 
   /**
    * Whether the last read timed out without proving that the quorum is lost. A timeout proves
-   * nothing while a majority is present, or while a restarted e2d may be too busy to reach its
-   * peers and etcd does not report that it has no leader.
+   * nothing while a majority of the members is reachable. It also proves nothing just after a
+   * restart of e2d, which may be too busy to reach its peers, unless etcd reports that it has no
+   * leader.
    */
   private static boolean isUnanswered(RuleContext context) {
     boolean leaderless = context.etcd().isReached() && context.etcd().leaderId() == 0;
@@ -181,8 +182,8 @@ final class NoQuorumRules {
   }
 
   /**
-   * Whether the local member is a learner. This also checks for a join in progress, because an etcd
-   * that has never seen a quorum does not report its data.
+   * Whether the local member is a learner. A join in progress counts too, because an etcd that has
+   * never seen a quorum does not report whether it is a learner.
    */
   private static boolean isLearner(RuleContext context) {
     return VotersGone.isOfLearner(context.data()) || context.memory().joining().isPresent();

@@ -24,18 +24,23 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Replaces a member whose machine is gone with the best spare (situations 5 and 16). While there is
- * a quorum, a mistake costs only one copy of the data, so this does not wait for
- * healthCheckTimeout.
+ * Replaces a member whose machine is gone with the best spare, which is a node that waits to join
+ * (situations 5 and 16). These rules do not wait for healthCheckTimeout: while there is a quorum,
+ * removing a member by mistake costs only one copy of the data.
  */
 final class Replacement {
   /** How long a member that discovery no longer lists must be unreachable before it is replaced. */
   private static final long UNNAMED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The part of {@code UNNAMED_NANOS} for which the member must also have counted as absent. */
+  /**
+   * How much of {@code UNNAMED_NANOS} the failure detector must have counted the member as absent.
+   */
   private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** How long this node leaves a vacancy to a spare in a zone with fewer voters. */
+  /**
+   * How long this node waits before it joins, so that a spare in a zone with fewer voters can join
+   * first.
+   */
   private static final Duration PRECEDENCE = Duration.ofSeconds(15);
 
   private Replacement() {}
@@ -85,9 +90,10 @@ final class Replacement {
   }
 
   /**
-   * Whether this empty node is waiting for more machines. It then counts as standing by, because a
-   * machine group may replace the next dead machine only when this one is in service. A node that
-   * reaches no surviving member may just be misconfigured, and must block a refresh of the group.
+   * Whether this node has no data, and is waiting for more machines. It then counts as an idle
+   * spare, because an auto scaling group may replace the next dead machine only after this one is
+   * in service. A node that reaches no surviving member does not count: it may just be
+   * misconfigured, and must keep the group from replacing more machines.
    */
   private static boolean awaitsMoreMachines(RuleContext context) {
     return context.data().isAbsent()
@@ -138,8 +144,8 @@ final class Replacement {
                 Tenures.spares(context).stream().map(NodeInfo::gossip),
                 Stream.of(context.self().gossip()).filter(any -> context.data().isAbsent()))
             .toList();
-    // A list of a few seed peers never included most members, so a member's absence from it proves
-    // nothing.
+    // Require that discovery has listed the member before, or lists a spare. Otherwise it may be a
+    // list of a few seed peers, and a member's absence from such a list proves nothing.
     boolean wasNamed = context.memory().turnover().named().contains(member.id());
     boolean replaced =
         spares.stream().anyMatch(spare -> wasNamed || isNamed(context, spare))
@@ -162,9 +168,9 @@ final class Replacement {
   }
 
   /**
-   * Whether discovery has dropped the member. A result that lists no live member proves nothing. A
-   * terminating machine counts as dropped, because it may stay listed until its lifecycle hook
-   * times out.
+   * Whether discovery has stopped listing the member. A discovery result without any live member
+   * proves nothing. A terminating machine counts as unlisted, because it may stay listed until its
+   * lifecycle hook times out.
    */
   private static boolean isDroppedByDiscovery(
       RuleContext context, ClusterReading cluster, Member member) {

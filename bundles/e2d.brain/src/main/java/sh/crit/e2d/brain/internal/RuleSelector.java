@@ -21,7 +21,7 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
-/** Chooses the rules for the state of the local etcd and its data. */
+/** Chooses which rules apply, based on the state of the local etcd and its data. */
 public final class RuleSelector {
   private RuleSelector() {}
 
@@ -32,8 +32,8 @@ public final class RuleSelector {
   }
 
   /**
-   * FailureDetector must come last: it overwrites the time of the last observation, which the
-   * others need.
+   * Lets each set of rules update the memory. FailureDetector must come last, because it overwrites
+   * the time of the last observation, which the others need.
    */
   private static Memory update(RuleContext context) {
     Memory recovering =

@@ -11,14 +11,15 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
- * Keeps every rule from stopping etcd before this node has read the cluster. To a rule, a cluster
- * that was not queried yet looks like one without a quorum. This happens in a new engine after a
- * bundle swap, and on a node whose process was suspended.
+ * Keeps every rule from stopping etcd before this node has read the cluster's state. To a rule, a
+ * cluster that was not queried yet looks like one without a quorum. This happens after e2d's OSGi
+ * bundles are replaced at runtime, and after the e2d process was suspended.
  */
 final class StopGuard {
   /**
-   * How long a failed read counts as evidence. It has the time of its request, and stays the latest
-   * result until the next request has timed out too.
+   * How long a failed read counts as evidence that there is no quorum. This must be generous: a
+   * failure is dated from when its request was sent, and stays the latest result until the next
+   * request has timed out too.
    */
   private static final long FAILURE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
 

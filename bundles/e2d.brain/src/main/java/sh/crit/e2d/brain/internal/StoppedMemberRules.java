@@ -105,7 +105,7 @@ final class StoppedMemberRules {
         .orElse(decision);
   }
 
-  /** Returns a refusal if the intact data must not be started while no quorum is running. */
+  /** Returns a refusal if etcd must not be started on this intact data while there is no quorum. */
   static Optional<Decision> refusal(RuleContext context) {
     return Successors.refuse(context)
         .or(() -> ForeignData.refuse(context, context.data().members()))
@@ -116,9 +116,9 @@ final class StoppedMemberRules {
   }
 
   /**
-   * Whether etcd recently exited because it was removed. etcd also reports that when another member
-   * runs at an address of this cluster, so it may be started again after a while. A member that
-   * really was removed exits again, and has no vote.
+   * Whether etcd recently exited with the message that its member was removed. That message can be
+   * wrong when another member runs at one of this cluster's addresses, so etcd may be started again
+   * after a while. This is safe: a member that really was removed exits again, and has no vote.
    */
   private static boolean wasJustRemoved(EtcdProcessState etcd, long nowNanos) {
     return etcd.lastExit().filter(e -> e.reason() == EtcdExit.Reason.REMOVED).isPresent()
@@ -157,8 +157,7 @@ final class StoppedMemberRules {
   }
 
   /**
-   * Returns the decision that delays the start while members have other addresses than the data
-   * lists.
+   * Delays etcd's start while members are not at the addresses that the local data lists for them.
    */
   private static Optional<Decision> whileMoved(RuleContext context) {
     Optional<Decision> comparing = Recovery.awaitReading(context);
@@ -199,9 +198,9 @@ final class StoppedMemberRules {
   }
 
   /**
-   * Starts the only member. An etcd that was killed right after a recovery has removed the other
-   * members, but may not know that the removal is committed. It would wait for their votes, so the
-   * recovery is repeated.
+   * Starts the only member. If etcd was killed right after a recovery from quorum loss, it has
+   * removed the other members, but may not know that the removal is committed. It would wait for
+   * their votes, so in that case the recovery is repeated.
    */
   private static Decision single(RuleContext context, String cluster) {
     DataDescriptor data = context.data();

@@ -23,9 +23,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Chooses the backup that a new cluster starts with, or none: the best that any present node can
- * read. Nodes that cannot read it receive it from one that can. The proposer chooses, and the
- * others refuse if they know a better one.
+ * Chooses the backup that a new cluster starts with, if any: the best one that any reachable node
+ * can read. Nodes that cannot read it receive it from a node that can. The node that proposes the
+ * bootstrap chooses the backup, and the others refuse its ballot (proposal) if they know a better
+ * one.
  */
 public final class BackupChoice {
   static final String OR_EMPTY = " (to create an empty cluster anyway: e2d bootstrap --new)";
@@ -50,7 +51,10 @@ public final class BackupChoice {
     return context.memory().withRestoreProgress(context.memory().restoreProgress().withUntold(now));
   }
 
-  /** Whether this node knows a backup to start with. */
+  /**
+   * Returns the state of this node's backup store, or HOLDS if any node knows of a backup and the
+   * operator has not requested an empty cluster.
+   */
   public static Kind kind(RuleContext context) {
     Kind own = context.seen().backup().value().map(BackupState::kind).orElse(Kind.NOT_CONFIGURED);
     return own != Kind.DISREGARDED && KnownBackups.best(context).isPresent() ? Kind.HOLDS : own;
@@ -102,7 +106,7 @@ public final class BackupChoice {
 
   /**
    * Delays the bootstrap while the content of the backup store is unknown, or while the newest
-   * state cannot be restored. Empty otherwise.
+   * backup cannot be restored without the operator's confirmation. Empty otherwise.
    */
   public static Optional<Decision> waitForStore(RuleContext context) {
     Optional<Awaited> choice = RejectedChanges.awaited(context);
@@ -136,8 +140,8 @@ public final class BackupChoice {
   }
 
   /**
-   * Whether the node has just lost sight of a quorum or started, or is still reading the store.
-   * Nothing is known yet, so the operator should not be advised to bootstrap an empty cluster.
+   * Whether this node has only just started or lost sight of a quorum, or is still reading the
+   * store. It is then too early to advise the operator to bootstrap an empty cluster.
    */
   private static boolean isEarly(RuleContext context) {
     return context.seen().backup().isPending()
@@ -148,7 +152,8 @@ public final class BackupChoice {
    * Delays the proposal while another node may know a better backup. This node waits for each node
    * for up to healthCheckTimeout, and longer while that node reports progress in reading its store.
    * No empty cluster is bootstrapped until every initial member, and every node that had a backup
-   * before, has announced its backups. A node that takes no part does not block the bootstrap.
+   * before, has announced its backups. Any other node delays the bootstrap only for that limited
+   * time.
    */
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {
@@ -184,9 +189,9 @@ public final class BackupChoice {
   }
 
   /**
-   * Delays the proposal of a known backup until a quorum can read it, if nodes do not send backups
-   * to each other. Otherwise the nodes that can read it would start, and the others would never
-   * join them.
+   * If nodes do not send backups to each other, delays the proposal until a quorum of the initial
+   * members can read the backup. Otherwise the nodes that can read it would start, and the others
+   * would never join them.
    */
   static Optional<Decision> untilReadable(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {
@@ -223,8 +228,8 @@ public final class BackupChoice {
   }
 
   /**
-   * Returns a wait for each peer that proposes a backup, or an empty cluster, that this node does
-   * not accept.
+   * Describes each peer whose proposal, for a backup or an empty cluster, this node does not
+   * accept.
    */
   static List<Awaited> contradictions(RuleContext context, List<NodeInfo> peers) {
     return peers.stream()

@@ -26,27 +26,28 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 /**
- * All nodes agree on one list of initial members before any of them starts etcd (situations 1 and
- * 13).
+ * Makes all nodes agree on one list of initial members before any of them starts etcd (situations 1
+ * and 13).
  *
- * <p>The candidate with the lowest peer URL proposes a {@link Ballot}. Each initial member saves
- * its promise to disk before it announces it. A node that has seen the promises of all initial
- * members saves that it is committed, and starts etcd. A committed node makes no other promise
- * until all initial members of its ballot are present without data. A node that is not committed
- * promises another ballot only if that ballot includes a majority of the initial members of every
- * ballot that the node promised before.
+ * <p>Of the nodes that take part, the one with the lowest peer URL proposes a list as a {@link
+ * Ballot}. Each initial member votes for the ballot, which is called a promise, and saves the
+ * promise to disk before it announces it. A node that has seen the promises of all initial members
+ * saves that it is committed, and starts etcd. A committed node makes no other promise until all
+ * initial members of its ballot are present without data. A node that is not committed promises
+ * another ballot only if that ballot includes a majority of the initial members of every ballot
+ * that the node promised before.
  *
- * <p><b>Two lists never both get a quorum.</b> Suppose that all initial members of L1 have
- * promised, and later all initial members of L2.
+ * <p><b>Two lists never both get a quorum.</b> Suppose that all initial members of list L1 have
+ * promised, and later all initial members of list L2.
  *
  * <ul>
  *   <li>If the lists share a node, that node made sure that L2 includes a majority of L1. Every
- *       node of this majority promised L2. So it had not started L1 before, and it does not start
- *       L1 afterwards, because only its last promise counts. At most a minority of L1 can ever
+ *       node of this majority promised L2. So none of them had started L1 before, and none starts
+ *       L1 afterwards, because only a node's last promise counts. At most a minority of L1 can ever
  *       start.
  *   <li>If they share no node, discovery lists the nodes of one list, but the nodes of the other
- *       cannot reach them. While such a node exists, {@link NoClusterRules} allows no proposal and
- *       no promise. {@link LeftOutNodes} covers nodes that take no part.
+ *       cannot reach them. While a discovered node is unreachable, {@link NoClusterRules} allows no
+ *       proposal and no promise. {@link LeftOutNodes} covers nodes that take no part.
  * </ul>
  *
  * <p><b>A crash</b> at any moment leaves either the old promises or a cluster with a quorum, with
@@ -91,8 +92,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Whether every initial member's last promise is for this ballot. A node whose address has
-   * changed is not the initial member that was agreed on.
+   * Whether every initial member's last promise is for this ballot. False if this node's address
+   * has changed, because it is then not the initial member that was agreed on.
    */
   public static boolean agreed(RuleContext context, Ballot ballot) {
     return ballot.founders().contains(context.self().initialMember())
@@ -162,8 +163,7 @@ public final class Bootstrap {
   }
 
   /**
-   * Reports names and addresses that two candidates share, because the cluster would then lack a
-   * member.
+   * Reports each name or peer URL that two nodes share, because the cluster would lack a member.
    */
   private static List<Awaited> claimedTwice(List<Ballot.InitialMember> all) {
     Set<String> seen = new TreeSet<>();
@@ -204,9 +204,10 @@ public final class Bootstrap {
   }
 
   /**
-   * Whether this node crashed after committing to a ballot that a majority can still start. A new
-   * ballot could reach some of those nodes first, and then neither ballot would have a majority.
-   * The wait is limited, because they may have abandoned a restore.
+   * Whether this node crashed after committing to a ballot that a majority can still start. This
+   * node must then wait: a new ballot could reach some of those nodes before they start, and
+   * neither ballot would have a majority. The wait is limited, because those nodes may have
+   * abandoned the ballot's restore.
    */
   private static boolean areOthersStarting(RuleContext context) {
     BootstrapRecord own = context.state().bootstrap();
@@ -223,8 +224,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Returns the best acceptable proposal of a present peer whose number is higher than that of this
-   * node's own promise.
+   * Returns the best acceptable ballot that a present peer proposes, among those with a higher
+   * number than the ballot that this node last promised.
    */
   private static Optional<Ballot> betterProposal(
       RuleContext context, List<NodeInfo> peers, List<Ballot.InitialMember> all) {
@@ -257,8 +258,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Whether an initial member is gone. Such a member will not start the ballot, just like one that
-   * has promised another ballot.
+   * Whether an initial member is known never to return. Such a member will not start the ballot,
+   * just like one that has promised another ballot.
    */
   private static boolean isGone(RuleContext context, Ballot.InitialMember initialMember) {
     return context.gone().stream().anyMatch(p -> p.name().equals(initialMember.name()))
@@ -333,8 +334,8 @@ public final class Bootstrap {
   }
 
   /**
-   * Returns a suffix that keeps the token unique when a node gives up a lost cluster for its
-   * backup, because the ballot numbers start again then too.
+   * Returns a suffix that keeps the token unique when a node abandons a lost cluster to restore a
+   * backup, because the ballot numbers start again in that case too.
    */
   private static String afterLoss(RuleContext context, String backup) {
     boolean hadCluster =

@@ -22,9 +22,9 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
  * Bootstraps a cluster from a backup (situations 3, 4 and 12). As for an empty cluster, all initial
- * members must promise a ballot. The ballot also specifies the backup, and each initial member
- * prepares its data from it before it starts. So there are never two restored clusters, nor a
- * restored one alongside an empty one.
+ * members must promise (vote for) the same ballot, or bootstrap proposal. The ballot also specifies
+ * the backup, and each initial member prepares its data from that backup before it starts. So there
+ * are never two restored clusters, nor a restored one alongside an empty one.
  */
 public final class BootstrapFromBackup {
   private BootstrapFromBackup() {}
@@ -85,10 +85,10 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Whether this node abandons a restore that all initial members promised. It does so if the
-   * backup is damaged or unreadable for all nodes and another one exists, if its incremental
-   * backups cannot be applied, or if the operator wants an empty cluster. A restore is never
-   * abandoned once an initial member has data from it.
+   * Whether this node abandons a restore that all initial members promised. It does so in three
+   * cases: the backup is damaged or no node can read it, and another one exists; its incremental
+   * backups cannot be applied; or the operator wants an empty cluster. A restore is never abandoned
+   * once an initial member has data from it.
    */
   public static boolean isGivenUp(RuleContext context, Ballot agreed) {
     if (!agreed.restores() || context.state().bootstrap().committed()) {
@@ -119,9 +119,9 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Delays the start until the backup store records this cluster as its owner. Once an initial
-   * member has started, the cluster exists and needs the other members, unless another cluster
-   * replaced it before it had a quorum.
+   * Delays etcd's start until the backup store records the new cluster as its owner. Once any
+   * initial member has started, the cluster exists and needs the remaining members to start too,
+   * unless another cluster replaced it before it had a quorum.
    */
   private static Optional<Decision> awaitClaim(RuleContext context, Ballot ballot) {
     if (!ballot.restores() || ballot.instead() != 0 || context.cluster().isPresent()) {
@@ -136,7 +136,8 @@ public final class BootstrapFromBackup {
                   ? StoreOwners.beforeStart(context)
                   : StoreOwners.claim(context));
     }
-    // Wait for an initial member to take ownership of the store, unless none of them can read it.
+    // An initial member must take ownership of the store first. So wait for the store to answer,
+    // unless no initial member can read the backup from its own store.
     boolean received =
         KnownBackups.best(context).isPresent()
             && KnownBackups.withoutAccess(context, ballot.backup(), ballot.founders()).size()
@@ -172,8 +173,8 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Whether this initial member has failed to get the backup so often that the backoff has reached
-   * its maximum.
+   * Whether this initial member cannot get the backup: it has rejected the backup, or has failed to
+   * fetch it so often that the backoff has reached its maximum.
    */
   public static boolean isOutOfReach(RuleContext context, Ballot agreed) {
     return agreed.restores()
@@ -217,8 +218,8 @@ public final class BootstrapFromBackup {
   }
 
   /**
-   * Returns the reason for the step. Each later leader repeats the step, and must not announce the
-   * old restore as a new one.
+   * Returns the reason to show for marking the cluster as restored. Each later leader repeats that
+   * step, and must not report the old restore as a new one.
    */
   private static String markReason(RuleContext context, Ballot ballot) {
     long age = context.nowNanos() - context.etcd().process().sinceNanos();

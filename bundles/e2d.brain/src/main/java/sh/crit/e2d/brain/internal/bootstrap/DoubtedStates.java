@@ -12,10 +12,11 @@ import sh.crit.e2d.internal.cluster.BackupState.Offer;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Handles restorable states that are doubtful, such as the newest keys combined with older users.
- * Only the operator may choose such a state. A node announces it like any other state, and adds
- * that it is waiting for a choice. If it is the best state, all nodes wait, even if another node
- * offers an undoubted state of the same backup. The operator's choice on any one node then takes
+ * Handles doubtful states. A state is a version of the cluster's data that can be restored from a
+ * backup. It is doubtful if, for example, it combines the newest keys with older etcd users, and
+ * only the operator may then choose it. A node announces such a state like any other, and adds that
+ * it is waiting for a choice. If it is the best state, all nodes wait, even if another node offers
+ * a state of the same backup that is not doubtful. The operator's choice on any one node then takes
  * precedence over all offers.
  */
 public final class DoubtedStates {
@@ -67,7 +68,7 @@ public final class DoubtedStates {
     return KnownBackups.best(context).flatMap(best -> awaited(context, best));
   }
 
-  /** Whether the operator has chosen another state than this one. */
+  /** Whether the operator has chosen a state other than the given one. */
   static boolean isPassedOver(RuleContext context, String state) {
     List<Offer> chosen = chosen(context);
     return !chosen.isEmpty() && chosen.stream().noneMatch(offer -> offer.id().equals(state));

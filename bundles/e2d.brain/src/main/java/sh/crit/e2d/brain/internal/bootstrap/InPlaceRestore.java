@@ -25,16 +25,16 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 /**
  * Restores a backup in place of a running cluster, at the operator's request (situation 21).
  *
- * <p>The initiator, which is the node that received the request, offers it to the others. Each
- * other member saves the offer, stops its etcd, and waits. When all have done so, the initiator
- * decides. Then all data of the old cluster is moved aside, and the nodes bootstrap a new cluster
- * as after a loss. Before the decision nothing is moved, and the old cluster continues if the offer
- * is withdrawn.
+ * <p>The initiator, which is the node that received the request, offers the restore to the others.
+ * Each other member accepts: it saves the offer, stops its etcd, and waits. When all have done so,
+ * the initiator decides to restore. Then all data of the old cluster is moved aside, and the nodes
+ * bootstrap a new cluster as if they had lost their data. Before the decision nothing is moved, and
+ * the old cluster continues if the offer is withdrawn.
  *
- * <p><b>Either the old cluster runs or the restored one, never both.</b> The deciding record is
- * {@link InPlaceRestoreRecord#decided} on the initiator's disk. All etcds of the old cluster have
- * stopped before it is written, so the old cluster acknowledges nothing that the decision would
- * discard. After a crash or a partition each node can continue:
+ * <p><b>Either the old cluster runs or the restored one, never both.</b> The decision takes effect
+ * when the initiator saves {@link InPlaceRestoreRecord#decided} to disk. All etcds of the old
+ * cluster have stopped before that, so the old cluster acknowledges nothing that the decision would
+ * discard. The nodes can continue after a crash or a partition of:
  *
  * <ul>
  *   <li>A member that has not accepted: the offer is withdrawn after a minute.
@@ -45,12 +45,12 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  *   <li>The initiator, after it decided: it finds the decision on its disk and moves its data
  *       aside. The others wait, and nothing is acknowledged meanwhile.
  *   <li>A member that saved the decision: it moves its data aside when it is back.
- *   <li>The initiator's disk is lost: {@code e2d resume} on the others withdraws their acceptance,
- *       unless a present node knows of a decision.
+ *   <li>The initiator, if its disk is lost: {@code e2d resume} on the others withdraws their
+ *       acceptance, unless a reachable node knows of a decision.
  * </ul>
  *
- * <p>The decision discards the promises of earlier bootstraps. The token of the new ballot contains
- * the ID of the request, because the ballot numbers start again.
+ * <p>The decision discards all votes for earlier bootstrap proposals (ballots), so the ballot
+ * numbers start again. The new ballot's token contains the ID of the request to stay unique.
  */
 public final class InPlaceRestore {
   /** The time that the other members have to stop their etcds. */
@@ -148,8 +148,8 @@ public final class InPlaceRestore {
   }
 
   /**
-   * Accepts another node's offer. Only a member of that cluster whose etcd runs on its data needs
-   * to accept.
+   * Accepts another node's offer. A node needs to accept only if it is a member of the cluster to
+   * be replaced, and its etcd is running on that cluster's data.
    */
   private static Optional<Decision> acceptOffer(RuleContext context) {
     return context.clusterPeers().stream()
@@ -163,9 +163,9 @@ public final class InPlaceRestore {
   }
 
   /**
-   * Moves aside the data of a member that was removed from the old cluster before the request. Once
-   * all members have moved their data aside, the old cluster can never run again, and this data
-   * would only prevent the bootstrap.
+   * Moves this node's data aside if its member was removed from the old cluster before the request.
+   * Once all members have moved their data aside, the old cluster can never run again, and this
+   * data would only prevent the bootstrap.
    */
   private static Optional<Decision> removedMembersData(RuleContext context) {
     return decidedOrder(context)
@@ -250,9 +250,9 @@ public final class InPlaceRestore {
   }
 
   /**
-   * Delays the bootstrap until all members have moved their old data aside, which requires a
-   * running node without that data at each member's address. If the operator let the others
-   * continue the old cluster, this node joins them as a new member.
+   * Carries out a decided restore: moves the old data aside, then delays the bootstrap until a node
+   * without that data runs at each member's address. If the operator has resumed the old cluster on
+   * the other nodes instead, this node joins them as a new member.
    */
   private static Optional<Decision> decided(
       RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
@@ -285,8 +285,8 @@ public final class InPlaceRestore {
   }
 
   /**
-   * Whether the peer has promised the new cluster, which it does only after it has moved the old
-   * data aside.
+   * Whether the peer has voted to bootstrap the new cluster, which it does only after it has moved
+   * the old data aside.
    */
   private static boolean promisesInstead(NodeInfo peer, InPlaceRestoreRecord own) {
     return peer.founding().current().filter(b -> b.instead() == own.clusterId()).isPresent();

@@ -11,9 +11,9 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
  * Chooses the initial members from as many zones as possible, and otherwise by their peer URLs.
  *
  * <p>Any two lists of initial members must have a node in common (see {@link LeftOutNodes}). That
- * always holds if there are too few nodes for two clusters. With more nodes, zones are used only if
- * every node has announced one, and a node that knows its zone accepts only the node with the
- * lowest peer URL as the proposer.
+ * always holds if there are too few nodes for two clusters. With more nodes, two rules ensure it:
+ * zones are used only if every node has announced one, and a node that knows its zone lets only the
+ * node with the lowest peer URL propose a list.
  */
 final class InitialMemberChoice {
   private InitialMemberChoice() {}
@@ -29,7 +29,8 @@ final class InitialMemberChoice {
     if (zones.known().isEmpty() || (couldBootstrapTwo(context) && !allTell)) {
       return all.subList(0, context.size());
     }
-    // Keep the promised list if possible, because another list might not include a majority of it.
+    // Keep the list that this node has voted for if possible, because it may vote only for lists
+    // that include a majority of that one.
     return context
         .state()
         .bootstrap()
@@ -50,7 +51,10 @@ final class InitialMemberChoice {
     return all.stream().sorted(byRankInZone).limit(size).sorted(LeftOutNodes.ORDER).toList();
   }
 
-  /** Whether only the node with the lowest peer URL may propose, and that node takes no part. */
+  /**
+   * Whether only the node with the lowest peer URL may propose the initial members, but that node
+   * takes no part in the bootstrap.
+   */
   static boolean lacksProposer(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
     return couldBootstrapTwo(context)
         && hasZone(context)

@@ -24,11 +24,12 @@ public final class KnownBackups {
   /**
    * A node that has not yet announced which backups it can read.
    *
-   * @param node the node's instance, so that the wait begins again when that node restarts
-   * @param initialMember the node as an initial member
+   * @param node the node's instance ID, which changes when it restarts, so that the wait begins
+   *     again
+   * @param initialMember the node's name and peer URL
    * @param holds whether it has announced a backup before
    * @param reading whether it is reading its store, and has not failed so far
-   * @param line the message that says what this node waits for
+   * @param line the status message that describes the wait for that node
    */
   record UnannouncedNode(
       String node,
@@ -54,9 +55,9 @@ public final class KnownBackups {
   }
 
   /**
-   * Returns the known backups that no node has rejected. A node that has not tried to restore a
-   * damaged backup still announces it, so the others announce which backups they rejected. Once the
-   * operator has chosen a backup, only that one is returned.
+   * Returns the known backups that no node has rejected. Nodes announce the backups that they
+   * reject, because a node that has not tried to restore a damaged backup keeps offering it. Once
+   * the operator has chosen a backup, only that one is returned.
    */
   public static Stream<Offer> usable(RuleContext context) {
     List<Offer> chosen = DoubtedStates.chosen(context);
@@ -69,7 +70,7 @@ public final class KnownBackups {
     return rejected(context).anyMatch(offer.id()::equals);
   }
 
-  /** The IDs that this node or a present one has rejected. */
+  /** The IDs of the backups that this node or a reachable peer has rejected. */
   static Stream<String> rejected(RuleContext context) {
     return Stream.concat(
         context.memory().restoreProgress().rejected().stream(),
@@ -102,7 +103,7 @@ public final class KnownBackups {
     return best(own(context).filter(o -> !isRejected(context, o)));
   }
 
-  /** Whether every present node has announced its backups, and none of them can read this one. */
+  /** Whether every reachable node has announced its backups, and none of them can read this one. */
   static boolean isUnavailable(RuleContext context, String backup) {
     boolean allTell =
         context.seen().backup().value().isPresent()
@@ -111,7 +112,7 @@ public final class KnownBackups {
     return allTell && all(context).stream().noneMatch(o -> o.id().equals(backup));
   }
 
-  /** The initial members that cannot read a backup from their own store. */
+  /** The names of the initial members that cannot read the given backup from their own store. */
   static List<String> withoutAccess(
       RuleContext context, String backup, List<Ballot.InitialMember> initialMembers) {
     Map<String, BackupState> reported = new TreeMap<>();
@@ -132,7 +133,8 @@ public final class KnownBackups {
   }
 
   private static boolean holds(BackupState state, String backup) {
-    // A node that waits for the operator can read every state of its backup.
+    // A node that waits for the operator's choice announces only one restore point of its backup,
+    // but can read all of them.
     return state
         .newest()
         .map(Offer::id)
@@ -207,8 +209,8 @@ public final class KnownBackups {
   }
 
   /**
-   * The present nodes that have not read their store yet, unless another node has read the same
-   * one.
+   * Returns the reachable peers that have not read their backup store yet. A peer is omitted if
+   * another node has read the same store.
    */
   public static Stream<NodeInfo> withUnreadStore(RuleContext context) {
     List<String> read =
