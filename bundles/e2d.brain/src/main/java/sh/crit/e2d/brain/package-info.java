@@ -1,6 +1,6 @@
 /**
- * Pure decisions: what a node does next, given what it observed. There is no I/O, clock, thread,
- * randomness or logger, so thousands of cases run per second, and a plan can be shown without
+ * Decides what a node does next, given what it has observed. The code uses no I/O, clock, thread,
+ * randomness or logger, so thousands of test cases run per second, and a plan can be shown without
  * carrying it out.
  */
 @Export

@@ -16,12 +16,12 @@ import sh.crit.e2d.config.internal.values.EtcdFlags;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * A node's configuration, with every default and address resolved and every path absolute. It may
- * be printed, because it omits the values of hidden keys.
+ * A node's configuration, with every default and address resolved and every path absolute. It is
+ * safe to print, because {@code toString} omits the values of hidden keys.
  *
  * @param values the value of each of the {@link Keys}
- * @param undecided the keys that were never set, and whose default gives way to what the node
- *     detects: the other nodes' cluster size, and whether the data's backups are encrypted
+ * @param undecided the keys that were never set, and for which a detected value may replace the
+ *     default: the cluster size, and whether backups are encrypted
  */
 public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   private static final Pattern SPACES =
@@ -32,7 +32,7 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
     undecided = Set.copyOf(undecided);
   }
 
-  /** Asks the function for the value of every key. */
+  /** Creates a configuration by calling the function for the value of every key. */
   public static Configuration of(Function<Key<?>, Object> valueOf, Set<Key<?>> undecided) {
     Map<Key<?>, Object> values = new HashMap<>();
     Keys.all().forEach(key -> values.put(key, valueOf.apply(key)));
@@ -40,7 +40,8 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   }
 
   /** The value of a key, or its default. */
-  @SuppressWarnings("unchecked") // Each value was read with the syntax of its key.
+  @SuppressWarnings("unchecked") // The cast is safe, because each value was parsed with the syntax
+  // of its key.
   public <T> T get(Key<T> key) {
     return (T) values.get(key);
   }
@@ -62,7 +63,7 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
     return get(Keys.CLUSTER_SIZE);
   }
 
-  /** The timers of etcd, as its flags set them. */
+  /** Returns etcd's heartbeat interval and election timeout, as set by its flags. */
   public Timers timers() {
     return EtcdFlags.timers(get(Keys.ETCD_FLAGS));
   }
@@ -89,7 +90,7 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
         get(Keys.ALLOW_PLAINTEXT));
   }
 
-  /** Whether the backup's URL belongs to DigitalOcean Spaces. */
+  /** Whether the URL of the backup store points to DigitalOcean Spaces. */
   public boolean inSpaces() {
     return get(Keys.SNAPSHOT_FILE).filter(url -> SPACES.matcher(url).lookingAt()).isPresent();
   }
@@ -112,7 +113,8 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   public record Network(Listener client, Listener peer, Listener gossip) {}
 
   /**
-   * PEM files. A certificate always has its key.
+   * The TLS settings. The paths are PEM files, and a certificate is always set together with its
+   * private key.
    *
    * @param life how long certificates issued by the node are valid; zero if it issues none
    * @param serverNames the names that an issued server certificate has besides the node's own

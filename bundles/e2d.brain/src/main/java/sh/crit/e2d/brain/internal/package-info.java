@@ -1,2 +1,4 @@
-/** The rules behind {@link sh.crit.e2d.brain.Brain}, one class for each state of the local data. */
+/**
+ * The rules that implement {@link sh.crit.e2d.brain.Brain}, grouped by the state of the local data.
+ */
 package sh.crit.e2d.brain.internal;

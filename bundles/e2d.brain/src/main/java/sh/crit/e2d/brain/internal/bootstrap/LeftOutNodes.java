@@ -17,28 +17,28 @@ import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Handles nodes without data that take no part in a bootstrap: those that a cluster removed, which
- * may only join; those that are paused or were asked to leave; and those whose machines are not
- * staying. They promise nothing, so the others must not wait for them, in particular not for their
- * proposal.
+ * Handles nodes without data that take no part in a bootstrap: nodes that a cluster removed, which
+ * may only join; nodes that are paused or were asked to leave; and nodes whose machines are being
+ * terminated or are not listed by discovery. Such nodes neither propose a bootstrap nor vote for
+ * one, so the others must not wait for them.
  *
- * <p>Nodes learn through gossip which nodes take part, so two nodes may disagree for a while. The
- * initial members are the first participants by peer URL, and the number of skipped nodes must be
- * below the cluster size. So any two lists have a node in common: otherwise the list that ends with
- * the higher URL would have skipped the whole other list. The promises need such a common node to
- * prevent a split brain.
+ * <p>Nodes learn through gossip which nodes take part, so two nodes may choose different initial
+ * members for a while. Each node sorts all nodes by peer URL and chooses the first participants,
+ * and it must skip fewer nodes than the cluster size. So any two lists of initial members have a
+ * node in common: otherwise the list that ends with the higher URL would have skipped the whole
+ * other list. The voting needs such a common node to prevent a split brain.
  */
 public final class LeftOutNodes {
-  /** The first nodes in this order are the initial members, and the very first one proposes. */
+  /**
+   * The first nodes in this order become the initial members, and the very first one proposes the
+   * bootstrap.
+   */
   static final Comparator<Ballot.InitialMember> ORDER =
       Comparator.comparing(Ballot.InitialMember::peerUrl).thenComparing(Ballot.InitialMember::name);
 
   private LeftOutNodes() {}
 
-  /**
-   * Whether this peer takes part in a bootstrap. A peer that does not announce its state takes
-   * part.
-   */
+  /** Whether the peer takes part in a bootstrap. A peer that reports no state is assumed to. */
   static boolean takesPart(RuleContext context, NodeInfo peer) {
     return !isRemoved(context, peer.letGoBy())
         && !Tenures.of(peer).ends()
@@ -54,7 +54,10 @@ public final class LeftOutNodes {
     return cluster != 0 && !InPlaceRestore.isOver(context, cluster);
   }
 
-  /** What a bootstrap by the eligible peers still needs; empty when it can begin. */
+  /**
+   * Returns what must happen before this node and the eligible peers can bootstrap a cluster; empty
+   * if they can begin.
+   */
   public static List<Awaited> missing(RuleContext context, Predicate<NodeInfo> canBootstrap) {
     List<NodeInfo> able = context.clusterPeers().stream().filter(canBootstrap).toList();
     List<NodeInfo> aside = able.stream().filter(p -> !takesPart(context, p)).toList();

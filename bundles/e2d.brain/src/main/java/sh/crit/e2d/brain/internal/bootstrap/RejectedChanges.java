@@ -10,14 +10,18 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Handles incremental backups (changes) that cannot be applied. Restoring any other state would
- * lose writes that were backed up, so the nodes restore nothing until one of them offers an earlier
- * state of the same full backup. A node offers that on the operator's command, or when the full
- * backup itself may be the damaged part. Until then it announces its store as unknown.
+ * Handles incremental backups (changes) that cannot be applied to their full backup. A state is a
+ * full backup plus its changes up to some revision, and each node offers the state that it can
+ * restore from its backup store.
  *
- * <p>Changes are rejected if one does not match the version or the creation revision of its key, or
- * if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has made no
- * progress for five to ten minutes.
+ * <p>If a state is rejected, restoring any other state would lose writes that were backed up. So
+ * the nodes restore nothing until one of them offers an earlier state of the same full backup. A
+ * node does so on the operator's command, or when the full backup itself may be the damaged part.
+ * Until then the node announces the content of its store as unknown.
+ *
+ * <p>Changes are rejected if one does not match the version or the creation revision of its etcd
+ * key, or if the temporary etcd that applies them has failed three times. A temporary etcd or
+ * etcdutl counts as failed when it has made no progress for five to ten minutes.
  */
 public final class RejectedChanges {
   private RejectedChanges() {}
@@ -38,8 +42,8 @@ public final class RejectedChanges {
   }
 
   /**
-   * Whether a node offers an earlier state in place of a rejected one, so that the others need not
-   * offer any.
+   * Whether a node offers an earlier state in place of a rejected one. The other nodes then need
+   * not offer any state.
    */
   static boolean areLeftOut(RuleContext context) {
     return !DoubtedStates.chosen(context).isEmpty()
@@ -55,15 +59,15 @@ public final class RejectedChanges {
   }
 
   /**
-   * Whether the rejected state is still offered while a usable one exists. A node keeps offering a
-   * state until it has read its store again.
+   * Whether a node still offers the rejected state, although a usable state exists. A node keeps
+   * offering a state until it has read its store again.
    */
   private static boolean isPassedOver(RuleContext context, String state) {
     return KnownBackups.all(context).stream().anyMatch(o -> o.id().equals(state))
         && KnownBackups.usable(context).findAny().isPresent();
   }
 
-  /** The names of the nodes that announce their store as unknown. */
+  /** Returns the names of the nodes that announce the content of their store as unknown. */
   private static List<String> withoutOffer(RuleContext context) {
     return Stream.concat(
             Stream.of(context.self().name()).filter(n -> context.seen().backup().value().isEmpty()),
@@ -73,7 +77,9 @@ public final class RejectedChanges {
         .toList();
   }
 
-  /** Whether it is known, or likely, that no attempt to restore that state will succeed. */
+  /**
+   * Whether rejected changes make it certain, or likely, that the given state cannot be restored.
+   */
   static boolean prevent(RuleContext context, String state) {
     boolean offers =
         context

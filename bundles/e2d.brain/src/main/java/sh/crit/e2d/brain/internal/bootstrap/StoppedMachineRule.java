@@ -14,15 +14,15 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Keeps empty nodes from restoring or bootstrapping a cluster while there are {@link
- * StoppedMachines}.
+ * Keeps nodes without data from restoring or bootstrapping a cluster while {@link StoppedMachines}
+ * may hold its data.
  */
 public final class StoppedMachineRule {
   private static final String REASON = "a stopped machine may hold the cluster's data";
 
   /**
-   * How long to wait for the platform's first list of machines. The wait is limited, because the
-   * list never comes if a permission is missing.
+   * How long to wait for the cloud platform's first list of machines. The wait is limited, because
+   * the list never arrives if a permission is missing.
    */
   private static final Duration FIRST_LIST = Duration.ofSeconds(30);
 
@@ -30,7 +30,7 @@ public final class StoppedMachineRule {
 
   public static Optional<Decision> decide(RuleContext context) {
     if (BackupChoice.replacedClusterId(context) != 0) {
-      // The running cluster has agreed to replace its data with this backup.
+      // Do not wait, because the running cluster has agreed to replace its data with a backup.
       return Optional.empty();
     }
     return Optional.of(awaited(context))
@@ -41,8 +41,9 @@ public final class StoppedMachineRule {
   }
 
   /**
-   * Waits for the platform's lookups of machines. This runs after the store's owner was asked, so
-   * that the two waits overlap.
+   * Waits for the platform to report the state of the machines that are recorded in the backup
+   * store. This rule runs after the cluster that owns the store has been asked to answer, so that
+   * the two waits overlap.
    */
   public static Optional<Decision> awaitLookups(RuleContext context) {
     return new StoppedMachines(context.spec(), context.seen(), context.nowNanos())

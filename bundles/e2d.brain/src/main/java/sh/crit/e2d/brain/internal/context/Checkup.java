@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Evaluates the measurements of all present nodes. Each node gets at most one health problem: the
- * one that explains its other problems. The evaluation needs no quorum, because an unhealthy member
- * may be the reason why there is none.
+ * Evaluates the measurements of this node and its reachable peers. Each node gets at most one
+ * health problem: the one that explains its other problems. The evaluation needs no quorum, because
+ * an unhealthy member may be the reason why there is none.
  */
 public final class Checkup {
   private static final long HUNG_MILLIS = 10_000;
@@ -76,7 +76,7 @@ public final class Checkup {
     return List.copyOf(all);
   }
 
-  /** The node's health problem, unless that is a mere warning. */
+  /** Returns the node's health problem, unless that problem is only a warning. */
   public Optional<HealthProblem> impairment(MeasuredNode node) {
     return Optional.ofNullable(byName.get(node.name())).filter(a -> a.cause().impairs());
   }
@@ -118,21 +118,24 @@ public final class Checkup {
         >= quorum();
   }
 
-  /** Returns the voters whose databases are stalled, if the others have no quorum without them. */
+  /**
+   * Returns the voters that still vote although their databases are stalled, if the other voters
+   * have no quorum without them.
+   */
   public List<MeasuredNode> neededForTheirVotes() {
     return nodes.stream().filter(MeasuredNode::votes).count() >= quorum()
         ? List.of()
         : nodes.stream().filter(MeasuredNode::onlyVotes).toList();
   }
 
-  /** Whether a new member would copy data that other members contradict. */
+  /** Whether other members contradict the leader's data, which a new member would copy. */
   public boolean isLeaderDisputed(ClusterReading cluster) {
     return versions.isDisputed(cluster.leaderId(), nodes);
   }
 
   /**
-   * Whether the node's etcd hangs. An etcd that waits for its disk, or for a quorum at its start,
-   * is also unresponsive and idle, but does not count, because a restart would not help it.
+   * Whether the node's etcd hangs. An etcd that waits for its disk, or for a quorum during startup,
+   * is also unresponsive and idle. It does not count as hung, because a restart would not help.
    */
   public boolean isHung(MeasuredNode node) {
     return !node.isStalled() && seemsHung(node);

@@ -5,11 +5,14 @@ import java.util.Optional;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
-/** Conflicts between this node's configuration or version and another's (situation 19). */
+/**
+ * Detects conflicts between this node's configuration or e2d version and that of another node
+ * (situation 19 in the manual).
+ */
 public final class ConfigurationConflicts {
   private ConfigurationConflicts() {}
 
-  /** The conflict in one line. Empty when the two nodes can be in one cluster. */
+  /** Describes the configuration conflict with the peer in one line; empty if there is none. */
   public static Optional<String> between(RuleContext context, NodeInfo peer) {
     LocalNode self = context.self();
     if (peer.requiredClusterSize() != context.size()) {
@@ -55,8 +58,8 @@ public final class ConfigurationConflicts {
   }
 
   /**
-   * Whether a node of this cluster runs a version that is too old for a joint bootstrap, restore or
-   * recovery.
+   * Whether a peer of this cluster runs an e2d version that is too old to bootstrap, restore or
+   * recover a cluster together with this node.
    */
   public static boolean hasOutdatedPeer(RuleContext context) {
     return context.clusterPeers().stream().anyMatch(p -> p.versionConflict().isPresent());

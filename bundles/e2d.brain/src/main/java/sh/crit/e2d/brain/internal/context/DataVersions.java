@@ -11,8 +11,9 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Evaluates comparisons of the members' data. The right version is the one that a quorum of the
- * current voters holds. Members that have left since a comparison do not count.
+ * Evaluates the comparisons that nodes make of the members' data. A version is a group of members
+ * with equal data. The right version is the one that contains a quorum of the current voters.
+ * Members that have left since a comparison are ignored.
  */
 public final class DataVersions {
   private final long clusterId;
@@ -39,7 +40,10 @@ public final class DataVersions {
         .toList();
   }
 
-  /** Returns the members with the right version, if the given node has found a difference. */
+  /**
+   * Returns the members with the right version, according to the given node's comparison; empty if
+   * that node found no difference or no majority.
+   */
   public List<Member> majority(MeasuredNode witness) {
     return versions(witness).stream()
         .filter(version -> voters(version) >= ClusterSpec.quorum(voters(members)))
@@ -78,7 +82,10 @@ public final class DataVersions {
     return Optional.empty();
   }
 
-  /** Whether a difference is known, and the member is not known to have the right version. */
+  /**
+   * Whether the members' data is known to differ, and the given member is not known to have the
+   * right version.
+   */
   boolean isDisputed(long memberId, List<MeasuredNode> witnesses) {
     List<MeasuredNode> finders = witnesses.stream().filter(w -> versions(w).size() > 1).toList();
     return witnesses.stream().anyMatch(w -> isNodeOf(w, memberId) && doubts(w, memberId))
@@ -95,8 +102,8 @@ public final class DataVersions {
   }
 
   /**
-   * Whether the node's last comparison found the member in a minority. This holds until the node
-   * compares again, even if its etcd exits meanwhile.
+   * Whether the node's last comparison found the member in a minority. That result stays valid
+   * until the node compares again, even if its etcd exits meanwhile.
    */
   private boolean doubts(MeasuredNode node, long memberId) {
     List<List<Member>> found = versions(node.measurements().comparison());
@@ -107,9 +114,9 @@ public final class DataVersions {
   }
 
   /**
-   * Whether the given node has found the member in a majority that is still valid. The majority
-   * excludes members that a later comparison found to differ from the member, and those that the
-   * member's own node could not confirm later.
+   * Whether the witness found the member in a majority that is still valid. Another member drops
+   * out of that majority if a later comparison found that it differs from the given member, or if
+   * the given member's own node could not confirm it later.
    */
   private boolean vouches(MeasuredNode witness, long memberId, List<MeasuredNode> finders) {
     List<Member> agreeing = new ArrayList<>(majority(witness));

@@ -57,7 +57,7 @@ public final class DecisionBuilder {
     return wait(NodeStatus.WAITING, reason, List.of(waitingFor));
   }
 
-  /** The same decision, with more to wait for. */
+  /** Returns a copy of the decision that also waits for the given events. */
   public static Decision alsoWaiting(Decision decision, List<Awaited> more) {
     List<Notice> all = new ArrayList<>(decision.waits());
     all.addAll(notices(more));
@@ -71,7 +71,7 @@ public final class DecisionBuilder {
         decision.memory());
   }
 
-  /** Builds a refusal for a problem that only the operator can solve. */
+  /** Builds a decision that refuses to proceed until the operator has solved a problem. */
   public Decision refuse(String reason, List<String> refused) {
     return refuse(reason, refused, conflict());
   }
@@ -81,7 +81,7 @@ public final class DecisionBuilder {
     return refusal(NodeStatus.REFUSED, reason, refused, List.of(waitingFor));
   }
 
-  /** Builds a refusal that lasts only until the awaited event solves the problem. */
+  /** Builds a temporary refusal, which ends when the awaited event solves the problem. */
   public Decision hold(String reason, List<String> refused, Awaited waitingFor) {
     return refusal(NodeStatus.WAITING, reason, refused, List.of(waitingFor));
   }

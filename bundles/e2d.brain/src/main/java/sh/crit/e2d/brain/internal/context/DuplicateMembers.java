@@ -10,15 +10,15 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Detects that two present nodes hold the data of one member (situation 19), because a directory
- * was copied or a machine was cloned. The node that ran last acknowledged writes that the other
- * does not have, and both would vote as the same member. The member's listed address does not show
- * which node is right.
+ * Detects that two nodes hold the data of the same member, because a directory was copied or a
+ * machine was cloned (situation 19 in the manual). The node that ran last has acknowledged writes
+ * that the other does not have, and both would vote as the same member. The address in the member
+ * list does not show which node is right.
  */
 public final class DuplicateMembers {
   private DuplicateMembers() {}
 
-  /** Refuses to start the local data while another node holds it too. */
+  /** Refuses to start etcd while another node holds the data of the same member. */
   public static Optional<Decision> refuse(RuleContext context) {
     List<String> lines = lines(context);
     return lines.isEmpty()
@@ -31,9 +31,9 @@ public final class DuplicateMembers {
   }
 
   /**
-   * Returns one line, with the remedy, for each other node that holds the data of this node's
-   * member. An unreachable node counts only if its data is newer than the local data, which then
-   * lacks writes that the member has acknowledged.
+   * Returns one message, including the remedy, for each other node that holds the data of this
+   * node's member. An unreachable node is included only if its data is newer, because the local
+   * data then lacks writes that the member has acknowledged.
    */
   public static List<String> lines(RuleContext context) {
     DataDescriptor own = context.data();
@@ -52,16 +52,16 @@ public final class DuplicateMembers {
   }
 
   /**
-   * Whether the other data has a higher index. This also works for the index that a running etcd
-   * reports, because a member's index never decreases.
+   * Whether the other data has a higher Raft index than the local data. The index that a running
+   * etcd reports can be compared too, because a member's index never decreases.
    */
   private static boolean isFurther(DataDescriptor other, DataDescriptor own) {
     return other.index() > own.index();
   }
 
   /**
-   * The present nodes at different peer URLs that hold one member's data, as "n3 at host:port".
-   * Empty when there is at most one. Two instances at one peer URL are one node.
+   * Returns the reachable nodes that hold the given member's data, as "n3 at host:port", if there
+   * are at least two. Two e2d processes with the same peer URL count as one node.
    */
   public static List<String> claimants(RuleContext context, long clusterId, long memberId) {
     List<NodeInfo> holders = holders(context.present(), clusterId, memberId).toList();
@@ -75,7 +75,7 @@ public final class DuplicateMembers {
     return nodes.stream().filter(p -> p.data().isOf(clusterId, memberId));
   }
 
-  /** Whether the peer has this node's peer URL, and so is an earlier instance of this node. */
+  /** Whether the peer has this node's peer URL, and so is an earlier run of this node's e2d. */
   static boolean isHere(RuleContext context, NodeInfo peer) {
     return peer.peerUrl().equals(context.self().peerUrl());
   }

@@ -19,7 +19,10 @@ import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.Member;
 
-/** Updates the memory with the events since the last decision. */
+/**
+ * Updates what a node remembers between decisions with the events since the last decision: finished
+ * steps, exits of etcd, and changes of the local data.
+ */
 public final class EventMemory {
   private static final Backoff RETRY_DELAYS =
       new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
@@ -27,20 +30,20 @@ public final class EventMemory {
   private static final long MAX_REFUSAL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * The delay after a refusal grows by only a twentieth each time, so that a join, which takes some
-   * seconds, is not slowed down.
+   * The delay after a temporary refusal by the cluster grows by only a twentieth each time, so that
+   * a join, which takes some seconds, is not slowed down.
    */
   private static final long REFUSAL_GROWTH = 20;
 
   /**
-   * The first delay after a refused promotion. It is short, because a learner may catch up in a
-   * moment.
+   * The first delay after etcd has refused to promote a learner. It is short, because the learner
+   * may catch up at any moment.
    */
   private static final long PROMOTION_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Failures that a retry with the same data and the same key cannot fix. */
+  /** Failures to read a backup that a retry with the same backup and encryption key cannot fix. */
   private static final List<ErrorCode> UNUSABLE =
       List.of(ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.SNAPSHOT_UNSUPPORTED, ErrorCode.NOT_FOUND);
 
@@ -115,11 +118,12 @@ public final class EventMemory {
     Memory next =
         m.withPast(
             !bootstrapped && (!moved || removed) && m.hadData(),
-            // Moving data aside resets bootstrappedHere, because the data shows that the bootstrap
-            // did happen.
+            // Moving data aside resets bootstrappedHere. Otherwise the empty directory would
+            // suggest that the bootstrap never wrote any data.
             bootstrapped || (m.bootstrappedHere() && !moved && !(step instanceof Step.Uncommit)));
     if (step instanceof Step.Recover) {
-      // The new etcd needs time to start before a loss can be detected again.
+      // Start counting again: the recovered etcd needs time to start before another quorum loss can
+      // be detected.
       next = next.withQuorumLoss(QuorumLossState.NONE);
     }
     next = next.withRestoreProgress(restored(m.restoreProgress(), step));
@@ -152,7 +156,7 @@ public final class EventMemory {
     if (step instanceof Step.Recover || step instanceof Step.StartExisting) {
       return before.withData();
     }
-    // The prepared data is in use now, or was deleted.
+    // After a bootstrap or a join, the data that was prepared from a backup is in use or deleted.
     return step instanceof Step.Bootstrap || step instanceof Step.Join
         ? before.withPrepared("").withData()
         : before;

@@ -9,9 +9,9 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Records since when members have been absent. Every node does this, so that a new leader does not
- * count from zero. A member is absent when no gossip has arrived from its node recently and its
- * etcd has not answered either.
+ * Records since when each member has been absent. Every node does this, so that the timeouts do not
+ * start again when the leader changes. A member is absent when no gossip has arrived from its node
+ * recently and its etcd has not answered either.
  */
 public final class FailureDetector {
   /**
@@ -21,7 +21,8 @@ public final class FailureDetector {
   private static final long ANSWER_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   /**
-   * A gap of at most this length between successful quorum reads is treated as a leader election.
+   * A gap of at most this length between successful quorum reads is treated as a leader election,
+   * and does not reset the recorded times.
    */
   private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -65,8 +66,8 @@ public final class FailureDetector {
   }
 
   /**
-   * Whether a present node has the member's data, at any address, or may have it, because it is at
-   * the member's address and the data was not seen elsewhere.
+   * Whether a reachable node has, or may have, the member's data. A node at the member's address
+   * may have it, unless that node is empty and the data was seen at another address.
    */
   private static boolean isReachable(RuleContext context, Member member) {
     long cluster =
@@ -92,7 +93,9 @@ public final class FailureDetector {
     return isUnreachable(context, member, ANSWER_COUNTS_NANOS);
   }
 
-  /** Whether the member's node is not present, and its etcd has not answered for this time. */
+  /**
+   * Whether the member's node is unreachable, and its etcd has not answered within the given time.
+   */
   public static boolean isUnreachable(RuleContext context, Member member, long nanos) {
     if (member.isAt(context.self().peerUrl())) {
       return false;

@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.cluster.Placement;
 /**
  * Determines which nodes and members will never return, because their machines are gone.
  *
- * <p>That alone does not show that their cluster is gone: it may have moved to other machines while
- * this node was cut off. So without a quorum, the platform's proof counts only if the platform
- * lists this node's machine, and a node is reachable on every listed machine, whatever the
+ * <p>Gone machines do not prove that the cluster is gone: it may have moved to other machines while
+ * this node was cut off. So without a quorum, the cloud platform's report is trusted only if the
+ * platform lists this node's machine, and a node is reachable on every listed machine, whatever the
  * machine's state.
  */
 public final class GoneMachines {
@@ -51,14 +51,16 @@ public final class GoneMachines {
                 || (doubts().isEmpty() && !awaitsVolumes()));
   }
 
-  /** Whether the volumes of machines that are gone may still come back. */
+  /**
+   * Whether to keep waiting for the volumes of terminated machines to come back on new machines.
+   */
   public boolean awaitsVolumes() {
     return context.spec().keepsVolume()
         && context.withoutQuorumNanos() <= context.spec().healthTimeout().toNanos();
   }
 
   /**
-   * Whether the local data is the retained volume of a machine that is gone, and so is not a clone.
+   * Whether the local data is on the retained volume of a machine that is gone, and so is no clone.
    */
   public boolean hasLeftVolumeHere() {
     if (!context.spec().keepsVolume()) {

@@ -14,10 +14,11 @@ import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * This node or a present one, with its measurements.
+ * This node or a reachable peer, with its measurements.
  *
- * @param member the member that is listed at its address; empty for a spare
- * @param running whether its etcd runs
+ * @param member the member that is listed at the node's address; empty for a spare, which is a node
+ *     that is not a member
+ * @param running whether the node's etcd runs
  */
 public record MeasuredNode(
     LocalNode address,
@@ -29,7 +30,9 @@ public record MeasuredNode(
   private static final long BEHIND_MILLIS = 10_000;
   private static final int LOOP_CRASHES = 3;
 
-  /** Returns this node first, then the others that are configured for its cluster. */
+  /**
+   * Returns this node, followed by the reachable peers that are configured for the same cluster.
+   */
   static List<MeasuredNode> all(RuleContext context, List<Member> members) {
     List<MeasuredNode> nodes = new ArrayList<>();
     nodes.add(
@@ -112,7 +115,7 @@ public record MeasuredNode(
   }
 
   /**
-   * Whether the member's database is stalled, while Raft continues to vote and to write its log.
+   * Whether the member's database is stalled, while the member still votes and writes its Raft log.
    */
   public boolean onlyVotes() {
     return running

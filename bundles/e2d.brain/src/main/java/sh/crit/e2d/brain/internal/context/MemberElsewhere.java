@@ -10,14 +10,17 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Checks whether a member that is listed at this node's address runs on another node. If a node's
- * address was changed, its member is a healthy voter that the cluster still lists at the previous
- * address. The quorum may depend on it, so removing it may cost the cluster its quorum.
+ * Checks whether a member that is listed at this node's address runs on another node. That happens
+ * when the other node's address was changed: its member is a healthy voter that the cluster still
+ * lists at the previous address. Removing that member may cost the cluster its quorum.
  */
 public final class MemberElsewhere {
   private MemberElsewhere() {}
 
-  /** What to wait for before the member may be removed. Empty when nothing shows that it runs. */
+  /**
+   * Returns what to wait for before the member may be removed; empty if there is no sign that the
+   * member runs elsewhere.
+   */
   public static Optional<Awaited> reasonToWait(
       RuleContext context, ClusterReading cluster, Member listed) {
     return holding(context, cluster, listed)
@@ -26,8 +29,8 @@ public final class MemberElsewhere {
   }
 
   /**
-   * Looks for another node that holds the member's data. Unreachable nodes count too, because they
-   * may not be dead.
+   * Looks for another node that holds the member's data. Unreachable nodes are included, because
+   * they may still be running.
    */
   private static Optional<Awaited> holding(
       RuleContext context, ClusterReading cluster, Member listed) {
@@ -45,8 +48,8 @@ public final class MemberElsewhere {
   }
 
   /**
-   * Checks whether an etcd answers as this member. No etcd runs here, so it must be on another
-   * node.
+   * Checks whether an etcd answers as this member. Such an etcd must be on another node, because no
+   * etcd runs on this one.
    */
   private static Optional<Awaited> answering(ClusterReading cluster, Member listed) {
     return Optional.of(cluster.endpoint())
@@ -59,8 +62,8 @@ public final class MemberElsewhere {
   }
 
   /**
-   * Looks for a node with the member's name whose data is not known yet. It may hold the member's
-   * data.
+   * Looks for a node that has the member's name and has not reported its data yet, because it may
+   * hold the member's data.
    */
   private static Optional<Awaited> nodeWithSameName(RuleContext context, Member listed) {
     return context.present().stream()

@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
- * Evaluates ports and clocks. A broken link or a clock difference involves two members, and is
- * blamed on the member that is involved in more of them.
+ * Detects unreachable ports and clock differences. Each such problem involves two members, and is
+ * blamed on the member that has the problem with more of its peers.
  */
 public final class Reachability {
   /** The clock difference at which etcd itself starts to warn. */
@@ -72,8 +72,8 @@ public final class Reachability {
   }
 
   /**
-   * Whether one node cannot reach a port of another. An etcd that does not even answer its own node
-   * is ignored, because its ports say nothing about the network.
+   * Whether one node cannot reach a port of another. The ports of an etcd that does not even answer
+   * its own node are ignored, because they say nothing about the network.
    */
   private static boolean fails(MeasuredNode from, MeasuredNode to, Measurements.Port port) {
     return (port == Measurements.Port.GOSSIP || to.answers())

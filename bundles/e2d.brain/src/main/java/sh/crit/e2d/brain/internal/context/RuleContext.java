@@ -26,7 +26,10 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
-/** An observation in the form that the rules need. */
+/**
+ * The input of the rules for one decision: this node's configuration, what it has observed, and
+ * what it remembers from earlier decisions.
+ */
 public final class RuleContext {
   private static final Comparator<NodeInfo> BY_ADDRESS =
       Comparator.comparing(NodeInfo::peerUrl).thenComparing(NodeInfo::instance);
@@ -57,7 +60,7 @@ public final class RuleContext {
     this.checkup = new Checkup(this);
   }
 
-  /** The same observation with another memory. */
+  /** Returns a copy with the given memory. */
   public RuleContext with(Memory other) {
     return new RuleContext(this, other);
   }
@@ -80,8 +83,8 @@ public final class RuleContext {
   }
 
   /**
-   * Whether the sighting is the latest at its address. After a restart, only a node's newest
-   * instance counts.
+   * Whether this is the latest sighting of a node at its gossip address. After a restart of e2d,
+   * only the new process (instance) is considered.
    */
   private boolean isLatestInstance(PeerSighting sighting) {
     for (PeerSighting other : seen.peers().sightings()) {
@@ -92,7 +95,7 @@ public final class RuleContext {
     return true;
   }
 
-  /** Whether one sighting is later than the other. The instance breaks a tie. */
+  /** Whether the first sighting is later than the second. The instance ID breaks a tie. */
   private static boolean isLater(PeerSighting one, PeerSighting than) {
     return one.lastSeenNanos() > than.lastSeenNanos()
         || (one.lastSeenNanos() == than.lastSeenNanos()
@@ -111,19 +114,19 @@ public final class RuleContext {
     return Collections.unmodifiableList(peers);
   }
 
-  /** Whether this node sent the message, possibly before a restart. */
+  /** Whether the gossip message is from this node, possibly from before a restart. */
   private boolean isFromSelf(NodeInfo word) {
     return word.instance().equals(self().instance())
         || (word.name().equals(self().name()) && word.gossip().equals(self().gossip()));
   }
 
-  /** Whether an unreachable node still counts. A reachable node at the same address replaces it. */
+  /** Whether no other node, this one included, has taken over the unreachable node's address. */
   private boolean isNotReplaced(NodeInfo unreachable) {
     return present.stream().noneMatch(p -> p.gossip().equals(unreachable.gossip()))
         && !unreachable.gossip().equals(self().gossip());
   }
 
-  /** Which of the present nodes are unhealthy. */
+  /** Returns the evaluation of the health of this node and its reachable peers. */
   public Checkup checkup() {
     return checkup;
   }
@@ -162,15 +165,16 @@ public final class RuleContext {
   }
 
   /**
-   * All other nodes that were reachable recently, including those with a conflicting configuration.
+   * Returns all other nodes that were reachable recently, which the rules call present. Includes
+   * nodes with a conflicting configuration.
    */
   public List<NodeInfo> present() {
     return present;
   }
 
   /**
-   * The nodes that were once reachable but are not any more. Excludes those that are gone, and
-   * those at whose address another node is reachable.
+   * Returns the nodes that were once reachable but are not any more. Excludes nodes that will never
+   * return, and nodes whose address a reachable node has taken over.
    */
   public List<NodeInfo> unreachable() {
     return unreachable;
@@ -192,7 +196,7 @@ public final class RuleContext {
     return seen.peers().platform();
   }
 
-  /** Whether a condition has held for this time. */
+  /** Whether the condition has been true without interruption for at least the given time. */
   public boolean hasHeld(Turnover.Condition condition, Duration time) {
     Long since = memory.turnover().since().get(condition);
     return since != null && nowNanos - since >= time.toNanos();
@@ -215,7 +219,10 @@ public final class RuleContext {
     return clusterPeers;
   }
 
-  /** The local data directory. Unknown after etcd has stopped, until it is read again. */
+  /**
+   * Describes the local data directory. After etcd has stopped, its state is unknown until the
+   * directory has been read again.
+   */
   public DataDescriptor data() {
     EtcdProcessState process = seen.etcd().process();
     if (!process.running() && seen.etcd().data().atNanos() < process.sinceNanos()) {
@@ -227,17 +234,17 @@ public final class RuleContext {
         .orElseGet(() -> DataDescriptor.unknown(seen.etcd().data().problem()));
   }
 
-  /** The recoveries that the local data has gone through. */
+  /** Returns the recoveries from quorum loss that the local data has gone through. */
   public List<RecoveryRecord> recoveries() {
     return seen.state().recoveries().stream().filter(r -> r.tookPlaceIn(data())).toList();
   }
 
-  /** The cluster, if a quorum answered lately. */
+  /** Returns the cluster as it was last read; empty if no quorum has answered recently. */
   public Optional<ClusterReading> cluster() {
     return clusterFact().value();
   }
 
-  /** Why etcd's authentication keeps this node out; empty if it does not. */
+  /** Returns why etcd's authentication denies this node access; empty if it does not. */
   public Optional<String> lockout() {
     return seen.lockout();
   }
@@ -247,28 +254,29 @@ public final class RuleContext {
   }
 
   /**
-   * Whether the cluster was read after the last step finished, so that the reading reflects that
+   * Whether the cluster was read after the last step finished, so that the result reflects that
    * step.
    */
   public boolean readingIsAfterLastStep() {
     return seen.cluster().atNanos() >= memory.retries().seenStepNanos().orElse(Long.MIN_VALUE);
   }
 
-  /** Whether the node has looked for a cluster for longer than the operator allows. */
+  /** Whether this node has looked for a cluster for longer than the bootstrap timeout. */
   boolean bootstrapOverdue() {
     return cluster().isEmpty()
         && seen.state().stance() == Stance.ACTIVE
         && withoutQuorumNanos() > spec.bootstrapTimeout().toNanos();
   }
 
-  /** How long this node has seen no cluster with a quorum. */
+  /** Returns the time since this node last saw a cluster with a quorum. */
   public long withoutQuorumNanos() {
     return nowNanos - memory.memberFailures().quorumNanos();
   }
 
   /**
-   * How long this node has observed its running etcd without seeing a quorum. This is not etcd's
-   * uptime: etcd may have started long before e2d's engine, and have served all that time.
+   * Returns how long this node has observed its running etcd without seeing a quorum. This is not
+   * etcd's uptime: etcd may have started long before e2d began to observe it, and have served all
+   * that time.
    */
   public long runsWithoutQuorumNanos() {
     return Math.min(withoutQuorumNanos(), nowNanos - etcd().process().sinceNanos());

@@ -10,13 +10,16 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
- * Evaluates disks, CPUs and round trips. A member is slow if its measurement is significant
- * compared with etcd's heartbeat interval, and another voter's is much better.
+ * Detects slow disks, CPUs and network links. A member is slow if its delay is significant compared
+ * with etcd's heartbeat interval, and another voter is much faster.
  */
 public final class Slowness {
   private static final long FACTOR = 5;
 
-  /** The measurements of two slow members vary widely, so they must differ by a larger factor. */
+  /**
+   * The factor by which a member must be faster than another if both are slow. It is larger,
+   * because the measurements of slow members vary widely.
+   */
   private static final long FACTOR_AMONG_SLOW = 20;
 
   private static final long WAIT_PERCENT = 50;
@@ -171,8 +174,8 @@ public final class Slowness {
   }
 
   /**
-   * Returns the sync time or the age of a pending write, whichever is longer. A pending write is
-   * not part of the median yet.
+   * Returns the median sync time or the age of a pending write, whichever is longer. The median
+   * does not include a pending write yet.
    */
   private static long diskDelay(MeasuredNode node) {
     return Math.max(sync(node), node.measurements().disk().stalledMillis());
@@ -186,13 +189,13 @@ public final class Slowness {
     return node.measurements().processor().waitPercent() >= WAIT_PERCENT;
   }
 
-  /** Whether the node lacks CPU time, even without a comparison with other nodes. */
+  /** Whether the node is so short of CPU time that no comparison with other nodes is needed. */
   private static boolean isStarved(MeasuredNode node) {
     Measurements.Cpu cpu = node.measurements().processor();
     return waitsForCpu(node) && (cpu.throttled() || cpu.slowdown() >= FACTOR_AMONG_SLOW);
   }
 
-  /** How long the node, as the leader, would wait for the nearest voters that form a quorum. */
+  /** Returns how long the node, if it were the leader, would wait for replies from a quorum. */
   private long roundTrip(MeasuredNode node) {
     if (quorum < 2 || node.measurements().links().isEmpty()) {
       return Measurements.UNKNOWN;

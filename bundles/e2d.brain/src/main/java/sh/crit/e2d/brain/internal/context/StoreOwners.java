@@ -20,9 +20,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
 import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 
 /**
- * Keeps a node from restoring or starting a cluster alongside the cluster that owns the backup
- * store (situation 29). A node checks for an owner early, but takes ownership only right before its
- * etcd starts, so that an owner that returns in the meantime keeps the store.
+ * Keeps a node from restoring or starting a cluster while another cluster owns the backup store
+ * (situation 29 in the manual). A node checks for an owner early, but takes ownership only right
+ * before its etcd starts. So an owner that returns in the meantime keeps the store.
  */
 public final class StoreOwners {
   private static final String COPY =
@@ -32,8 +32,9 @@ public final class StoreOwners {
   private StoreOwners() {}
 
   /**
-   * Delays the promise to restore. A node that cannot read the store gets the backup from another
-   * node, and leaves the ownership check to that node.
+   * Delays this node's vote for a restore while another cluster may own the store. A node that
+   * cannot read the store gets the backup from another node, and leaves the ownership check to that
+   * node.
    */
   public static Optional<Decision> beforePromise(RuleContext context) {
     if (context.store().value().isPresent()) {
@@ -48,8 +49,8 @@ public final class StoreOwners {
   }
 
   /**
-   * Delays a start of etcd while no quorum is running, until this cluster may use the store. A
-   * store that does not answer causes no delay.
+   * Delays the start of etcd until this cluster may use the store. This applies while there is no
+   * quorum. A store that has failed to answer causes no delay.
    */
   public static Optional<Decision> beforeStart(RuleContext context) {
     if (context.store().isPending()) {
@@ -58,7 +59,7 @@ public final class StoreOwners {
     return claim(context).or(() -> whileOwned(context));
   }
 
-  /** Waits until this cluster has taken ownership of a store that is free. */
+  /** If the store is free, waits until this cluster has taken ownership of it. */
   public static Optional<Decision> claim(RuleContext context) {
     return is(context, Verdict.FREE)
         ? Optional.of(
@@ -69,7 +70,7 @@ public final class StoreOwners {
         : Optional.empty();
   }
 
-  /** Waits or refuses while another cluster may own the store. */
+  /** Waits while the store's owner still has time to answer, and refuses if that owner is alive. */
   public static Optional<Decision> whileOwned(RuleContext context) {
     return is(context, Verdict.ASKING)
         ? Optional.of(
@@ -81,8 +82,8 @@ public final class StoreOwners {
   }
 
   /**
-   * Stops a cluster that started although another one had already replaced it. A stopped member
-   * stays down even while the others still have a quorum.
+   * Stops etcd if another cluster had already replaced this one before it started. The member then
+   * stays stopped, even while the other members still have a quorum.
    */
   public static Optional<Decision> stopReplaced(RuleContext context) {
     if (!is(context, Verdict.TAKEN)
@@ -100,8 +101,8 @@ public final class StoreOwners {
   }
 
   /**
-   * Refuses if another member knows of a cluster that has replaced this one, and this node's store
-   * shows no owner.
+   * Refuses to start etcd if another member reports that this cluster has been replaced, and this
+   * node's own view of the store shows no owner.
    */
   public static Optional<Decision> refuseForMember(RuleContext context) {
     if (!context.hasStore()
@@ -175,7 +176,7 @@ public final class StoreOwners {
     return is(context, Verdict.OWNER);
   }
 
-  /** Whether the other node's cluster is known not to be a successor of this node's cluster. */
+  /** Whether the other node's cluster is known not to have replaced this node's cluster. */
   public static boolean outranks(RuleContext context, NodeInfo other) {
     long cluster = other.data().clusterId();
     boolean claims = other.owner().filter(o -> o.state() == OwnerInfo.State.OWNER).isPresent();
@@ -185,14 +186,14 @@ public final class StoreOwners {
   }
 
   /**
-   * Whether the store's owner was asked, and so may have written more backups since the initial
-   * members chose theirs.
+   * Whether this node had to ask the store's owner if it is still alive. That owner may have
+   * written more backups since the initial members chose the backup to restore.
    */
   public static boolean wasAsked(RuleContext context) {
     return context.store().value().filter(StoreStanding::asked).isPresent();
   }
 
-  /** Waits for a store that has not answered, or that rejects the ownership check. */
+  /** Waits for a store that has not answered yet, or whose owner could not be read. */
   public static Decision awaitStore(RuleContext context) {
     String owner = "the backup store to report its owner: " + context.store().problem();
     return wait(

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Determines which nodes are staying and which are leaving, and how many voters the cluster may
- * have.
+ * have. A node's tenure says whether its machine is expected to keep running.
  */
 public final class Tenures {
   private Tenures() {}
@@ -26,15 +26,12 @@ public final class Tenures {
     return context.platform().tenure(context.self().gossip());
   }
 
-  /**
-   * Returns whether a node's machine is staying. A node that reports nothing about its machine
-   * counts as staying.
-   */
+  /** Returns the tenure that a node reports for its machine, or STAYING if it reports none. */
   public static Tenure of(NodeInfo node) {
     return node.machine().map(MachineInfo::tenure).orElse(Tenure.STAYING);
   }
 
-  /** Whether a node is leaving. The platform may know that before the node does. */
+  /** Whether a node is leaving. The cloud platform may know that before the node does. */
   public static boolean isLeaving(RuleContext context, NodeInfo node) {
     return of(node).ends()
         || node.stance().filter(Stance.LEFT::equals).isPresent()
@@ -62,8 +59,8 @@ public final class Tenures {
   }
 
   /**
-   * How many voters the cluster may have at the moment. A cluster of one must add its next member
-   * before the current one can leave.
+   * Returns how many voters the cluster may have at the moment. A single-member cluster may have an
+   * extra voter while its member is leaving, because the replacement must be added first.
    */
   public static long allowedVoters(RuleContext context, ClusterReading cluster) {
     boolean handsOver =
@@ -109,8 +106,8 @@ public final class Tenures {
   }
 
   /**
-   * Returns a hint about listed machines without a node. One of them may be this machine, under
-   * another of its addresses.
+   * Returns a hint for the operator about listed machines on which no node is reachable. One of
+   * them may be this machine, listed under another of its addresses.
    */
   private static String unclaimed(RuleContext context) {
     String hosts =

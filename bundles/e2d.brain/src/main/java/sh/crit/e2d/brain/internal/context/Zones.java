@@ -16,10 +16,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * The zones of the nodes. Nodes whose zone is not known count as one zone without a name.
+ * The availability zones of the nodes. Nodes whose zone is not known count as one unnamed zone.
  *
- * <p>Zones only decide which node fills an existing vacancy. Moving a healthy voter would lower the
- * redundancy without the operator's consent.
+ * <p>Zones only decide which node joins when the cluster lacks a voter. A healthy voter is never
+ * moved, because that would lower the redundancy without the operator's consent.
  */
 public final class Zones {
   private final RuleContext context;
@@ -65,7 +65,10 @@ public final class Zones {
         .count();
   }
 
-  /** A warning if a complete cluster depends on one zone, although nodes run in others. */
+  /**
+   * Returns a warning if the cluster has all its voters and would lose its quorum with one zone,
+   * although nodes run in other zones.
+   */
   public Optional<String> crowded(ClusterReading cluster) {
     List<String> zones =
         Stream.concat(

@@ -13,12 +13,13 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Takes the local member out of the cluster when the majority contradicts its data (situation 26).
- * The rules for a removed member then move the data aside and join again. Only this node's own
- * comparison counts, because membership never changes on gossip alone.
+ * Removes the local member from the cluster when its data differs from the majority's (situation 26
+ * in the manual). The rules for a removed member then move the data aside, and the node joins
+ * again. Only this node's own comparison of the data is trusted, because membership never changes
+ * on gossip alone.
  *
- * <p>The member stays for as long as the quorum needs it, or another node is joining. If a spare is
- * waiting, the spare joins instead.
+ * <p>The member stays for as long as the quorum needs it, or another node is joining. If a spare
+ * node is waiting, the spare joins instead of this node.
  */
 final class DifferingMember {
   private DifferingMember() {}

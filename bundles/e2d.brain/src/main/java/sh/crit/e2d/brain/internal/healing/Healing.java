@@ -25,12 +25,15 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * The actions on members that are alive but unhealthy (situations 23 to 26, and 30). An action that
- * cannot be taken yet only adds a wait message to the usual decision, so that it never blocks the
- * other rules.
+ * Chooses the remedies for members that are alive but unhealthy (situations 23 to 26 and 30 in the
+ * manual). A remedy that cannot be applied yet only adds a wait message to the decision of the
+ * other rules, so that it never blocks them.
  */
 public final class Healing {
-  /** In these situations the identity of the members is uncertain. */
+  /**
+   * In these situations the identity of the members is uncertain, so the only remedy is to restart
+   * a hung etcd.
+   */
   private static final List<Situation> DISPUTED =
       List.of(
           Situation.TWO_CLUSTERS,
@@ -40,8 +43,8 @@ public final class Healing {
           Situation.MAJORITY_LOST);
 
   /**
-   * The wait message for a join while the leader's data is disputed. A new voter copies the
-   * leader's data, and could give a wrong version the majority.
+   * What a node waits for while other members contradict the leader's data. A new voter would copy
+   * the leader's data, and could give the wrong data a majority.
    */
   public static final String UNDISPUTED_LEADER = "a leader that has the majority's data";
 
@@ -109,7 +112,8 @@ public final class Healing {
 
   /**
    * Delays a membership change while the quorum needs a member that votes but whose database is
-   * stalled. That member's etcd would take no further part in Raft until it has applied the change.
+   * stalled. After the change, that member would take no part in Raft until it had applied the
+   * change.
    */
   public static Decision keepQuorum(RuleContext context, Decision decision) {
     Optional<Step> change =
@@ -131,7 +135,9 @@ public final class Healing {
                         + change.get().describe())));
   }
 
-  /** What must happen before a voter can be taken out of the cluster; empty if nothing. */
+  /**
+   * Returns what must happen before the voter can be removed; empty if it can be removed at once.
+   */
   static String obstacleToRemoval(RuleContext context, ClusterReading cluster, MeasuredNode node) {
     if (!context.readingIsAfterLastStep()) {
       return "an up-to-date member list";
@@ -148,7 +154,8 @@ public final class Healing {
     // etcd adds no member while a voter is disconnected, so removing such a voter must not wait for
     // a join.
     boolean connected = node.answers() && !Reachability.isCut(leader, node, Measurements.Port.PEER);
-    // In a full cluster, a learner is promoted only after a voter has left.
+    // Do not wait for a join in a full cluster, where a learner is promoted only after a voter has
+    // left.
     boolean joining =
         cluster.voters() < context.size()
             && (cluster.members().stream().anyMatch(Member::learner)

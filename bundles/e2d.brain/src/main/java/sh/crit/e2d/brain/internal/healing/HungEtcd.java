@@ -16,22 +16,22 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Restarts the local etcd when it hangs (situation 24). An etcd in a deadlock still votes, so its
- * restart may cost the quorum. If all members hang, they have a common cause that e2d does not
- * know.
+ * Restarts the local etcd when it hangs (situation 24 in the manual). Several hung members are
+ * restarted one at a time. If all members hang, none is restarted, because they have a common cause
+ * that e2d does not know.
  *
- * <p>While the quorum needs its vote, etcd is restarted only if waiting does not help: no client
- * has been served for 10 seconds, etcd could not give up the leadership, or it has hung for the
- * timeout while a node waits to join. No node can join while the quorum depends on a hung member.
- * Several hung members are restarted one at a time.
+ * <p>A deadlocked etcd still votes, so its restart may cost the quorum, for minutes if the database
+ * is large. While the quorum needs its vote, etcd is therefore restarted only if waiting does not
+ * help: no client has been served for 10 seconds, etcd could not give up the leadership, or it has
+ * hung for the health check timeout while a node waits to join. No node can join while the quorum
+ * depends on a hung member.
  *
  * <p>An etcd that has closed its client port is not restarted, nor is one that hung during its
- * startup and still answers its peers. If etcd had reached its limit of open files before e2d
- * started, a hang is detected only while clients write, and too late for short leases.
+ * startup and still answers its peers. An etcd on a stalled disk is not killed either, because it
+ * could not start again, and Raft elects another leader anyway.
  *
- * <p>The restart of a large database takes minutes, in which no client would be served. An etcd on
- * a stalled disk is not killed, because it could not start again, and Raft elects another leader
- * anyway.
+ * <p>If etcd had reached its limit of open files before e2d started, a hang is detected only while
+ * clients write, and too late to keep short leases from expiring.
  */
 final class HungEtcd {
   private static final long HANG_TIMEOUT_MILLIS = 30_000;
@@ -43,8 +43,8 @@ final class HungEtcd {
   private static final long TURN_MILLIS = 15_000;
 
   /**
-   * How long there must be no quorum before clients count as not served. One failed reading does
-   * not show that.
+   * How long there must be no quorum before this node assumes that no clients are served. A single
+   * failed quorum read does not prove that.
    */
   private static final long UNSERVED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -69,7 +69,7 @@ final class HungEtcd {
 
   private static String obstacle(RuleContext context) {
     Checkup checkup = context.checkup();
-    // An initial member learns who the members are only when an etcd has answered.
+    // After a bootstrap, the member list is unknown until an etcd has answered.
     boolean listed = checkup.voters() > 0;
     MeasuredNode self = checkup.self();
     List<MeasuredNode> hung =
@@ -97,8 +97,8 @@ final class HungEtcd {
   }
 
   /**
-   * Whether the hung etcd is still the leader. A hung leader that could not hand over lets all
-   * leases expire, so waiting does not help.
+   * Whether the hung etcd is still the leader. A hung leader that could not give up the leadership
+   * lets all leases expire, so waiting does not help.
    */
   private static boolean stillLeads(RuleContext context) {
     MeasuredNode self = context.checkup().self();
@@ -109,8 +109,8 @@ final class HungEtcd {
 
   /**
    * Whether the quorum needs this member's vote: clients are being served, and would not be during
-   * its restart. If two members hang, the first relies on the vote of the second, and the second
-   * waits until the first serves again.
+   * its restart. If two members hang, the first in the restart order relies on the vote of the
+   * second, and the second waits until the first serves again.
    */
   private static boolean isNeeded(RuleContext context) {
     Checkup checkup = context.checkup();
@@ -131,9 +131,9 @@ final class HungEtcd {
   }
 
   /**
-   * Whether the hang blocks a join. No node can join before this member applies its log again. So
-   * waiting does not help once the missing voter counts as lost, and another node is ready to take
-   * its place.
+   * Whether the hang blocks a join. No node can join until this member applies its log again. So
+   * waiting for another voter does not help once the health check timeout has passed, and a node is
+   * ready to replace the missing voter.
    */
   private static boolean holdsUpAJoin(RuleContext context) {
     Checkup checkup = context.checkup();

@@ -18,20 +18,23 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Gives up the leadership of the local etcd while its database is stalled or is far behind
- * (situation 23). Such a leader renews no lease, and revokes each one when it expires. So this
- * cannot wait until the cause is known, or until gossip has informed a successor.
+ * (situation 23 in the manual). Such a leader renews no lease, and revokes each one when it
+ * expires. So the handover cannot wait until the cause is known, or until gossip has informed the
+ * node that would take over.
  *
  * <p>Leases of 15 seconds survive the handover if they are renewed through another member.
  *
- * <p>With password authentication, etcd looks up the caller in the stalled database, so it cannot
- * be asked to hand over and is suspended instead. Killing it would also abort a defragmentation
- * that is making progress.
+ * <p>With password authentication, etcd looks up the caller in the stalled database, so a request
+ * to transfer the leadership cannot succeed. The process is then suspended, so that the others
+ * elect a new leader. It is not killed, because that would abort a defragmentation that is making
+ * progress.
  */
 final class StuckLeader {
   private static final long UNREACHABLE_ELECTIONS = 4;
 
   /**
-   * For how many election timeouts etcd is suspended. Followers begin an election after one to two.
+   * The number of election timeouts for which etcd is suspended. Followers begin an election after
+   * one to two timeouts.
    */
   private static final long SUSPENDED_ELECTIONS = 3;
 
@@ -69,16 +72,16 @@ final class StuckLeader {
   }
 
   /**
-   * Returns the leader, preferably from the cluster reading, because an unresponsive etcd cannot
-   * report that it has won or lost an election.
+   * Returns the leader's ID, preferably as the cluster reports it, because an unresponsive local
+   * etcd cannot report that it has won or lost an election.
    */
   private static long leaderId(RuleContext context) {
     return context.cluster().map(ClusterReading::leaderId).orElse(context.etcd().leaderId());
   }
 
   /**
-   * Returns the possible successors. Healthy voters come first, but any voter that serves is better
-   * than this one.
+   * Returns the voters that could take over as leader, healthy ones first. Unhealthy voters are
+   * included, because any voter that serves is better than the stuck leader.
    */
   private static List<Member> successors(Checkup checkup) {
     return checkup.nodes().stream()

@@ -18,13 +18,14 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Takes the leadership from a member whose etcd serves while its e2d is down (situation 30). Only
- * the leader's node takes incremental backups and removes failed members.
+ * Takes the leadership from a member whose etcd serves while its e2d is down (situation 30 in the
+ * manual). This is necessary because only the leader's e2d takes incremental backups and removes
+ * failed members.
  */
 final class UnattendedLeader {
   /**
-   * How long the leader's e2d must be down. A restart or an upgrade of e2d takes less time, and so
-   * causes no election.
+   * How long the leader's e2d must be down before another member takes over. A restart or an
+   * upgrade of e2d takes less time, and so causes no election.
    */
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(25);
 
@@ -37,7 +38,7 @@ final class UnattendedLeader {
         : Map.of();
   }
 
-  /** Returns the leader if no reachable e2d node runs it. */
+  /** Returns the leader if its e2d is unreachable. */
   private static Optional<Member> leader(RuleContext context) {
     long id = context.etcd().leaderId();
     Optional<ClusterReading> cluster = context.cluster();

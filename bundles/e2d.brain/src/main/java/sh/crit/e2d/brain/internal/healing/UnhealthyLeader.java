@@ -18,29 +18,36 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 
 /**
- * Takes the leadership from an unhealthy leader (situation 23). The successor's node decides,
- * because the leader's node may be too unhealthy for that. It needs no quorum read, which a slow
- * leader may not answer in time. Raft itself keeps a handover safe.
+ * Takes the leadership from an unhealthy leader (situation 23 in the manual). The node that would
+ * take over (the successor) decides, because the leader's node may be too unhealthy to do so. The
+ * decision needs no quorum read, which a slow leader may not answer in time. Raft itself keeps a
+ * handover safe.
  *
  * <p>Writes that are in flight during a handover may time out, so handovers are kept to a minimum.
- * There is none if the other voters have no quorum without the leader, and the leadership does not
- * move back when the previous leader recovers. A member that was unhealthy does not take over
- * during a probation, which grows from 2 minutes to eight and a half hours. A day without problems
- * or a restart of e2d resets it.
+ * There is no handover if the other voters have no quorum without the leader, and the leadership
+ * does not move back when the previous leader recovers. A member that was unhealthy does not take
+ * over during a probation period, which grows from 2 minutes to eight and a half hours. A day
+ * without problems or a restart of e2d resets that period.
  */
 final class UnhealthyLeader {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * The timeout for network problems. It lets every node probe a link again before one of the
-   * link's ends is blamed.
+   * The timeout for network problems. It gives every node time to probe a link again before one of
+   * the two nodes on that link is blamed.
    */
   private static final long LINK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /** How long a successor waits for each successor ahead of it, which may be on probation. */
+  /**
+   * How long a successor waits for each successor ahead of it in the order. The wait is limited,
+   * because that successor may be on probation.
+   */
   static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** The pause between attempts. A leader drops writes during each attempt, even a failed one. */
+  /**
+   * The pause between attempts to take over. A leader drops writes during each attempt, even a
+   * failed one.
+   */
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long PROBATION_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -72,9 +79,9 @@ final class UnhealthyLeader {
   }
 
   /**
-   * Returns this member's updated probation. Each term that it led while unhealthy makes the
-   * probation four times as long, because it may be slow only under a leader's load and look
-   * healthy after a handover.
+   * Returns this member's updated probation. Each Raft term in which the member was an unhealthy
+   * leader makes the probation four times as long, because the member may be slow only under a
+   * leader's load and look healthy after a handover.
    */
   static HealthHistory.Probation probation(RuleContext context, HealthHistory.Probation before) {
     MeasuredNode self = context.checkup().self();
@@ -99,8 +106,8 @@ final class UnhealthyLeader {
   }
 
   /**
-   * Returns the probation of a follower. It grows with the duration of the health problem, so that
-   * a brief problem does not keep the follower from replacing an unhealthy leader.
+   * Returns the length of a follower's probation. It grows with the duration of the health problem,
+   * so that a brief problem does not keep the follower from replacing an unhealthy leader.
    */
   private static long followersProbation(RuleContext context, HealthHistory.Probation before) {
     long now = context.nowNanos();
@@ -136,8 +143,8 @@ final class UnhealthyLeader {
   }
 
   /**
-   * Returns an obstacle if another voter is paused, because its operator may rely on the leader
-   * staying the same.
+   * Returns what to wait for if another voter is paused, or else an empty string. The operator who
+   * paused that voter may rely on the leader staying the same.
    */
   static String pausedVoter(Checkup checkup) {
     return checkup.nodes().stream()
@@ -148,8 +155,8 @@ final class UnhealthyLeader {
   }
 
   /**
-   * Whether the last step was a recent attempt of the given kind. An attempt that was never sent
-   * does not count.
+   * Whether the last step was a recent attempt of the given kind. An attempt whose request was
+   * never sent to etcd is ignored.
    */
   static boolean hasTried(RuleContext context, Predicate<Step> attempt, long withinNanos) {
     return context
@@ -172,7 +179,8 @@ final class UnhealthyLeader {
     if (!pausedVoter(checkup).isEmpty()) {
       return pausedVoter(checkup);
     }
-    // A leader that has only lost a link can still be a follower, and the quorum may need it.
+    // A leader that has only lost a network link can still be a follower, so count it toward the
+    // quorum.
     boolean follows =
         checkup.impairment(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;
     if (!checkup.reachesQuorum(checkup.self(), n -> follows || !n.is(leader))) {

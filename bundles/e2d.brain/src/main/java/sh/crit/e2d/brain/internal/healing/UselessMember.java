@@ -19,25 +19,25 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Frees a place for a spare by removing a voter that is present but serves no clients (situation
- * 25). Only the leader's node does this.
+ * Removes a voter that is reachable but serves no clients, so that a spare node can join in its
+ * place (situation 25 in the manual). Only the leader's node does this.
  *
  * <p>A voter is removed only if a healthy spare is waiting and a read through the voter fails. A
  * voter that is behind for no known cause may be receiving a snapshot, so it gets the bootstrap
  * timeout instead of the health check timeout.
  */
 public final class UselessMember {
-  /** The minimum wait for a hung member, so that a restart is tried first. */
+  /** The minimum wait before a hung member is removed, so that a restart is tried first. */
   private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** How long a node that was unhealthy leaves a vacancy to a spare. */
+  /** How long a node that was unhealthy lets a spare join in its place. */
   private static final long YIELD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private UselessMember() {}
 
   /**
-   * Whether the member serves no clients. A crash loop counts only while etcd is down, because a
-   * running etcd may have been fixed, and be loading or serving.
+   * Whether the member serves no clients. A crash loop is considered only while etcd is down,
+   * because a running etcd may have been fixed, and may be loading its data or serving.
    */
   private static boolean isUseless(Checkup checkup, MeasuredNode node) {
     return node.isStalled()
@@ -88,9 +88,9 @@ public final class UselessMember {
   }
 
   /**
-   * Whether the member has served no clients for too long. One that is behind for no known cause
-   * gets as long as a learner, because it may be receiving a snapshot, which a spare would need
-   * too.
+   * Whether the member has served no clients for too long. A member that is behind for no known
+   * cause gets as much time as a learner. It may be receiving a snapshot, which a spare would have
+   * to receive too.
    */
   private static boolean isOverdue(RuleContext context, MeasuredNode node) {
     long least =
@@ -119,7 +119,10 @@ public final class UselessMember {
         .findFirst();
   }
 
-  /** The spare that should join instead of this node, if this one was unhealthy just now. */
+  /**
+   * Returns the spare that should join instead, if this node was recently unhealthy and has been
+   * removed.
+   */
   public static Optional<String> preferredSpare(RuleContext context) {
     boolean wasUnhealthy =
         context.memory().healthHistory().probation().unhealthyNanos()

@@ -7,7 +7,8 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * Compares two copies of one cluster's data, using the records of recoveries from quorum loss.
+ * Compares two copies of one cluster's data, using the records of recoveries from quorum loss. A
+ * recovery continues with one member's copy, and abandons the copies of the other members.
  *
  * <p>A recovery keeps the cluster's ID, so the ID does not show whether a copy was abandoned. Each
  * recovery is recorded before its etcd starts. The record is valid only if the member list in the
@@ -15,7 +16,7 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
  * three cases:
  *
  * <ul>
- *   <li>An abandoned copy that ends at or before the last common entry is contained in the
+ *   <li>An abandoned copy whose log ends at or before the point of the recovery is contained in the
  *       recovered cluster. Its node comes back as a new member.
  *   <li>An abandoned copy with more entries has continued on its own, or has writes that the
  *       recovery lacked. It is refused.
@@ -25,12 +26,14 @@ import sh.crit.e2d.internal.cluster.RecoveryRecord;
 public final class AbandonedCopies {
   private AbandonedCopies() {}
 
-  /** The recovery in which the local data continued without the other copy. */
+  /**
+   * Returns the recovery that the local data has gone through, and that abandoned the other copy.
+   */
   static Optional<RecoveryRecord> byThisNode(RuleContext context, DataDescriptor other) {
     return context.recoveries().stream().filter(r -> r.gaveUp(other)).findFirst();
   }
 
-  /** A recovery from another node's data, without the local data. */
+  /** Returns a recovery that another node reports, and that abandoned the local data. */
   public static Optional<RecoveryRecord> byOthers(RuleContext context) {
     return context.clusterPeers().stream()
         .flatMap(p -> p.recoveries().stream())
@@ -39,8 +42,9 @@ public final class AbandonedCopies {
   }
 
   /**
-   * Whether this node knows of a recovery without its data, whose resulting cluster may still
-   * exist. The abandoned copies can be a majority, and would elect a leader of their own.
+   * Whether this node has a record of a recovery that abandoned its data, and the recovered cluster
+   * may still exist. The abandoned copies can be a majority, and would elect a leader of their own
+   * if they were started.
    */
   static boolean isRemembered(RuleContext context) {
     return context.state().recoveries().stream()
@@ -55,7 +59,7 @@ public final class AbandonedCopies {
             .allMatch(p -> !p.data().isIntact() || recovery.gaveUp(p.data()));
   }
 
-  /** Whether all nodes are reachable, and have read their data. */
+  /** Whether all nodes are reachable, and have finished reading their data directories. */
   static boolean areAllKnown(RuleContext context) {
     return context.clusterPeers().size() + 1 >= context.size()
         && NoClusterRules.unseen(context).isEmpty()

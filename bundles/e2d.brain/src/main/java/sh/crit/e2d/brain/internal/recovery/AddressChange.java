@@ -22,11 +22,13 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Handles nodes whose addresses have changed since their cluster listed them (situation 22).
+ * Handles nodes whose addresses differ from those in their cluster's member list (situation 22 in
+ * the manual).
  *
- * <p>A member with a new address connects to the others, and they use that connection. So it takes
- * part if the leader is at its listed address, and then has its own entry updated. If no such
- * leader can be elected, the cluster must be recovered.
+ * <p>A member with a new address connects to the others, and they use that connection. So the
+ * member can take part as long as the leader is still at its listed address, and it then updates
+ * its own entry in the member list. If no such leader can be elected, the cluster must be
+ * recovered.
  *
  * <p>An etcd must not start at an address that is listed for another member. It would reject the
  * messages for that member, and their sender would conclude that it was itself removed, and exit.
@@ -84,9 +86,9 @@ public final class AddressChange {
   }
 
   /**
-   * Removes the member if the data is a clone from another machine. A clone may be older than its
-   * original, and would vote without the writes that the original has acknowledged. A cluster with
-   * a quorum has all data, so the node joins again.
+   * Removes the member if the local data is a clone from another machine. A clone may be older than
+   * its original, and would vote without the writes that the original has acknowledged. The cluster
+   * has a quorum and therefore all data, so the node can join again as a new member.
    */
   public static Optional<Decision> ofAnotherMachine(RuleContext context, ClusterReading cluster) {
     return cluster
@@ -145,8 +147,9 @@ public final class AddressChange {
   }
 
   /**
-   * Makes a learner with a new address join again. etcd may treat an updated learner as a voter,
-   * and a learner's data is only a copy.
+   * Removes a learner whose address has changed, so that its node joins again. The address is not
+   * updated, because etcd may then treat the learner as a voter. A learner's data is only a copy,
+   * so nothing is lost.
    */
   public static Optional<Decision> ofLearner(RuleContext context, ClusterReading cluster) {
     DecisionBuilder builder = new DecisionBuilder(context, Situation.ADDRESS_CHANGED);
@@ -165,8 +168,8 @@ public final class AddressChange {
   }
 
   /**
-   * Stops a learner with a new address if it does not catch up. If its leader has moved too, they
-   * never find each other.
+   * Stops a learner with a new address if it does not catch up. If the leader's address has changed
+   * too, the two never find each other.
    */
   public static Optional<Decision> haltLearner(RuleContext context, Member own) {
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
@@ -183,8 +186,8 @@ public final class AddressChange {
 
   /**
    * Stops an etcd that has found no quorum since its start, because its data can be read only while
-   * it is stopped. The data shows whether changed addresses prevent the quorum. That is likely if
-   * all nodes are present and none can report its data.
+   * it is stopped. The data shows whether changed addresses prevent the quorum. That cause is
+   * likely if all nodes are reachable and none can report its data.
    */
   public static Optional<Decision> inspectData(RuleContext context) {
     long timeout = Math.max(SLOW_START_NANOS, context.spec().healthTimeout().toNanos());
@@ -207,8 +210,8 @@ public final class AddressChange {
   }
 
   /**
-   * Lists the running etcds whose data is unknown, and that neither would find the local etcd nor
-   * be found by it. Empty while any member is at the address that this node's data lists.
+   * Lists the running etcds whose data is unknown, if no member is at the address that the local
+   * data lists for it. These etcds and the local one could not find each other.
    */
   public static List<Awaited> unknownEtcds(RuleContext context) {
     List<Member> members = context.data().members();
@@ -234,7 +237,8 @@ public final class AddressChange {
   }
 
   /**
-   * Whether a present node has another address than this data lists for the member with its name.
+   * Whether the given data lists an outdated address for this node or a reachable peer. Members are
+   * matched by name.
    */
   private static boolean hasNewAddress(RuleContext context, DataDescriptor data) {
     return data.members().stream()
@@ -245,9 +249,9 @@ public final class AddressChange {
   }
 
   /**
-   * Whether this node has listened for as long as a member may be unreachable, and has heard from
-   * no node that may have the member's data. So a member that is only restarting does not count as
-   * gone.
+   * Whether this node has listened to gossip for the health check timeout without hearing from any
+   * node that may have the member's data. The wait ensures that a member that is only restarting
+   * does not count as gone.
    */
   public static boolean isGone(RuleContext context, ClusterReading cluster, Member member) {
     long timeout = context.spec().healthTimeout().toNanos();
@@ -275,7 +279,7 @@ public final class AddressChange {
       }
       List<NodeInfo> holders =
           DuplicateMembers.holders(context.present(), cluster.clusterId(), id).toList();
-      // Right after its node has moved, the member is reachable at two addresses.
+      // Require exactly one holder: right after a move, gossip shows the node at both addresses.
       next =
           holders.size() == 1 && id > own
               ? at(cluster.members(), holders.get(0).peerUrl(), id)
@@ -293,7 +297,7 @@ public final class AddressChange {
     return at(members, context.self().peerUrl(), context.data().memberId());
   }
 
-  /** Waits for another member to leave this node's address. */
+  /** Waits until the cluster stops listing the other member at this node's address. */
   public static Decision awaitOccupant(RuleContext context, Member occupant) {
     String name = occupant.name().isEmpty() ? HexId.format(occupant.id()) : occupant.name();
     return new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
@@ -304,9 +308,9 @@ public final class AddressChange {
 
   /**
    * Whether none of these voters can be elected, because some are not at the addresses that the
-   * others have for them. Two members are connected if one of them has the other's current address.
+   * others have for them. Two members can connect if one of them has the other's current address.
    *
-   * @param triedInVain whether their etcds have run without electing a leader
+   * @param triedInVain whether the voters' etcds have already run without electing a leader
    */
   static boolean separates(
       List<QuorumLossDetector.Survivor> holders, List<Member> voters, boolean triedInVain) {

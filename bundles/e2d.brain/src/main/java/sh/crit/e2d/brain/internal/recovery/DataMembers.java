@@ -14,23 +14,24 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * The members of the local data's cluster, according to all present copies of that data, and which
- * of them are present with their data.
+ * Counts the voters of the cluster that the local data belongs to, and how many of them are
+ * reachable with their data. The member lists come from the data of this node and its reachable
+ * peers.
  *
  * @param voters the number of voters, at least 1
  * @param listed whether this node's member is among the voters or learners
- * @param holders voters present with intact data of the cluster, including this node; an etcd that
- *     runs at a voter's address and does not report its data counts too, as it may be waiting for
- *     this node; a member whose data two nodes hold does not count
+ * @param holders the number of reachable voters with intact data of the cluster, including this
+ *     node. An etcd that runs at a voter's address and does not report its data is included,
+ *     because it may be waiting for this node. A member whose data is on two nodes is excluded.
  * @param missing the other voters, by name or address
  */
 public record DataMembers(long voters, boolean listed, long holders, List<String> missing) {
 
   /**
-   * Counts the members by the member lists of all present copies. A copy's list may be outdated,
-   * because the database lags behind the log, and an etcd without a quorum cannot report its list.
-   * So a majority by any one of the lists is enough: starting intact data does no harm, whereas
-   * nodes that wait for each other would wait forever.
+   * Counts the members, using the member list in each reachable node's copy of the data. A list may
+   * be outdated, because the database lags behind the log, and an etcd without a quorum cannot
+   * report its list. So a majority according to any one list is enough: starting etcd with intact
+   * data does no harm, whereas nodes that wait for each other would wait forever.
    */
   public static DataMembers of(RuleContext context) {
     DataDescriptor own = context.data();
@@ -93,8 +94,8 @@ public record DataMembers(long voters, boolean listed, long holders, List<String
   }
 
   /**
-   * Counts the members by the bootstrap ballot, or else by the configured size. An etcd that was
-   * killed right after its bootstrap may not have written its member list yet.
+   * Counts the members when no copy has a member list, which happens if etcd was killed right after
+   * its bootstrap. Uses the initial members that the nodes agreed on, or else the configured size.
    */
   private static DataMembers ofPromises(
       RuleContext context, List<DataDescriptor> copies, List<NodeInfo> mute) {

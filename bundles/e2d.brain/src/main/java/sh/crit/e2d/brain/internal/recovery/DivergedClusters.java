@@ -19,9 +19,10 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
- * Detects two diverged copies of one cluster (situation 15). A recovery keeps the cluster's ID, so
- * when the abandoned data comes back, only the member lists distinguish the two. Each may hold
- * acknowledged writes, so nothing is started and nothing is moved aside.
+ * Detects two diverged copies of one cluster's data (situation 15 in the manual). A recovery from
+ * quorum loss continues with one member's copy and abandons the others, but keeps the cluster's ID.
+ * So when an abandoned copy comes back, only the member lists distinguish the two. Each copy may
+ * hold acknowledged writes, so no etcd is started and no data is moved aside.
  */
 public final class DivergedClusters {
   private static final String NO_COMMON_MEMBER =
@@ -33,11 +34,13 @@ public final class DivergedClusters {
   private DivergedClusters() {}
 
   /**
-   * Refuses if the local data and a cluster with a quorum have no other member in common, whether
-   * or not the cluster lists this member. A member that was away knows at least one of the members
-   * that continued without it, unless all of them have been replaced since; then the operator must
-   * decide. A learner of this cluster never continued on its own, whatever members it knows: it may
-   * only have read the start of a long log.
+   * Refuses to start etcd if the local data and a cluster with a quorum have no member in common
+   * other than this node's, whether or not the cluster lists this node's member. A member that was
+   * only offline knows at least one of the members that continued without it. If all of those have
+   * been replaced since, the operator must decide.
+   *
+   * <p>A learner of this cluster is exempt, because it cannot have continued on its own. It may
+   * know other members only because it has read just the start of a long log.
    */
   public static Optional<Decision> beside(RuleContext context, ClusterReading cluster) {
     Optional<RecoveryRecord> without = AbandonedCopies.byOthers(context);
@@ -64,9 +67,9 @@ public final class DivergedClusters {
   }
 
   /**
-   * Checks, without a quorum, whether a node holds a diverged copy that is running or is newer than
-   * the local data. An abandoned copy does not run and is not newer; a newer copy continued without
-   * this node.
+   * Checks, while there is no quorum, whether another node holds a diverged copy that is running or
+   * is newer than the local data. Such a copy has continued without this node. A copy that is
+   * stopped and not newer counts as abandoned.
    */
   public static Optional<Decision> among(RuleContext context) {
     return leftBehind(context)
@@ -86,8 +89,8 @@ public final class DivergedClusters {
   }
 
   /**
-   * Handles local data that a recovery abandoned. It is neither started nor moved aside, because it
-   * may become the only copy left.
+   * Handles local data that a recovery abandoned. etcd is not started with that data. The data is
+   * not moved aside either, because it may become the only copy left.
    */
   private static Optional<Decision> leftBehind(RuleContext context) {
     return AbandonedCopies.byOthers(context)
@@ -119,8 +122,8 @@ public final class DivergedClusters {
   }
 
   /**
-   * Whether the other copy needs this member's vote for a quorum. A member that has just handed
-   * over to this one cannot have continued without it.
+   * Whether the other copy has no quorum without this member, and so cannot have continued on its
+   * own. That is the case for a member that has just handed its cluster over to this one.
    */
   private static boolean needsThisVote(RuleContext context, DataDescriptor copy) {
     List<Member> voters = copy.members().stream().filter(m -> !m.learner()).toList();
@@ -137,7 +140,8 @@ public final class DivergedClusters {
   }
 
   /**
-   * Gives the other nodes time to become reachable before the only voter in the local data starts.
+   * Gives the other nodes time to become reachable before etcd starts, if this member is the only
+   * voter that the local data lists.
    */
   public static Optional<Decision> beforeSoleVoter(RuleContext context) {
     boolean early =
@@ -151,8 +155,8 @@ public final class DivergedClusters {
   }
 
   /**
-   * Lists the nodes that run the same cluster without this member, while this node runs it without
-   * their members.
+   * Lists the nodes that run etcd with the same cluster ID, although neither their member list nor
+   * this cluster's contains the other side's member.
    */
   public static List<String> runningApart(RuleContext context, ClusterReading cluster) {
     return sameCluster(context)
@@ -179,7 +183,7 @@ public final class DivergedClusters {
         || (data.lastTerm() == than.lastTerm() && data.index() > than.index());
   }
 
-  /** Nodes with data of the same cluster. */
+  /** Returns the reachable peers whose data has the same cluster ID as the local data. */
   private static Stream<NodeInfo> sameCluster(RuleContext context) {
     return context.clusterPeers().stream().filter(p -> p.data().isOf(context.data().clusterId()));
   }
@@ -189,8 +193,9 @@ public final class DivergedClusters {
   }
 
   /**
-   * Refuses because there are two cluster IDs. Having a majority of its voters does not make a
-   * cluster the right one: it may be the abandoned cluster, whose disks have come back.
+   * Refuses to proceed because the nodes have data with two different cluster IDs. A majority of
+   * its voters does not make a cluster the right one: it may be an abandoned cluster whose disks
+   * have come back.
    */
   public static Decision refuseOther(RuleContext context, long here, long there) {
     return refuseOther(context, here, there, "");

@@ -16,12 +16,12 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Detects data of a member that belongs to another node, because a directory was copied or two were
- * mixed up. If it were started here, two nodes would vote as one member.
+ * Detects local data that belongs to another node, because a directory was copied or two were mixed
+ * up. If etcd were started with such data, two nodes would vote as one member.
  *
  * <p>A node whose own address was changed looks similar, because its member is listed at the
- * previous address. But that node keeps its name, and any node that has taken over the address has
- * a different one.
+ * previous address. But that node still has the member's name, and any node that has taken over the
+ * address has a different name.
  */
 public final class ForeignData {
   private ForeignData() {}
@@ -34,7 +34,7 @@ public final class ForeignData {
   private record Reason(String why, String remedy) {}
 
   /**
-   * Refuses such data.
+   * Refuses to start etcd if the local data belongs to another node.
    *
    * @param members the members that the cluster lists or, without a quorum, those in the data
    */
@@ -53,8 +53,8 @@ public final class ForeignData {
   }
 
   /**
-   * Handles data that may belong to another node. All members may have new addresses, which they
-   * report when they are back. Nothing starts until then.
+   * Handles data that may belong to another node. It is also possible that all members have new
+   * addresses, so this node waits a limited time for the others to report theirs before it refuses.
    */
   private static Optional<Decision> doubt(
       RuleContext context, Member member, List<Member> members) {
@@ -79,7 +79,7 @@ public final class ForeignData {
                 : refuse(context, member, why));
   }
 
-  /** Why the member may not belong to this node. Empty when nothing shows that. */
+  /** Returns evidence that the member belongs to another node; empty if there is none. */
   private static Optional<Reason> evidence(
       RuleContext context, Member member, List<Member> members) {
     return listed(context, member, members)
@@ -88,8 +88,8 @@ public final class ForeignData {
   }
 
   /**
-   * Looks for a node at the member's peer URL. This includes a node with this node's name, because
-   * a copied directory contains the name.
+   * Looks for a node at the member's peer URL. That node may have the same name as this one,
+   * because a copied data directory contains the name.
    */
   private static Optional<Reason> owner(RuleContext context, Member member) {
     return context.present().stream()
@@ -103,16 +103,16 @@ public final class ForeignData {
   }
 
   /**
-   * Whether the data was moved here, not copied. In case of doubt it counts as a copy, because a
-   * copy must never replace the original.
+   * Whether the data was moved here, not copied, judging by the data of the node that it belongs
+   * to. In case of doubt it counts as a copy, because a copy must never replace the original.
    */
   private static boolean isMisplaced(Member member, DataDescriptor owners) {
     return owners.isAbsent() || (owners.isIntact() && owners.memberId() != member.id());
   }
 
   /**
-   * Checks whether an etcd answers as this member. No etcd runs here, so it must be on another
-   * node.
+   * Checks whether an etcd answers as this member. Such an etcd must be on another node, because no
+   * etcd runs on this one.
    */
   private static Optional<Reason> answering(RuleContext context, Member member) {
     return context
@@ -138,7 +138,8 @@ public final class ForeignData {
   }
 
   /**
-   * Whether all nodes of the cluster are present, so that any data that none of them has is lost.
+   * Whether all nodes of the cluster are reachable and have reported their data, so that any data
+   * that none of them has is lost.
    */
   private static boolean isLost(RuleContext context) {
     return context.clusterPeers().size() + 1 >= context.size()
@@ -147,8 +148,8 @@ public final class ForeignData {
   }
 
   /**
-   * Whether a present node has the member's data. An etcd that has found no quorum since its start
-   * does not report its data, so it is matched by name.
+   * Whether another reachable node has the member's data. An etcd that has found no quorum since
+   * its start does not report its data, so it is matched by name.
    */
   private static boolean isElsewhere(RuleContext context, Member member) {
     return context.present().stream()
@@ -159,7 +160,10 @@ public final class ForeignData {
                     && p.name().equals(member.name())));
   }
 
-  /** Whether another node has taken over the member's previous address. */
+  /**
+   * Whether the member belongs to this node, and the given node has only taken over its previous
+   * address.
+   */
   private static boolean isSuccessor(RuleContext context, Member member, NodeInfo node) {
     return hasName(context, member)
         && !node.name().equals(context.self().name())
@@ -190,8 +194,8 @@ public final class ForeignData {
   }
 
   /**
-   * Looks for a discovered node at the member's host. This counts only if discovery lists this node
-   * as well, because otherwise discovery may know this node by its previous address.
+   * Checks whether discovery lists a node at the member's host. That is evidence only if discovery
+   * lists this node as well, because otherwise the entry may be this node's previous address.
    */
   private static Optional<Reason> configured(RuleContext context, Member member) {
     HostPort own = context.self().gossip();

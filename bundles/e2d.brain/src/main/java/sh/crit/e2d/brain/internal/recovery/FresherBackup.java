@@ -10,17 +10,19 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.BackupState.Offer;
 
 /**
- * Finds a backup that is more recent than the remaining data of a cluster. It compares Raft log
- * positions, because a revision counts only applied entries, and the remaining data may hold more.
- * A later position in the log of one cluster includes all earlier ones.
+ * Finds a backup that is more recent than the data that remains after a quorum loss. It compares
+ * Raft log positions rather than revisions, because a revision reflects only applied entries, and
+ * the remaining log may hold more. A later position in the log of one cluster includes all earlier
+ * ones.
  */
 final class FresherBackup {
   private FresherBackup() {}
 
   /**
-   * The fresher backup; empty when there is none, or no store answers. A backup that was verified
-   * here counts even if the store has stopped answering. A rejected one does not count, because
-   * there is data to continue with.
+   * Returns a backup that is more recent than the survivor's data; empty if there is none, or no
+   * backup store answers. A backup that this node has verified is considered even if its store has
+   * stopped answering. A rejected backup is ignored, because the cluster can continue with the
+   * survivor's data.
    */
   static Optional<Offer> than(RuleContext context, QuorumLossDetector.Survivor freshest) {
     return ahead(context, freshest).filter(o -> DoubtedStates.awaited(context, o).isEmpty());
@@ -39,8 +41,8 @@ final class FresherBackup {
   }
 
   /**
-   * Returns the store or node that may still have a fresher backup and has not answered; empty when
-   * all have answered.
+   * Returns what to wait for before it is known whether a more recent backup exists: a store, a
+   * node or the operator's choice. Empty if there is nothing to wait for.
    */
   static Optional<Awaited> unknown(RuleContext context, QuorumLossDetector.Survivor freshest) {
     boolean proven = context.memory().restoreProgress().proven().isPresent();

@@ -8,13 +8,13 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Recognizes a bootstrap in which a majority crashed before etcd's first write. No volume with data
- * can come back then, so the {@link Recovery} need not wait for one.
+ * Recognizes a bootstrap in which a majority of the initial members crashed before etcd's first
+ * write. No volume with data can come back then, so the {@link Recovery} can skip its timeout.
  *
  * <p>The surviving member alone cannot determine this, because the others may have served without
- * it. But a node whose volume is missing has also lost its saved bootstrap vote, and a node that
- * has lost only etcd's files remembers that it had data. In both cases that node waits for the
- * timeout, and a recovery needs the promises of all nodes.
+ * it. But a node that did have data notices: if its volume is missing, so is its saved vote for the
+ * bootstrap, and if only etcd's files are lost, it remembers that it had data. In both cases that
+ * node waits for the timeout, and a recovery needs the consent of all nodes.
  */
 final class InterruptedBootstrap {
   private InterruptedBootstrap() {}
@@ -35,8 +35,9 @@ final class InterruptedBootstrap {
   }
 
   /**
-   * Whether a majority of the initial members is committed and has no data. These never start etcd
-   * with this ballot, so the other initial members do not start it either.
+   * Whether a majority of the initial members has committed to this bootstrap ballot but has no
+   * data. These members never start etcd with this ballot, so the other initial members do not
+   * either.
    */
   static boolean lacksMajority(RuleContext context, Ballot ballot) {
     long crashed =

@@ -33,7 +33,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Rules for a node without data while no cluster has a quorum. The node bootstraps a cluster only
- * if no other node can have one.
+ * if it is certain that no other node has data of one.
  */
 public final class NoClusterRules {
   private NoClusterRules() {}
@@ -60,7 +60,8 @@ public final class NoClusterRules {
   }
 
   /**
-   * Whether a cluster has removed this node since its last bootstrap promise, which is then void.
+   * Whether a cluster has removed this node since its last vote for a bootstrap. That vote is then
+   * void.
    */
   private static boolean wasRemoved(RuleContext context) {
     long removedBy = context.state().removedBy();
@@ -69,9 +70,9 @@ public final class NoClusterRules {
   }
 
   /**
-   * Waits for the cluster that removed this node and continued. It may still exist although it is
-   * unreachable, however many nodes without data are present, because they need not have been its
-   * members.
+   * Waits for the cluster that removed this node. That cluster may still exist although it is
+   * unreachable. Reachable nodes without data do not disprove that, because they may never have
+   * been its members.
    */
   private static Decision waitForRemovingCluster(RuleContext context) {
     String cluster = HexId.format(context.state().removedBy());
@@ -100,8 +101,8 @@ public final class NoClusterRules {
   }
 
   /**
-   * Waits for a configured size if there are other nodes, because the default size would create a
-   * single-member cluster without any redundancy.
+   * Waits for the operator to set the cluster size if there are other nodes, because the default
+   * size would create a single-member cluster without any redundancy.
    */
   private static Optional<Decision> awaitSize(RuleContext context) {
     long others =
@@ -148,9 +149,10 @@ public final class NoClusterRules {
   }
 
   /**
-   * Waits for a complete list of machines. A single node needs no promises, so only the platform
-   * keeps it from starting a cluster alongside one that still runs. A list that lacks this node's
-   * machine may lack that cluster's machine too.
+   * Delays the bootstrap of a single-member cluster until the platform's list of machines is
+   * complete. A single node needs no votes from others, so only this list keeps it from starting a
+   * cluster alongside one that still runs. A list that lacks this node's machine may lack that
+   * cluster's machine too.
    */
   private static Optional<Decision> awaitFullList(RuleContext context) {
     if (context.size() > 1 || context.platform().equals(PlatformReport.NONE)) {
@@ -165,7 +167,8 @@ public final class NoClusterRules {
   private static Optional<Awaited> gapInList(RuleContext context) {
     PlatformReport platform = context.platform();
     if (platform.machines().value().isEmpty()) {
-      // Limit the wait: without a permission, the list may fail permanently while discovery works.
+      // Limit the wait: if a permission is missing, listing the machines may fail permanently
+      // although discovery works.
       return Optional.of(
               WaitingState.DISCOVERY.of(
                   "the platform's list of machines: " + platform.machines().problem()))
@@ -180,7 +183,10 @@ public final class NoClusterRules {
         .findFirst();
   }
 
-  /** Carries out an agreement of all initial members, even if some have started already. */
+  /**
+   * Carries out a bootstrap that all initial members have agreed on, even if some of them have
+   * already started etcd.
+   */
   private static Optional<Decision> completeAgreement(RuleContext context) {
     Optional<Ballot> agreed =
         context.state().bootstrap().current().filter(b -> Bootstrap.agreed(context, b));
@@ -298,8 +304,9 @@ public final class NoClusterRules {
   }
 
   /**
-   * Returns a hint about nodes that advertise a host name that discovery does not list. Discovery
-   * may list them by an address to which that name does not resolve here.
+   * Returns a hint for the operator about nodes that advertise a host name that discovery does not
+   * list. Discovery may list such a node by an IP address to which its name does not resolve on
+   * this machine.
    */
   private static String hostNameHint(RuleContext context) {
     List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());
@@ -313,8 +320,8 @@ public final class NoClusterRules {
   }
 
   /**
-   * Returns a hint that the awaited node may already be running, under another address of its
-   * machine.
+   * Returns a hint that a discovered but unreachable node may already be running, and advertise
+   * another address of its machine.
    */
   private static String unnamed(RuleContext context) {
     List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());

@@ -19,24 +19,25 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Detects that a cluster has permanently lost the majority of its data (situation 11).
+ * Detects that a majority of a cluster's voters has permanently lost its data (situation 11 in the
+ * manual).
  *
- * <p>That is certain when all nodes that the cluster needs are present and their data is known, the
- * intact data is of one cluster and on less than a majority, and every other voter is lost. A voter
- * is lost if a node without its data runs at its address, or if {@linkplain GoneMachines its
- * machine is gone}. A voter that is only unreachable may run behind a partition, with a quorum, so
- * nothing is certain then.
+ * <p>The loss is certain when three conditions hold. As many nodes as the cluster size are
+ * reachable, and their data is known. The intact data belongs to one cluster, and is on less than a
+ * majority. Every other voter is lost, which means that a node without the voter's data runs at its
+ * address, or that {@linkplain GoneMachines its machine is gone}. A voter that is only unreachable
+ * may be running behind a partition, with a quorum, so nothing is certain then.
  *
- * <p>Nothing is lost, but no quorum is possible either, if a majority is present with its data and
- * the members have changed their addresses so that they cannot find each other. The freshest of
+ * <p>A quorum is also impossible if a majority is reachable with its data, but the members'
+ * addresses have changed so that they cannot find each other. No data is lost then: the freshest of
  * these copies has all acknowledged writes, whatever became of the other members.
  *
- * <p>The cluster cannot continue from a learner's copy: started alone on it, etcd removes the last
- * voter and stops.
+ * <p>The cluster cannot continue from a learner's copy: an etcd that is started alone on that copy
+ * removes the last voter and stops.
  *
- * @param clusterId the cluster; meaningful when the loss is certain
- * @param survivors the voters that hold its data, freshest first; including this node if it does
- * @param separated whether a majority holds its data, at addresses that the members do not know
+ * @param clusterId the cluster's ID; meaningful when the loss is certain
+ * @param survivors the voters that hold the cluster's data, freshest first; may include this node
+ * @param separated whether a majority holds the data, but at addresses that the members do not know
  * @param awaited what must be known before the loss can be certain
  * @param doubts other evidence against a loss
  */
@@ -85,12 +86,14 @@ public record QuorumLossDetector(
           .thenComparingLong(s -> s.data().index())
           .reversed();
 
-  /** A quick check that nearly always rules out a loss. */
+  /**
+   * Whether a quorum loss can be ruled out without the full check, as is nearly always the case.
+   */
   static boolean isImpossible(RuleContext context) {
     return context.cluster().isPresent() || context.clusterPeers().size() + 1 < context.size();
   }
 
-  /** The result of all checks. */
+  /** Runs all checks for a quorum loss, and returns the result. */
   public static QuorumLossDetector of(RuleContext context) {
 
     List<String> doubts = new ArrayList<>();
@@ -148,8 +151,8 @@ public record QuorumLossDetector(
   }
 
   /**
-   * Whether etcd has run for long without a quorum, and was perhaps stopped because of that.
-   * Another node that proposes a recovery has seen that too.
+   * Whether etcd has run for a long time without a quorum. If etcd is stopped, this is assumed when
+   * this node has already detected a quorum loss, or another node proposes a recovery.
    */
   private static boolean hasLongLackedQuorum(RuleContext context) {
     return context.etcd().running()
@@ -189,8 +192,8 @@ public record QuorumLossDetector(
   }
 
   /**
-   * Lists the pending bootstraps. They may start a new cluster, which prevents a recovery unless a
-   * majority of this cluster has its data.
+   * Lists the pending bootstraps. They may start a new cluster, so they prevent a recovery, unless
+   * a majority of this cluster still has its data.
    */
   private static Stream<String> bootstraps(RuleContext context) {
     return Stream.concat(
@@ -205,7 +208,9 @@ public record QuorumLossDetector(
         .map(ballot -> "the end of the bootstrap of " + ballot.name());
   }
 
-  /** Whether the node has promised a bootstrap but not started it, and so may still start it. */
+  /**
+   * Whether the node has voted for a bootstrap but has not started etcd, and so may still do so.
+   */
   private static boolean mayBootstrap(BootstrapRecord bootstrap) {
     return bootstrap.current().isPresent() && !bootstrap.committed();
   }
@@ -217,8 +222,8 @@ public record QuorumLossDetector(
   }
 
   /**
-   * Returns the nodes with intact data, freshest first. This excludes data that etcd refused, which
-   * other nodes announce as corrupt, and copies that an earlier recovery abandoned.
+   * Returns the nodes with intact data, freshest first. Excludes copies that an earlier recovery
+   * abandoned, and data on which etcd refused to start, which a node announces as corrupt.
    */
   private static List<Survivor> survivors(RuleContext context) {
     Stream<Survivor> own =
@@ -241,7 +246,8 @@ public record QuorumLossDetector(
   }
 
   /**
-   * Reports members whose data is on two nodes, because either copy may be the one that voted last.
+   * Reports members whose data is on two nodes. They block a recovery, because either copy may be
+   * the one that voted last.
    */
   private static Stream<String> duplicates(List<Survivor> survivors) {
     return survivors.stream()
@@ -278,7 +284,7 @@ public record QuorumLossDetector(
         || context.clusterPeers().stream().anyMatch(p -> isLostAt(p, member));
   }
 
-  /** Whether the node at the member's address holds no data of it. */
+  /** Whether the node is at the member's address, and is known not to have the member's data. */
   private static boolean isLostAt(NodeInfo node, Member member) {
     return member.isAt(node.peerUrl())
         && !node.etcdRunning()

@@ -26,30 +26,33 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
- * Recovers a cluster whose majority is lost from the freshest remaining data (situation 11).
+ * Recovers a cluster that has lost its majority, using the freshest remaining data (situation 11 in
+ * the manual).
  *
  * <p>The loss must have been certain for {@code healthCheckTimeout}. A few seconds are enough if
- * all acknowledged writes are here (see {@link QuorumLossDetector}) or the volumes of the majority
- * cannot come back. Then the survivors stop their etcds, which serve no client without a quorum, so
- * that each log can be read completely. As in Raft, the freshest log is the one whose last entry
- * has the highest term, then the highest index. Its node proposes itself in a {@link
- * RecoveryBallot}. It acts when this ballot is the last promise of every present node, itself
+ * the survivors have all acknowledged writes (see {@link QuorumLossDetector}) or the volumes of the
+ * majority cannot come back. Then the survivors stop their etcds, which serve no client without a
+ * quorum, so that each log can be read completely. As in Raft, the freshest log is the one whose
+ * last entry has the highest term, then the highest index. The node with that log is the candidate,
+ * and proposes itself in a {@link RecoveryBallot}. As in Paxos, a node votes for a ballot with a
+ * promise. The candidate acts when its ballot is the last promise of every reachable node, itself
  * included, and its data still matches the ballot.
  *
  * <p><b>Two candidates never both act.</b> Each needs the promise of the other. Let A act on ballot
  * n and B on ballot m, with n below m. For m, B needs A's promise.
  *
  * <ul>
- *   <li>If A promised m before it acted, its last promise was no longer n, so it did not act on n.
+ *   <li>If A promised m before it acted, its last promise was not n, so it did not act on n.
  *   <li>If A acted first, from then on its log is ahead of B's and it has a quorum on its own, so
  *       it never promises m.
  * </ul>
  *
- * <p>A node that restarts forgets its promises. But each ballot identifies the instance that
- * proposed it, so an old promise does not count for a new ballot. After a change of addresses, a
- * node remembers which candidate got its promise, see {@link #awaitCandidate}.
+ * <p>A node that restarts forgets its promises. But each ballot identifies the e2d process that
+ * proposed it, so an old promise does not count for a new ballot. In a recovery after a change of
+ * addresses, a node does save which candidate got its promise, see {@link #awaitCandidate}.
  *
- * <p>The freshest data is used regardless of what comparisons of the members' data have found.
+ * <p>The freshest data is used even if an earlier comparison found that it differs from the other
+ * members' data.
  */
 public final class Recovery {
   private static final List<ErrorCode> OUT_OF_REACH =
@@ -90,7 +93,10 @@ public final class Recovery {
         .withQuorumLoss(new QuorumLossState(OptionalLong.of(since), promise, binding));
   }
 
-  /** Rejects a backup that this node still cannot read, or whose store does not answer. */
+  /**
+   * Returns the memory with a backup marked as rejected, if the last step could not verify that
+   * backup because its store was unreachable or the encryption key was wrong.
+   */
   private static Memory withoutUnreadable(RuleContext context) {
     Memory memory = context.memory();
     return context
@@ -104,8 +110,8 @@ public final class Recovery {
   }
 
   /**
-   * Whether the recovery is due. With manual recovery it never is, so that no node proposes or
-   * promises anything.
+   * Whether the recovery is due. If recovery is left to the operator, it is never due, so that no
+   * node proposes or promises anything.
    */
   private static boolean isDue(RuleContext context, QuorumLossDetector loss, long since) {
     Duration timeout =
@@ -139,7 +145,10 @@ public final class Recovery {
             .allMatch(context.goneMachines()::has);
   }
 
-  /** Whether a present node has {@code cluster.keepVolumes}, or does not report that key. */
+  /**
+   * Whether this node or a reachable peer may have {@code cluster.keepVolumes} enabled. That
+   * includes a peer that does not report the setting.
+   */
   private static boolean mayKeepVolumes(RuleContext context) {
     return context.spec().keepsVolume()
         || context.clusterPeers().stream()
@@ -147,9 +156,9 @@ public final class Recovery {
   }
 
   /**
-   * Whether the machines have been gone for so long, counted from their termination, that their
-   * volumes will not come back. Replacement nodes started later, so they rely on the survivor that
-   * proposes a recovery.
+   * Whether the missing voters' machines were terminated so long ago that their volumes will not
+   * come back. A replacement node started too late to measure that time, so it relies on the
+   * survivor that proposes a recovery.
    */
   private static boolean areLongGone(RuleContext context, QuorumLossDetector loss) {
     return context.hasHeld(Turnover.Condition.MAJORITY_GONE, context.spec().healthTimeout())
@@ -158,8 +167,8 @@ public final class Recovery {
   }
 
   /**
-   * Returns the ballot that this node promises: its own if it has the freshest data, or else that
-   * of the node that has.
+   * Returns the ballot that this node promises, which is that of the node with the freshest data.
+   * That may be this node.
    */
   private static Optional<RecoveryBallot> promise(
       RuleContext context, QuorumLossDetector loss, QuorumLossState before) {
@@ -194,9 +203,9 @@ public final class Recovery {
   }
 
   /**
-   * Returns a ballot that informs the node with the freshest data that etcd has run here without
-   * finding a quorum. That node may have started later, and cannot know this. Its own ballot has a
-   * higher number.
+   * Returns a placeholder ballot, which informs the node with the freshest data that etcd has run
+   * here without finding a quorum. That node may have started later, and so cannot know this. It
+   * then proposes a real ballot with a higher number.
    */
   private static Optional<RecoveryBallot> invitation(QuorumLossDetector loss) {
     QuorumLossDetector.Survivor best = loss.freshest();
@@ -215,8 +224,8 @@ public final class Recovery {
   }
 
   /**
-   * Returns a backup that is fresher than the survivors' data. There is none if a majority still
-   * has its data.
+   * Returns a backup that is fresher than the survivors' data; always empty if a majority still has
+   * its data.
    */
   private static Optional<BackupState.Offer> fresherBackup(
       RuleContext context, QuorumLossDetector loss) {
@@ -224,8 +233,8 @@ public final class Recovery {
   }
 
   /**
-   * Whether to wait for a backup store that does not answer. The wait is limited, because there is
-   * data to continue with.
+   * Whether to wait for a backup store that does not answer. The wait is limited, because the
+   * cluster can continue with the survivors' data.
    */
   private static boolean awaitsStore(RuleContext context, QuorumLossDetector loss, long since) {
     return FresherBackup.unknown(context, loss.freshest()).isPresent()
@@ -263,8 +272,9 @@ public final class Recovery {
   }
 
   /**
-   * Keeps a stopped member from starting while other members, which have just stopped to compare
-   * their data, are still reading it. Otherwise the members would stop and start alternately.
+   * Keeps a stopped member from starting while other nodes, which have just stopped etcd to compare
+   * their data, are still reading their data directories. Otherwise the members would stop and
+   * start alternately.
    */
   public static Optional<Decision> awaitReading(RuleContext context) {
     List<Awaited> unread = QuorumLossDetector.unread(context);
@@ -277,8 +287,8 @@ public final class Recovery {
   }
 
   /**
-   * Keeps a member from starting while the node that got its promise is unreachable. That node may
-   * have recovered the cluster without being able to announce it.
+   * Keeps a member from starting while the candidate that got its promise is unreachable. That
+   * candidate may have recovered the cluster without being able to announce it.
    */
   public static Optional<Decision> awaitCandidate(RuleContext context) {
     String candidate = context.state().promisedTo();
@@ -297,7 +307,8 @@ public final class Recovery {
 
   /**
    * Whether a recovery is due because machines are gone, so that a started etcd would be stopped
-   * again at once. The outdated list of a member that has just left may still show a majority.
+   * again at once. Counting the voters is not enough, because the outdated member list of a node
+   * that has just left may still show a majority.
    */
   public static boolean isDueForGoneMachines(RuleContext context) {
     OptionalLong since = context.memory().quorumLoss().sinceNanos();
@@ -310,7 +321,7 @@ public final class Recovery {
         && isDue(context, loss, since.getAsLong());
   }
 
-  /** The next step of the recovery. Empty when no majority is lost. */
+  /** Returns the decision for the next step of the recovery; empty unless the loss is certain. */
   public static Optional<Decision> decide(RuleContext context) {
     QuorumLossState quorumLoss = context.memory().quorumLoss();
     if (quorumLoss.sinceNanos().isEmpty()) {
@@ -367,8 +378,8 @@ public final class Recovery {
   }
 
   /**
-   * Returns the step that verifies a fresher backup, before this node moves its own data aside for
-   * it.
+   * Decides to verify a fresher backup before this node moves its own data aside to restore it;
+   * empty if no verification is needed.
    */
   private static Optional<Decision> unproven(
       RuleContext context, QuorumLossDetector loss, DecisionBuilder builder, String reason) {
@@ -418,7 +429,7 @@ public final class Recovery {
         : builder.step(NodeStatus.STARTING, reason, new Step.Recover(own.get()));
   }
 
-  /** Whether the node can restore a backup, now or after it has moved its data aside too. */
+  /** Whether the peer can take part in a restore, either at once or after moving its data aside. */
   private static boolean willBeEmpty(NodeInfo peer) {
     return !peer.etcdRunning() && (peer.data().isAbsent() || peer.data().isIntact());
   }

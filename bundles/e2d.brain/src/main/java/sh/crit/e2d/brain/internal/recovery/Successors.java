@@ -29,9 +29,10 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Detects clusters that have replaced this one. While a cluster was switched off, its backup may
- * have been restored at other addresses. Its own members cannot know that, so before they start
- * without a running quorum, they listen for the nodes that discovery currently lists.
+ * Detects successors, which are clusters that have replaced this one. While a cluster was switched
+ * off, its backup may have been restored at other addresses. The old members cannot know that. So
+ * if no quorum is running, they wait for gossip from the nodes that discovery currently lists
+ * before they start etcd.
  *
  * <p>A node that does not answer may be permanently gone, and discovery may depend on this very
  * cluster. So unreachable nodes alone delay a start only briefly. A longer wait needs evidence of a
@@ -54,7 +55,7 @@ public final class Successors {
 
   private Successors() {}
 
-  /** Refuses if a node holds another cluster that may have replaced this one. */
+  /** Refuses to start etcd if another node holds data of a cluster that may be a successor. */
   public static Optional<Decision> refuse(RuleContext context) {
     long own = context.data().clusterId();
     return rivals(context)
@@ -65,9 +66,9 @@ public final class Successors {
   }
 
   /**
-   * Stops an etcd that the launcher started early, if a restored cluster is reachable that an
-   * ordinary start would have found. Checking the store is not enough, because a successor may use
-   * another store.
+   * Stops an etcd that e2d's launcher started before these checks, if a restored cluster is
+   * reachable that would have prevented the start. Checking the backup store is not enough, because
+   * a successor may use another store.
    */
   public static Optional<Decision> stopEarlyStart(RuleContext context) {
     if (!context.seen().peers().signs().startedFirst()
@@ -92,8 +93,9 @@ public final class Successors {
   }
 
   /**
-   * Whether the node only holds leftover data. The right cluster may also have a lower revision, so
-   * a lower revision counts only against stopped nodes that could not start their cluster.
+   * Whether the node only holds leftover data of an old cluster. A lower revision alone does not
+   * prove that, because the right cluster may have one too. So the node's etcd must also be
+   * stopped, and too few nodes must hold that data to start its cluster.
    */
   private static boolean isLeftover(RuleContext context, NodeInfo node) {
     DataDescriptor other = node.data();
@@ -109,8 +111,8 @@ public final class Successors {
   }
 
   /**
-   * Returns a hint that helps the operator to choose. It proves nothing, because both clusters may
-   * have accepted writes since.
+   * Returns a hint for the operator about which cluster has a much higher revision. That proves
+   * nothing, because both clusters may have accepted writes since the restore.
    */
   private static String later(DataDescriptor here, DataDescriptor there) {
     if (Math.abs(here.revision() - there.revision()) < RESTORED_REVISION) {
@@ -121,9 +123,9 @@ public final class Successors {
   }
 
   /**
-   * Whether the other data may be a restored successor. A node with another size or with this
-   * node's name may be a successor, or a machine that was never configured and has bootstrapped its
-   * own cluster. The revision distinguishes the two.
+   * Whether the other data may belong to a restored successor. A node with another cluster size or
+   * with this node's name may be a successor, or a machine that was never configured and has
+   * bootstrapped its own cluster. Only a successor has the high revision that a restore sets.
    */
   private static boolean mayBeRestored(RuleContext context, DataDescriptor other) {
     return wasOff(context)
@@ -132,8 +134,8 @@ public final class Successors {
   }
 
   /**
-   * Whether the cluster was off until this start of e2d: etcd has not exited since, or the launcher
-   * started it early.
+   * Whether the cluster was switched off until this start of e2d. That is assumed if etcd has not
+   * exited since e2d started, or if the launcher started etcd before these checks.
    */
   private static boolean wasOff(RuleContext context) {
     return context.etcd().process().lastExit().isEmpty()
@@ -157,8 +159,9 @@ public final class Successors {
   }
 
   /**
-   * Lists the nodes that are restoring a cluster without this node. Once they have agreed, they
-   * continue regardless of gossip, and they report data only when the restore is complete.
+   * Lists the nodes that are restoring a cluster without this node. Once they have agreed on the
+   * restore, they continue even if they learn of this node, and they report their data only when
+   * the restore is complete.
    */
   private static List<Awaited> restoring(RuleContext context) {
     return sameToken(context)
@@ -197,7 +200,8 @@ public final class Successors {
               : Optional.of(""))
           .ifPresent(limit -> waits.add(WaitingState.RESTORED_SUCCESSOR.of(nodes(unseen) + limit)));
     }
-    // Wait for a store that fails, because it may be starting after the same power outage.
+    // Also wait for a backup store that fails, because it may be starting after the same power
+    // outage.
     limit(context, FOR_STORE)
         .filter(any -> store.value().isEmpty())
         .ifPresent(limit ->
@@ -238,8 +242,8 @@ public final class Successors {
 
   /**
    * Whether these nodes are enough to run a successor. A restore needs as many nodes as the cluster
-   * has, and the restored cluster runs with a majority of them. The only member of a larger cluster
-   * has already waited for the other nodes.
+   * size, but the restored cluster runs with a majority of them. If the local data has only one
+   * member, the full size is required, because this node has already waited for the other nodes.
    */
   private static boolean canRunCluster(RuleContext context, List<HostPort> nodes) {
     boolean alone = context.data().members().size() == 1;
@@ -262,8 +266,8 @@ public final class Successors {
   }
 
   /**
-   * Whether the node at this address is known. An etcd that does not report its cluster yet counts
-   * as known only at the address of a member.
+   * Whether this node knows what runs at the address. An etcd that does not report its cluster yet
+   * counts as known only if it is at the address of a member.
    */
   private static boolean isKnown(RuleContext context, HostPort address) {
     return address.equals(context.self().gossip())

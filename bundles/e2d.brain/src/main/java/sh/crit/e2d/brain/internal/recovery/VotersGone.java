@@ -18,10 +18,10 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Releases a node that would otherwise wait for a cluster whose machines are all gone (situation
- * 28): a learner, from whose data no cluster can be recovered, or a node that the cluster had
- * removed. The node then takes part in a restore. It remembers that it had data, so it bootstraps
- * no empty cluster.
+ * Ends the wait of a node for a cluster whose voters' machines are all gone (situation 28 in the
+ * manual). This applies to a learner, from whose data no cluster can be recovered, and to a node
+ * that the cluster had removed. The node then takes part in a restore. It remembers that it had
+ * data, so it bootstraps no empty cluster.
  */
 public final class VotersGone {
   private static final Duration CERTAIN = Duration.ofSeconds(12);
@@ -29,7 +29,10 @@ public final class VotersGone {
 
   private VotersGone() {}
 
-  /** Records since when the machines of a majority, or of all other nodes, have been gone. */
+  /**
+   * Records since when the machines of a majority of the voters, and those of all other nodes with
+   * data, have been gone.
+   */
   public static RuleContext update(RuleContext context) {
     boolean down = context.cluster().isEmpty();
     return context
@@ -59,8 +62,9 @@ public final class VotersGone {
   }
 
   /**
-   * Whether this learner's voters are all gone, according to the saved record of their machines.
-   * After a restart, the learner knows nothing about them from gossip.
+   * Whether this node is a learner and all voters of its cluster are gone, according to the saved
+   * record of their machines. That record is needed because a restarted learner knows nothing about
+   * the voters from gossip.
    */
   private static boolean areOwnVotersGone(RuleContext context) {
     return isOfLearner(context.data())
@@ -95,8 +99,8 @@ public final class VotersGone {
   }
 
   /**
-   * Whether this node has just moved its data aside because the voters are gone. The proof of that
-   * may have been moved aside with the data.
+   * Whether this node has just moved its data aside because the voters are gone. The evidence that
+   * they are gone may have been moved aside with the data, so it cannot be checked again.
    */
   private static boolean hasJustMadeWay(RuleContext context) {
     return context.data().isAbsent()
@@ -109,7 +113,8 @@ public final class VotersGone {
 
   /**
    * Whether etcd is stuck in its startup because a majority of the machines is gone. Such an etcd
-   * reports nothing about its data, and a recovery waits until all data is known.
+   * must be stopped: it reports nothing about its data, and a recovery waits until all data is
+   * known.
    */
   private static boolean startsInVain(RuleContext context) {
     return context.etcd().running()

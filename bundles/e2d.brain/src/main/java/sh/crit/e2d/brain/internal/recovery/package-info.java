@@ -1,2 +1,2 @@
-/** The rules for a lost quorum, and for data of another cluster or address. */
+/** The rules for a lost quorum, for changed addresses, and for data of another cluster or node. */
 package sh.crit.e2d.brain.internal.recovery;
