@@ -113,8 +113,8 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   public record Network(Listener client, Listener peer, Listener gossip) {}
 
   /**
-   * The TLS settings. The paths are PEM files, and a certificate is always set together with its
-   * private key.
+   * The TLS settings. The paths are PEM files, and a server or peer certificate is always set
+   * together with its private key.
    *
    * @param life how long certificates issued by the node are valid; zero if it issues none
    * @param serverNames the names that an issued server certificate has besides the node's own
