@@ -46,7 +46,7 @@ import sh.crit.e2d.spi.command.TextTable;
     unavailable = CertsCommand.NONE,
     ownCluster = true)
 public final class CertsCommand implements Command {
-  /** The answer of {@code certs forget}. */
+  /** The result of {@code certs forget}. */
   public record Forgotten(ClientCertificateView forgotten) {}
 
   static final String NONE =

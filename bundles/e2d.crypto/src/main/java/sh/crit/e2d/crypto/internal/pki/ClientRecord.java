@@ -16,17 +16,17 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * The cluster's record of a client certificate. Each node and etcd hold a list of these records,
- * and any two lists can be merged.
+ * The cluster's record of a client certificate. Lists of these records are stored in etcd and in a
+ * file on each node, and any two lists can be merged.
  *
  * @param id a digest of the public key, so that a renewed certificate replaces the previous one
- * @param authority the same digest for the CA that signed the certificate
+ * @param authority a digest of the public key of the CA that signed the certificate
  * @param notBefore in seconds since 1970
  * @param notAfter in seconds since 1970
- * @param version the higher version wins a merge; {@link #FOUND} if no operator has registered the
- *     certificate
- * @param forgotten marks a tombstone, without which a merge with another list would bring the
- *     certificate back
+ * @param version the higher version wins a merge; {@link #FOUND} if e2d found the certificate on
+ *     disk and no operator has registered it
+ * @param forgotten whether the record is a tombstone, which keeps a merge with another list from
+ *     bringing the certificate back
  */
 record ClientRecord(
     String id,
@@ -38,7 +38,7 @@ record ClientRecord(
     boolean forgotten) {
   static final long FOUND = 0;
 
-  /** The maximum number of records in a list, which fits easily into one etcd request. */
+  /** The maximum number of records in a list. Such a list fits easily into one etcd request. */
   static final int MAX = 2000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientRecord.class);
@@ -93,7 +93,7 @@ record ClientRecord(
         .toList();
   }
 
-  /** A damaged list counts as empty, so that the other copies replace it. */
+  /** Parses a list. A damaged list is treated as empty, so that a merge replaces it. */
   static List<ClientRecord> parse(byte[] json) {
     try {
       return List.of(Gsons.COMPACT.fromJson(new String(json, UTF_8), ClientRecord[].class));

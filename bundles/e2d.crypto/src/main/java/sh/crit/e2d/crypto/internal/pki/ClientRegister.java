@@ -33,19 +33,19 @@ import sh.crit.e2d.transport.tls.PemFile;
 /**
  * Tracks client certificates in etcd and in a file on this node, and merges the two lists.
  *
- * <p>The list in etcd reaches new nodes, backups and standbys. The file keeps the records that a
- * restore to an earlier time would drop, and those issued while etcd accepted no writes.
+ * <p>The list in etcd reaches new nodes, backups and standby clusters. The file keeps the records
+ * that a restore to an earlier time would drop, and those added while etcd accepted no writes.
  *
- * <p>A renewed certificate replaces the previous one in the list, whereas a new one with the same
- * name is listed in addition. Other nodes see a change within a minute.
+ * <p>A renewed certificate replaces the previous one in the list. A certificate with the same name
+ * but a new key gets its own record. Other nodes see a change within a minute.
  *
  * <p>While etcd accepts no writes, as on a standby, a change stays on the node where it was made. A
- * certificate of tls.clients is listed only on its own node.
+ * certificate that is configured in tls.clients is listed only on the node that renews it.
  */
 final class ClientRegister implements ClientCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegister.class);
 
-  /** A certificate is reported for this long after it expires, and for at most this long before. */
+  /** How long a warning lasts after a certificate expires, and how early it can begin. */
   private static final Duration NOTICE = Duration.ofDays(30);
 
   private static final int ATTEMPTS = 5;
@@ -65,7 +65,7 @@ final class ClientRegister implements ClientCertificates {
   interface SharedList {
     Optional<EtcdKeys.Entry> read() throws E2dException;
 
-    /** Returns false if the list has changed since this revision. */
+    /** Writes the list, or returns false if it has changed since the given revision. */
     boolean write(String json, long revision) throws E2dException;
   }
 
@@ -161,8 +161,8 @@ final class ClientRegister implements ClientCertificates {
   }
 
   /**
-   * Merges a change with etcd and publishes it. Skips etcd if it has just failed, to avoid a second
-   * wait.
+   * Completes a change: merges the list with etcd's, then updates the views and the file. Skips
+   * etcd if the preceding merge failed, to avoid waiting for it twice.
    */
   private void finish(Optional<String> failure, Consumer<String> notes) throws E2dException {
     forgetAutoRenewed();
@@ -216,7 +216,7 @@ final class ClientRegister implements ClientCertificates {
 
   /**
    * Whether a record must be written to etcd. A record that no operator registered is written only
-   * when the other nodes have to warn of its expiry, so that a new cluster stays empty.
+   * once the other nodes have to warn of its expiry, so that a new cluster contains no keys.
    */
   private boolean needsStoring(ClientRecord record) {
     return !stored.contains(record) && (record.version() != ClientRecord.FOUND || endsSoon(record));
@@ -242,8 +242,8 @@ final class ClientRegister implements ClientCertificates {
   }
 
   /**
-   * Forgets the certificates that this node renews automatically, because the cluster's record of
-   * their expiry would be wrong.
+   * Forgets the certificates that this node renews automatically, because each renewal would make
+   * the recorded expiry date wrong.
    */
   private void forgetAutoRenewed() {
     for (ClientCertificateView each : autoRenewed()) {
@@ -271,7 +271,7 @@ final class ClientRegister implements ClientCertificates {
     try {
       return ClientRecord.idOf(CertificatePair.readChain(Path.of(kept.file())).get(0));
     } catch (E2dException e) {
-      // The certificate's view already reports this problem.
+      // The CertificateView already reports that the file cannot be read.
       return "";
     }
   }
@@ -295,8 +295,8 @@ final class ClientRegister implements ClientCertificates {
   }
 
   /**
-   * Replaces a record with a higher version of it. The version uses the clock only to order
-   * concurrent changes on different nodes.
+   * Replaces a record with a higher version of it. The version is based on the clock, but only to
+   * order concurrent changes on different nodes.
    */
   private void supersede(ClientRecord record, boolean forgotten) {
     long known = find(record.id()).map(ClientRecord::version).orElse(ClientRecord.FOUND);
@@ -337,7 +337,7 @@ final class ClientRegister implements ClientCertificates {
       }
       return id -> problems.getOrDefault(id, "is from a CA that this node does not trust");
     } catch (E2dException e) {
-      // The status already reports problems with the CA's files.
+      // The node's status already reports problems with the CA's files.
       return any -> "";
     }
   }
@@ -354,8 +354,8 @@ final class ClientRegister implements ClientCertificates {
   }
 
   /**
-   * A short-lived certificate is reported only in the last third of its lifetime, so that a renewal
-   * clears the warning.
+   * Whether it is time to warn of a certificate's expiry. For a short-lived certificate, that is
+   * only the last third of its lifetime, so that a renewal clears the warning.
    */
   private boolean endsSoon(ClientRecord record) {
     long third = (record.notAfter() - record.notBefore()) / KeptCertificate.PARTS;

@@ -32,9 +32,7 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.standby.StandbyView;
 
-/**
- * Connects the list of clients' certificates with etcd, and offers it to commands and monitoring.
- */
+/** Syncs the list of client certificates with etcd, and provides it to commands and monitoring. */
 @Component(
     service = {},
     immediate = true,
@@ -44,8 +42,8 @@ public final class ClientRegisterComponent implements ClientRegister.SharedList 
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegisterComponent.class);
 
   /**
-   * The key of the list. It is outside {@code /_e2d/}, because restores clear that prefix and
-   * standbys do not copy it.
+   * The etcd key that stores the list. It is outside {@code /_e2d/}, because restores clear that
+   * prefix and standby clusters do not replicate it.
    */
   private static final Bytes KEY = Bytes.of("/_e2d.certificates");
 

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.crypto.CertificateFiles;
 import sh.crit.e2d.internal.crypto.CertificateIssuer;
 import sh.crit.e2d.transport.tls.PemFile;
 
-/** Issues and renews certificates for the commands, without a running node. */
+/** Issues and renews certificates for the {@code certs} commands. Needs no running node. */
 public final class FileIssuer implements CertificateIssuer {
   private static final Duration YEAR = Duration.ofDays(365);
   private static final Path INPUT = Path.of("standard input");
@@ -123,8 +123,8 @@ public final class FileIssuer implements CertificateIssuer {
   }
 
   /**
-   * Returns the lifetime in whole days, so that the minutes by which certificates are backdated do
-   * not add up over renewals.
+   * Returns a certificate's lifetime in whole days. Certificates are backdated by some minutes,
+   * which would otherwise add up with each renewal.
    */
   private static Duration life(X509Certificate certificate) {
     Duration exact =

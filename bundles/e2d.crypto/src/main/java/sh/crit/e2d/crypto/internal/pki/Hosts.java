@@ -11,12 +11,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.OwnHosts;
 
-/** Converts names and addresses for certificates. */
+/** Converts host names and IP addresses to a certificate's subject alternative names. */
 final class Hosts {
   private Hosts() {}
 
   /**
-   * Returns the hosts sorted, so that the same hosts give the same list.
+   * Converts the hosts in sorted order, so that the same hosts always give the same list.
    *
    * @throws E2dException BAD_USAGE if a host is neither a name nor an address
    */

@@ -24,14 +24,15 @@ import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.crypto.OwnHosts;
 
 /**
- * A certificate that this node issues to itself. A renewal keeps the key and replaces only the
- * certificate, by a rename, so the two files that etcd reads at each handshake always match.
+ * A certificate that this node issues to itself. etcd reads the certificate and key files at each
+ * handshake. So that they always match, a renewal keeps the key and atomically replaces only the
+ * certificate.
  *
- * <p>Switching a symbolic link to a new directory would not allow a new key either, because the
- * switch could also happen between etcd's two reads.
+ * <p>Even switching a symbolic link to a directory with a new pair would be unsafe, because the
+ * switch could happen between etcd's two reads.
  *
  * @param leaf the certificate's purpose
- * @param pair its files
+ * @param pair the certificate file and the key file
  * @param exclusive whether only this node uses the files, so that the certificate needs no
  *     addresses of other nodes
  * @param hosts names and addresses of this node
@@ -48,8 +49,8 @@ record IssuedLeaf(
   private static final int IP = 7;
 
   /**
-   * Reads the certificate; empty if it is missing. A certificate that e2d issued counts as missing
-   * if it has no key, because an interrupted creation leaves that state.
+   * Reads the certificate; empty if it is missing. A certificate that e2d issued is treated as
+   * missing if its key file is missing, because an interrupted creation leaves that state.
    *
    * @throws E2dException if one of the files is missing and the other does not come from e2d
    */
@@ -65,8 +66,8 @@ record IssuedLeaf(
   }
 
   /**
-   * Whether e2d issued the certificate for this purpose, automatically or through {@code certs
-   * init}.
+   * Whether e2d issued the certificate for the purpose {@code leaf}, either automatically or
+   * through {@code certs init}.
    */
   @Override
   public boolean isOurs(X509Certificate certificate) {
@@ -121,8 +122,8 @@ record IssuedLeaf(
   }
 
   /**
-   * Returns all of this node's hosts, including addresses used only for outgoing connections,
-   * because members compare a client's address with its certificate.
+   * Returns all of this node's names and addresses, including those used only for outgoing
+   * connections, because etcd checks a caller's source address against its certificate.
    */
   private Set<String> allHosts() {
     Set<String> all = normal(OwnHosts.find());

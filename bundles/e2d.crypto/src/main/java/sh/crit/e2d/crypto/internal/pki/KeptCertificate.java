@@ -8,7 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 
 /** A certificate that this node creates if it is missing, and renews automatically. */
 interface KeptCertificate {
-  /** A certificate is renewed in the last third of its lifetime. */
+  /** A certificate is renewed in the last 1/PARTS of its lifetime. */
   int PARTS = 3;
 
   /** The certificate's purpose, as shown in the status. */
@@ -28,7 +28,7 @@ interface KeptCertificate {
   /** Creates a missing certificate and its key. */
   X509Certificate make(CertificateAuthority ca, Instant now) throws E2dException;
 
-  /** Replaces a certificate by one for the same key. */
+  /** Replaces a certificate with a new one for the same key. */
   X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
       throws E2dException;
 
@@ -40,7 +40,7 @@ interface KeptCertificate {
     return "";
   }
 
-  /** Returns when a certificate is due for renewal; empty if the CA does not outlive it. */
+  /** Returns when a certificate is due for renewal; empty unless the CA expires after it. */
   default Optional<Instant> renewal(X509Certificate certificate, X509Certificate ca) {
     Instant end = certificate.getNotAfter().toInstant();
     return ca.getNotAfter().toInstant().isAfter(end)
@@ -48,7 +48,7 @@ interface KeptCertificate {
         : Optional.empty();
   }
 
-  /** Returns why a certificate must be replaced now; empty if it need not. */
+  /** Returns why a certificate must be replaced now; empty if it can be kept. */
   default Optional<String> reasonToReplace(
       X509Certificate certificate, CertificateAuthority ca, Instant now) {
     if (!ca.signed(certificate)) {

@@ -18,7 +18,8 @@ import sh.crit.e2d.internal.crypto.CertificateFiles;
 import sh.crit.e2d.internal.crypto.CertificateView;
 
 /**
- * The certificate of a client on this machine, as specified in the configuration. Not thread-safe.
+ * A client certificate that this node creates and renews for an application on this machine, as
+ * configured in tls.clients. Not thread-safe.
  */
 final class KeptClient implements KeptCertificate {
   private final String name;
@@ -50,7 +51,7 @@ final class KeptClient implements KeptCertificate {
     return life;
   }
 
-  /** Does not read the key, which may therefore be accessible only to the client's user. */
+  /** Reads the certificate but not the key, which may be readable only by the client's user. */
   @Override
   public Optional<X509Certificate> find() throws E2dException {
     if (Files.notExists(pair.certificate(), LinkOption.NOFOLLOW_LINKS)) {
@@ -109,8 +110,8 @@ final class KeptClient implements KeptCertificate {
   }
 
   /**
-   * Keeps the old subject only if a trusted CA signed it or it is the configured one. Otherwise
-   * anyone who can write the file could get any subject signed.
+   * Renews the certificate, provided that a trusted CA signed it or it has the configured subject.
+   * Without this check, anyone who can write the file could get any subject signed.
    */
   @Override
   public X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
@@ -145,8 +146,8 @@ final class KeptClient implements KeptCertificate {
   }
 
   /**
-   * Checks the key here, because a client with a lost or wrong key fails locally, and etcd has no
-   * rejection to report.
+   * Checks that the key exists and, if it is readable, matches the certificate. A client with a
+   * lost or wrong key fails locally, so etcd would never report the problem.
    */
   private void checkKey() throws E2dException {
     if (Files.notExists(pair.key())) {

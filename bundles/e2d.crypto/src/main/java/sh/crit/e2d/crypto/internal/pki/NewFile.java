@@ -15,7 +15,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.transport.tls.PemFile;
 
-/** A PEM file that is written atomically, and only replaces another one if requested. */
+/** Writes PEM files atomically. An existing file is replaced only for a renewal. */
 final class NewFile {
   private static final String OWNER = "rw-------";
   private static final String EVERYBODY = "rw-r--r--";
@@ -31,7 +31,7 @@ final class NewFile {
     write(file, "CERTIFICATE", encoded, EVERYBODY, false);
   }
 
-  /** Replaces a file. Readers find either the old certificate or the new one. */
+  /** Replaces a certificate file. Readers see either the old certificate or the new one. */
   static void renewedCertificate(Path file, byte[] encoded) throws E2dException {
     write(file, "CERTIFICATE", encoded, EVERYBODY, true);
   }
@@ -82,8 +82,8 @@ final class NewFile {
   }
 
   /**
-   * Includes the exception's type, because the JDK's file exceptions often have only the path as
-   * their message.
+   * Describes a failure. Includes the type of an IOException subclass, because the JDK's file
+   * exceptions often have only the path as their message.
    */
   static String reason(IOException e) {
     return e.getClass() == IOException.class ? e.getMessage() : e.toString();

@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.crypto.NodeCertificates;
 /**
  * Builds and reads the subjects of certificates.
  *
- * <p>A name has up to 64 letters, digits and the characters {@code _ . : @ + -}.
+ * <p>A client's name has up to 64 characters: letters, digits and {@code _ . : @ + -}.
  */
 final class Subjects {
   private static final int MAX_NAME_LENGTH = 64;
@@ -31,7 +31,10 @@ final class Subjects {
         .build();
   }
 
-  /** Returns the last common name, which etcd uses, in printable form; empty if there is none. */
+  /**
+   * Returns the subject's common name in printable form; empty if there is none. If there are
+   * several, returns the last, as etcd does.
+   */
   static String commonName(X509Certificate certificate) {
     return Stream.of(of(certificate).getRDNs())
         .flatMap(part -> Stream.of(part.getTypesAndValues()))

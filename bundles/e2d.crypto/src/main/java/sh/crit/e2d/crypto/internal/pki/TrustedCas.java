@@ -15,7 +15,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 /** The CAs that a node trusts: one, or several while a CA is being replaced. */
 record TrustedCas(Path file, List<X509Certificate> certificates) {
   /**
-   * Reads the CAs of a file.
+   * Reads the CA certificates from a file.
    *
    * @throws E2dException if the file cannot be read or has no certificate
    */
@@ -40,8 +40,8 @@ record TrustedCas(Path file, List<X509Certificate> certificates) {
   }
 
   /**
-   * Returns the CAs that are being replaced: those that are older than the signing CA, and whose
-   * keys follow its key in the key file.
+   * Returns the CAs that are being replaced. Such a CA is no newer than the signing CA, and its key
+   * comes after the signing key in the key file.
    */
   List<X509Certificate> previousOf(Path caKey) throws E2dException {
     X509Certificate signing = of(caKey).certificate();

@@ -6,7 +6,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.OpenedInputStream;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
-/** Returns decrypted data in pieces. After a failure all further reads fail. */
+/** A stream that decrypts a backup object piece by piece. After a failure, all reads fail. */
 abstract class CheckedStream extends OpenedInputStream {
   private final String object;
   private byte[] piece = new byte[0];
@@ -19,7 +19,7 @@ abstract class CheckedStream extends OpenedInputStream {
   }
 
   /**
-   * Calls {@link #offer} with the next bytes.
+   * Decrypts the next piece and passes it to {@link #offer}.
    *
    * @return false at the end of a complete object
    */

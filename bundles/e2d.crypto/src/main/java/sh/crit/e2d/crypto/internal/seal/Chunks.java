@@ -1,10 +1,12 @@
 package sh.crit.e2d.crypto.internal.seal;
 
 /**
- * Decrypts the chunks of one object in order. A chunk consists of a length word (with the top bit
- * set in the last chunk), the encrypted bytes, and an authentication code that covers both, the
- * object and the chunk's position. This detects modified, moved, repeated, missing or foreign
- * chunks.
+ * Decrypts the chunks of one backup object in order. A chunk consists of a length word (whose top
+ * bit is set in the last chunk), the encrypted bytes, and an authentication code.
+ *
+ * <p>The code covers the length word, the encrypted bytes, the object's header and the chunk's
+ * position. It thus detects chunks that are modified, moved, repeated, missing or from another
+ * object.
  */
 interface Chunks {
   int WORD_BYTES = Integer.BYTES;

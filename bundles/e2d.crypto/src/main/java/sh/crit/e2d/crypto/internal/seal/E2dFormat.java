@@ -14,8 +14,8 @@ final class E2dFormat {
   private E2dFormat() {}
 
   /**
-   * Encodes the size like Go: the sign in the lowest bit, then seven bits in each byte, lowest
-   * first.
+   * Encodes a signed varint as Go does: moves the sign to the lowest bit, then writes seven bits
+   * per byte, lowest first.
    */
   static byte[] varint(long value) {
     long left = (value << 1) ^ (value >> 63);
@@ -29,7 +29,7 @@ final class E2dFormat {
     return Arrays.copyOf(bytes, length);
   }
 
-  /** Reads magic and size. */
+  /** Checks the magic bytes at the start of the header, and returns the plaintext size. */
   static long readSize(InputStream in, String object) throws IOException {
     byte[] magic = SealFormat.E2D.magic();
     if (!Arrays.equals(magic, in.readNBytes(magic.length))) {

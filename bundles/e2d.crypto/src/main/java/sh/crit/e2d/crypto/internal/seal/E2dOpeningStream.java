@@ -8,8 +8,8 @@ import javax.crypto.Mac;
 
 /**
  * Reads the encrypted format of the Go implementation of e2d. The only authentication code is at
- * the end, so the data is authentic only if the stream ends without an exception. The last piece is
- * returned only after the code has been checked.
+ * the end, so the data is authentic only if the stream ends without an exception. The last buffer
+ * of data is returned only after the authentication code has been checked.
  */
 public final class E2dOpeningStream extends CheckedStream {
   private static final int BUFFER_BYTES = 64 << 10;
@@ -24,9 +24,9 @@ public final class E2dOpeningStream extends CheckedStream {
   private boolean verified;
 
   /**
-   * Creates the stream.
+   * Reads the header.
    *
-   * @param key 32 bytes
+   * @param key the 32-byte encryption key
    * @param keyId the ID of the key
    */
   public E2dOpeningStream(byte[] key, String keyId, String object, InputStream sealed)

@@ -24,10 +24,10 @@ public final class E2dSealingStream extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * Creates the stream.
+   * Writes the header.
    *
-   * @param key 32 bytes
-   * @param iv random, for this object only
+   * @param key the 32-byte encryption key
+   * @param iv a random initialization vector, used for this stream only
    * @param plainBytes how many bytes will be written
    */
   public E2dSealingStream(byte[] key, byte[] iv, long plainBytes, OutputStream to)

@@ -8,9 +8,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The chunk cipher of format versions 2 and 3: AES-256-GCM, which is ten times as fast as a hash on
- * CPUs without SHA instructions. The chunk's number is a safe nonce, because each object has its
- * own key.
+ * Encrypts and decrypts chunks in format versions 2 and 3. These use AES-256-GCM, which is ten
+ * times as fast as hashing on CPUs without SHA instructions. The chunk's number is a safe nonce,
+ * because each backup object has its own key.
  */
 final class GcmChunks implements Chunks {
   private static final int TAG_BYTES = 16;

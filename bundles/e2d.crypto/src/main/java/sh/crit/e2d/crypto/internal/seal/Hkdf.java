@@ -4,17 +4,17 @@ import java.security.GeneralSecurityException;
 import javax.crypto.KDF;
 import javax.crypto.spec.HKDFParameterSpec;
 
-/** RFC 5869 with SHA-256. */
+/** The key derivation function HKDF (RFC 5869) with SHA-256. */
 public final class Hkdf {
   private Hkdf() {}
 
   /**
    * Derives a secret.
    *
-   * @param secret the key material
-   * @param salt not empty
+   * @param secret the input key material
+   * @param salt must not be empty
    * @param info the purpose of the result
-   * @param length bytes, 1 to 255 × 32
+   * @param length the length of the result in bytes, from 1 to 255 × 32
    */
   public static byte[] derive(byte[] secret, byte[] salt, byte[] info, int length) {
     try {

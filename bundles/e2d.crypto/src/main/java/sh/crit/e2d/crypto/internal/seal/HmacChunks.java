@@ -7,8 +7,8 @@ import javax.crypto.Cipher;
 import javax.crypto.Mac;
 
 /**
- * The chunks of version 1, which e2d reads but does not write: AES-256 in counter mode with
- * HMAC-SHA-256.
+ * Decrypts chunks in format version 1, which e2d reads but does not write. It uses AES-256 in
+ * counter mode with HMAC-SHA-256.
  */
 final class HmacChunks implements Chunks {
   private final byte[] headerCode;

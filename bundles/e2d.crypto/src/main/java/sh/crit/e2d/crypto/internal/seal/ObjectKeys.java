@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The keys of one object. Each object has a random salt, so that no two objects share a key and
- * their chunks cannot be exchanged.
+ * The keys for encrypting and authenticating one backup object. Each object has a random salt, so
+ * that no two objects share a key and chunks cannot be swapped between them.
  */
 final class ObjectKeys {
   private static final int KEY_BYTES = 32;
@@ -20,9 +20,9 @@ final class ObjectKeys {
   /**
    * Derives the keys.
    *
-   * @param secret derived from the CA key
+   * @param secret the secret that is derived from the CA key
    * @param salt the salt of the object
-   * @param version of the format
+   * @param version the format version
    */
   ObjectKeys(byte[] secret, byte[] salt, int version) {
     this.version = version;
@@ -38,12 +38,12 @@ final class ObjectKeys {
         .get(iv);
   }
 
-  /** Authenticates a header. */
+  /** Returns the authentication code for the bytes of a header. */
   byte[] headerCode(byte[] plain) {
     return Primitives.hmacSha256(header).doFinal(plain);
   }
 
-  /** Returns the chunk cipher of the versions that e2d writes. */
+  /** Returns the chunk cipher for format versions 2 and 3, the ones that e2d writes. */
   GcmChunks gcmChunks(byte[] headerCode) {
     return new GcmChunks(cipher, headerCode);
   }

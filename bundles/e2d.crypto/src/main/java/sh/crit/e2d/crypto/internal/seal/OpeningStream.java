@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Reads e2d's own format. All data is authenticated before it is returned. */
+/** Decrypts a backup in e2d's own format. All data is authenticated before it is returned. */
 public final class OpeningStream extends CheckedStream {
   private final InputStream sealed;
   private final String keyId;

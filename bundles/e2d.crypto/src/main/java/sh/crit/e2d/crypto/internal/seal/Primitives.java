@@ -8,7 +8,8 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Cryptographic functions of the JDK for the formats. Each returned object is used by one thread.
+ * The JDK's ciphers and MACs that the encrypted backup formats use. Each returned instance must be
+ * used by one thread only.
  */
 final class Primitives {
   /** The length of the authentication codes. */
@@ -27,7 +28,7 @@ final class Primitives {
     }
   }
 
-  /** Encrypts or decrypts bytes of {@code from} to the beginning of {@code to}. */
+  /** Encrypts or decrypts a range of {@code from}, and writes it to the start of {@code to}. */
   static void apply(Cipher cipher, byte[] from, int at, int length, byte[] to) {
     try {
       if (cipher.update(from, at, length, to, 0) != length) {

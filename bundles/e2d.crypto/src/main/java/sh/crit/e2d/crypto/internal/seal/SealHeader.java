@@ -12,14 +12,14 @@ import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /**
- * The header before the chunks: magic, version, chunk size, key id, salt, and a code that
- * authenticates them.
+ * The header of an encrypted backup object: magic bytes, format version, chunk size, key ID, salt,
+ * and a code that authenticates them. The encrypted chunks follow it.
  */
 final class SealHeader {
   static final int KEY_ID_BYTES = 16;
   static final int SALT_BYTES = 32;
 
-  /** Limits the memory of readers, whatever the header contains. */
+  /** The maximum chunk size, so that no header can make a reader allocate too much memory. */
   static final int MAX_CHUNK_BYTES = 1 << 20;
 
   static final int MIN_CHUNK_BYTES = 16;
@@ -41,10 +41,10 @@ final class SealHeader {
   /**
    * Creates a header.
    *
-   * @param version of the format
+   * @param version the format version
    * @param chunkBytes the plaintext size of all chunks but the last
    * @param keyId the ID of the key
-   * @param salt for the keys of this object
+   * @param salt the salt from which this object's keys are derived
    */
   SealHeader(int version, int chunkBytes, byte[] keyId, byte[] salt) {
     this.version = version;
@@ -72,7 +72,10 @@ final class SealHeader {
         .array();
   }
 
-  /** The header's authentication code, which is also an input to the code of every chunk. */
+  /**
+   * Returns the header's authentication code, which is also an input to every chunk's
+   * authentication code.
+   */
   byte[] code(ObjectKeys keys) {
     return keys.headerCode(plain());
   }
@@ -84,7 +87,7 @@ final class SealHeader {
   /** A verified header, the sealing key that matches it, and the keys derived for its object. */
   record Opened(SealHeader header, SealingKey key, ObjectKeys keys) {}
 
-  /** Reads a header and checks its code. */
+  /** Reads a header, selects the key with its key ID, and checks its authentication code. */
   static Opened read(InputStream in, List<SealingKey> mine, String object) throws IOException {
     byte[] bytes = in.readNBytes(BYTES);
     if (bytes.length < BYTES) {

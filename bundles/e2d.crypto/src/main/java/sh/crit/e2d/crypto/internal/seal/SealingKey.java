@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The secret for backups that is derived from a CA key, and its id, which reveals nothing about it.
+ * The secret for encrypting backups, and an ID that reveals nothing about the secret. Both are
+ * derived from a CA's private key.
  */
 public final class SealingKey {
   public static final int ID_BYTES = SealHeader.KEY_ID_BYTES;
@@ -16,8 +17,8 @@ public final class SealingKey {
   /**
    * Creates the key.
    *
-   * @param id the ID of the key, derived separately from the secret
-   * @param secret combined with an object's salt to derive the keys of that object
+   * @param id the ID of the key, which is derived independently of the secret
+   * @param secret combined with a backup object's salt to derive the keys of that object
    */
   public SealingKey(byte[] id, byte[] secret) {
     this.id = id.clone();

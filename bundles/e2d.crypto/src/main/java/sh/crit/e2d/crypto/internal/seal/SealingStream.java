@@ -8,7 +8,7 @@ import java.util.Objects;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 
-/** Writes e2d's own format: the header, then chunks. */
+/** Encrypts a backup in e2d's own format: a header, followed by authenticated chunks. */
 public final class SealingStream extends FinishingOutputStream {
   private static final int CHUNK_BYTES = 64 << 10;
 
@@ -22,9 +22,9 @@ public final class SealingStream extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * Creates the stream.
+   * Writes the header.
    *
-   * @param salt random, for this object only
+   * @param salt a random salt, used for this stream only
    * @param padded whether to add {@link Padding}
    */
   public SealingStream(SealingKey key, byte[] salt, boolean padded, OutputStream to)

@@ -32,8 +32,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The answers to a call as they arrive from Netty's HTTP/2 codec, each with gRPC's header of five
- * bytes. Reads fail with a {@link io.grpc.StatusRuntimeException}. See {@link StreamedCall}.
+ * The responses to a gRPC call, as raw bytes from Netty's HTTP/2 codec. Each response begins with
+ * gRPC's five-byte header. A failed read throws {@link io.grpc.StatusRuntimeException}. See {@link
+ * StreamedCall}.
  */
 final class AnswerBytes extends InputStream {
   private final NioSocketChannel socket;
@@ -100,7 +101,7 @@ final class AnswerBytes extends InputStream {
   /** The content of a frame, and how many bytes of the flow-control window it uses. */
   private record Data(ByteBuffer bytes, int window) {}
 
-  /** Sends the request and receives the answers, on the event loop. */
+  /** Sends the request and receives the responses, on Netty's event loop. */
   static final class Frames extends Http2ChannelDuplexHandler {
     private final StreamQueue<List<Data>> queue = new StreamQueue<>();
     private final List<Data> received = new ArrayList<>();
@@ -111,7 +112,7 @@ final class AnswerBytes extends InputStream {
     /**
      * Prepares a call with one request.
      *
-     * @param token of a user of etcd's authentication; empty for none
+     * @param token the etcd user's authentication token; empty for none
      */
     Frames(Endpoint to, MethodDescriptor<?, ?> method, String token, MessageLite request) {
       this.request = request.toByteArray();

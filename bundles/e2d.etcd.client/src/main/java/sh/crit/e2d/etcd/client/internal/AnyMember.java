@@ -10,18 +10,20 @@ import sh.crit.e2d.api.error.ErrorCode;
  * Runs operations on a cluster through one member at a time.
  *
  * <p>Every operation first requests a member's status, and skips the member if it is unreachable,
- * has no leader or is a learner. Nothing has been changed at that point. If the member stops
- * responding later, it is unknown whether the change took effect, so a change is never retried on
- * another member. A change therefore gets all the remaining time, not only one member's share.
+ * has no leader or is a learner. Skipping is safe, because nothing has been changed yet. If the
+ * member stops responding later, it is unknown whether a change took effect. An operation that is
+ * not repeatable is therefore never retried on another member, and gets all the remaining time
+ * instead of one member's share.
  */
 final class AnyMember {
   private final ChannelPool channels;
   private final List<String> fallback;
 
   /**
-   * Creates the runner.
+   * Does not connect yet.
    *
-   * @param fallback the endpoints to try for repeatable reads if no other member was reachable
+   * @param fallback the endpoints to try for a repeatable operation if none of its own endpoints
+   *     was reachable
    */
   AnyMember(ChannelPool channels, List<String> fallback) {
     this.channels = channels;
@@ -96,7 +98,8 @@ final class AnyMember {
   }
 
   /**
-   * Prefers a failure that a member reported to one that only says that a member is unreachable.
+   * Returns the more informative failure. An error that a member reported is more informative than
+   * an unreachable member.
    */
   private static E2dException moreSpecific(E2dException before, E2dException now) {
     return before == null || rank(now) > rank(before) ? now : before;

@@ -14,16 +14,16 @@ import io.grpc.stub.ClientCalls;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain.
+ * Calls etcd's {@code AuthStatus} method, which jetcd's protocol file is too old to contain.
  *
- * <p>etcd passes this call through the Raft log. A companion still uses it instead of reading a
- * member's database file, because that file is not updated while the member is down.
+ * <p>etcd passes this call through the Raft log. Despite that cost, a companion uses the call
+ * instead of reading a member's database file, which is not updated while the member is down.
  */
 final class AuthStatusCall {
 
   /**
-   * Borrows only the message types of {@code AuthEnable}: an empty request, and a response with a
-   * header.
+   * Describes {@code AuthStatus} with the message types of {@code AuthEnable}: an empty request,
+   * and a response with a header. The rest of the response is read as unknown fields.
    */
   private static final MethodDescriptor<AuthEnableRequest, AuthEnableResponse> METHOD =
       AuthGrpc.getAuthEnableMethod().toBuilder()
@@ -56,7 +56,7 @@ final class AuthStatusCall {
 
   /**
    * Whether all members support the call. During an upgrade, a member that still runs etcd 3.4
-   * would panic on its log entry.
+   * would panic on the call's Raft log entry.
    */
   private static boolean isKnownToAllMembers(Channel channel, String version) {
     return version.startsWith("3.5.")

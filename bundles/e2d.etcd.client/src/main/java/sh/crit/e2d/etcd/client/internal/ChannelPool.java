@@ -27,13 +27,14 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.transport.EtcdUser;
 
 /**
- * A pool of clients for members. Thread-safe.
+ * A pool of clients for etcd members. Thread-safe.
  *
- * <p>A member has one client, and more only when calls overlap. Calls cannot share a client: an
- * abandoned call resets its connection, which must not abort a defragmentation or a backup.
+ * <p>The pool has one client per member, and more only when calls overlap. Concurrent calls cannot
+ * share a client, because abandoning a call resets the connection. That would also abort a
+ * defragmentation or a backup on the same connection.
  *
  * <p>A client that has lost its connection is replaced, because gRPC would wait up to two minutes
- * before it reconnects. The new client resolves the name and reads the PEM files again.
+ * before it reconnects. The new client resolves the host name and reads the PEM files again.
  */
 public final class ChannelPool implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ChannelPool.class);
@@ -57,10 +58,10 @@ public final class ChannelPool implements AutoCloseable {
 
   private final Set<MemberClient> all = ConcurrentHashMap.newKeySet();
 
-  /** The clients that receive snapshots, with their URLs. */
+  /** The clients that are receiving a snapshot, each with the URL of the sending member. */
   private final Map<MemberClient, String> snapshots = new ConcurrentHashMap<>();
 
-  /** Each call holds the read lock; the write lock is free when no call is running. */
+  /** Each call holds the read lock, so that closing can take the write lock to wait for them. */
   private final ReadWriteLock calls = new ReentrantReadWriteLock();
 
   /** Created with the first client, so that startup does not wait for Netty to load. */
@@ -69,8 +70,8 @@ public final class ChannelPool implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * The target and credentials that a URL resolves to. They change when a private port or a
-   * temporary etcd appears or disappears.
+   * The target and TLS files that a URL resolves to. They change when this process starts or stops
+   * a temporary etcd, or an etcd that listens on a private port.
    */
   private record Route(String url, String target, PemFiles pem) {}
 
@@ -79,13 +80,13 @@ public final class ChannelPool implements AutoCloseable {
   /**
    * Does not connect yet.
    *
-   * @param pem for URLs that begin with https
+   * @param pem the TLS files for https URLs
    */
   public ChannelPool(PemFiles pem) {
     this(pem, NOBODY, Optional.empty());
   }
 
-  /** Does not connect yet. Calls log in as the user where etcd requires it. */
+  /** Does not connect yet. Calls log in as {@code user} if etcd requires authentication. */
   ChannelPool(PemFiles pem, EtcdUser user, Optional<OwnListener> listener) {
     this.pem = pem;
     this.user = user;
@@ -93,7 +94,7 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Makes a call, and retries it only if etcd demanded a login.
+   * Makes a call, and retries it only if etcd requires a login first.
    *
    * @param silence the error code for a missed deadline
    * @throws E2dException the member's error, or an error of {@link #open}
@@ -109,12 +110,12 @@ public final class ChannelPool implements AutoCloseable {
     try {
       requireOpen(url);
       if (deadline.hasPassed()) {
-        // Do not send a late request: after a stall, the lock that allowed a change may have
-        // expired.
+        // Do not send a request after its deadline: if this process was stalled, the cluster lock
+        // that allowed the change may have expired.
         throw Status.DEADLINE_EXCEEDED.asRuntimeException();
       }
       if (Thread.currentThread().isInterrupted()) {
-        // gRPC would send the request first, and notice the interrupt only while it waits.
+        // Check for an interrupt here, because gRPC would notice it only after sending the request.
         throw Status.CANCELLED.asRuntimeException();
       }
       return callAt(route(url), deadline, rpc);
@@ -160,8 +161,8 @@ public final class ChannelPool implements AutoCloseable {
 
   private synchronized Optional<MemberClient> take(Route route) {
     if (transport != null && transport.hasEnded()) {
-      // The transport's clients may still report being connected, because no thread is left to
-      // update them.
+      // Reuse no client: without the transport's threads, a dead client may still report being
+      // connected.
       return Optional.empty();
     }
     Optional<Idle> found = idle.stream().filter(each -> each.route().equals(route)).findFirst();
@@ -169,7 +170,10 @@ public final class ChannelPool implements AutoCloseable {
     return found.map(Idle::client);
   }
 
-  /** Keeps a client for later calls; returns the client that is evicted for it, if any. */
+  /**
+   * Keeps a client for later calls. If the pool is full, evicts and returns the least recently
+   * used.
+   */
   private synchronized Optional<MemberClient> keep(Idle used) {
     idle.addFirst(used);
     return idle.size() > KEPT ? Optional.of(idle.removeLast().client()) : Optional.empty();
@@ -185,11 +189,11 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Creates a client for streams. The caller closes it, or else {@link #close} does.
+   * Creates a client for streaming calls. If the caller does not close it, {@link #close} does.
    *
-   * @param deadline for resolving the member's name and for connecting
-   * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE for the URL or the PEM files,
-   *     UNREACHABLE for a name without an address, FAILED after {@link #close}
+   * @param deadline the deadline for resolving the member's host name and for connecting
+   * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE if the URL or the PEM files are
+   *     unusable, UNREACHABLE if the host name cannot be resolved, FAILED after {@link #close}
    */
   public MemberClient open(String url, Deadline deadline) throws E2dException {
     return open(url, deadline, NettyTransport.Use.CALLS);
@@ -233,7 +237,7 @@ public final class ChannelPool implements AutoCloseable {
     return snapshots.containsValue(url);
   }
 
-  /** Starts a call whose answers may be larger than the heap. */
+  /** Starts a call whose responses are read as a stream, because they may exceed the heap. */
   AnswerBytes stream(
       String url, MethodDescriptor<?, ?> method, MessageLite request, Duration silence)
       throws IOException, E2dException {
@@ -246,14 +250,14 @@ public final class ChannelPool implements AutoCloseable {
         silence);
   }
 
-  /** Renews the login if necessary, ahead of a call that cannot be retried after a login. */
+  /** Renews the login if necessary. Used before calls that cannot log in and retry on failure. */
   private void logIn(String url, Duration time) throws E2dException {
     if (userAt(url).isNamed()) {
       new MemberCalls("etcd.login", url, this, Deadline.after(time)).checkLogin();
     }
   }
 
-  /** Returns the files for TLS with the member at a URL, unless this pool is closed. */
+  /** Returns the TLS files for the member at a URL. Throws if this pool is closed. */
   PemFiles pemAt(String url) throws E2dException {
     requireOpen(url);
     return route(url).pem();
@@ -274,8 +278,8 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /**
-   * Returns the user for a URL. The etcd instances that this process runs for itself need no login,
-   * because they identify it by its certificate.
+   * Returns the etcd user for a URL. The etcd instances that this process runs for its own use need
+   * no login, because they identify this process by its certificate.
    */
   private EtcdUser userAt(String url) {
     return OwnEtcds.isAt(url) ? NOBODY : user;
@@ -288,8 +292,8 @@ public final class ChannelPool implements AutoCloseable {
   synchronized NettyTransport transport(String url) throws E2dException {
     requireOpen(url);
     if (transport == null || transport.hasEnded()) {
-      // Without the dead thread, the old transport's clients can neither make a call nor finish
-      // closing.
+      // Discard the old transport's clients: with its thread dead, they can neither make a call nor
+      // finish closing.
       all.forEach(MemberClient::close);
       all.clear();
       idle.clear();

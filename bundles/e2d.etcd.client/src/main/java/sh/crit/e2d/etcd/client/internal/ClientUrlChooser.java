@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Chooses one client URL for each member that advertises several. The others may belong to a load
- * balancer, or be unreachable from this machine. Safe for several threads.
+ * Chooses one client URL for each member that advertises several, because some of them may belong
+ * to a load balancer, or be unreachable from this machine. Thread-safe.
  */
 final class ClientUrlChooser {
   private static final Logger LOG = LoggerFactory.getLogger(ClientUrlChooser.class);
@@ -49,8 +49,8 @@ final class ClientUrlChooser {
   }
 
   /**
-   * Reduces each member of the reading to at most one client URL. Probes only members with several
-   * candidates.
+   * Returns a copy of {@code reading} in which each member has at most one client URL. Probes only
+   * members with several candidate URLs.
    */
   ClusterReading narrow(ClusterReading reading, Deadline deadline) {
     Duration time = Duration.ofNanos(Math.min(deadline.leftNanos(), LONGEST_PROBE.toNanos()));
@@ -74,7 +74,10 @@ final class ClientUrlChooser {
             .toList());
   }
 
-  /** Prefers URLs that no other member advertises, and among them those on the peer URL's host. */
+  /**
+   * Returns the member's client URLs that no other member advertises, or all of them if each is
+   * shared. URLs on the same host as a peer URL come first.
+   */
   private List<String> candidates(Member member, List<Member> members) {
     List<String> unshared =
         member.clientUrls().stream()
@@ -91,8 +94,8 @@ final class ClientUrlChooser {
   }
 
   /**
-   * Prefers a URL at which the member answered. A member that is down keeps the URL at which it is
-   * most likely to answer again.
+   * Returns the first URL at which the member answered. If the member is down, returns the URL at
+   * which it is most likely to answer again.
    */
   private Optional<String> choose(Member member, Map<String, CompletableFuture<Answer>> answers) {
     for (Map.Entry<String, CompletableFuture<Answer>> answer : answers.entrySet()) {

@@ -17,9 +17,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
-/** Reads and changes the members of clusters. */
+/** The client for cluster membership and for the maintenance of members. */
 final class ClusterClient implements EtcdCluster {
-  /** Field 12 of a status, {@code dbSizeQuota}, which etcd sends since version 3.6. */
+  /** The protobuf field {@code dbSizeQuota} of a status, which etcd sends since version 3.6. */
   private static final int QUOTA_FIELD = 12;
 
   private final ClientUrlChooser urls = new ClientUrlChooser(this::status);
@@ -30,7 +30,7 @@ final class ClusterClient implements EtcdCluster {
   private final PeerProbe peers;
 
   /**
-   * @param quota assumed for members that do not report theirs, 0 for none
+   * @param quota the storage quota to assume for members that do not report theirs; 0 for none
    */
   ClusterClient(
       ChannelPool channels,
@@ -130,8 +130,9 @@ final class ClusterClient implements EtcdCluster {
   }
 
   /**
-   * Returns the leader's URL if it can be found, or else all endpoints. A follower of etcd 3.4
-   * forwards a promotion without the user's identity, and the leader then refuses it.
+   * Returns the leader's URL if it can be found, or else all endpoints. Promotions should go to the
+   * leader: an etcd 3.4 follower forwards them without the user's identity, so the leader refuses
+   * them.
    */
   private List<String> leaderOrAll(List<String> endpoints, Duration deadline) {
     try {

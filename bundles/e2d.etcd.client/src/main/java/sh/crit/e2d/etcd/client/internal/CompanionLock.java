@@ -15,26 +15,29 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /**
- * The cluster's lock for companions, which share nothing but etcd. It also works in a full
- * database.
+ * The cluster-wide lock for companions, which can coordinate only through etcd. The lock is
+ * normally a key with a lease, but it also works in a full database.
  *
  * <p>A full database refuses keys and leases, but still accepts alarms. The lock is then a marker:
  * an additional NOSPACE alarm for a made-up member ID that encodes the expiry time. A companion
  * raises its marker, lists the alarms through Raft, and withdraws if it sees another marker, so two
- * companions never both succeed. A marker is kept only while a real alarm is active, and {@code
- * etcdctl alarm disarm} removes both.
+ * companions never both succeed. A marker is kept only while a real NOSPACE alarm is active, and
+ * {@code etcdctl alarm disarm} removes both alarms.
  */
 final class CompanionLock implements EtcdLock {
   private static final Logger LOGGER = LoggerFactory.getLogger(CompanionLock.class);
   private static final String OPERATION = "etcd.lock";
   private static final Duration RELEASE = Duration.ofSeconds(10);
 
-  /** The top 16 bits of a marker, followed by 32 bits of epoch seconds and 16 random bits. */
+  /**
+   * The top 16 bits of a marker. They are followed by the expiry time (32 bits of epoch seconds)
+   * and 16 random bits.
+   */
   private static final long PREFIX = 0xe2df;
 
   /**
-   * A marker that expires further in the future comes from a wrong clock, and must not keep the
-   * database full.
+   * A marker that expires later than this many seconds from now comes from a wrong clock. It is
+   * treated as expired, so that it does not keep blocking writes.
    */
   private static final long MAX_LIFE_SECONDS = 600;
 
@@ -58,7 +61,7 @@ final class CompanionLock implements EtcdLock {
       if (hold.takeMarker(deadline)) {
         return new Answer.Taken(hold);
       }
-      // The only alarm may have been an expired marker, which is gone now.
+      // Try the key again: the only alarm may have been an expired marker that takeMarker removed.
       answer = keyLock.take(endpoints, claim, life, deadline);
     }
     if (answer instanceof Answer.Taken taken) {
@@ -68,8 +71,8 @@ final class CompanionLock implements EtcdLock {
   }
 
   /**
-   * Removes markers that outlived their holder. Nothing else would, because each member disarms
-   * only its own alarm.
+   * Removes leftover markers once no real alarm is active. Nothing else would remove them, because
+   * each member disarms only its own alarm.
    */
   @Override
   public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {
@@ -81,8 +84,8 @@ final class CompanionLock implements EtcdLock {
         (url, calls, status) -> {
           List<Member> members = calls.knownMembers();
           List<Long> alarms = calls.spaceAlarms();
-          // Before etcd 3.6, disarming the last NOSPACE alarm also cancels the effect of a CORRUPT
-          // alarm.
+          // Keep the markers while a CORRUPT alarm is active: before etcd 3.6, disarming the last
+          // NOSPACE alarm would also cancel that alarm's effect.
           if (alarms.stream().allMatch(id -> isMarker(id, members))
               && !status.getErrorsList().toString().contains("CORRUPT")) {
             for (long marker : alarms) {
@@ -109,8 +112,8 @@ final class CompanionLock implements EtcdLock {
     private final Optional<Hold> key;
 
     /**
-     * The markers that this holder raised, including those whose request failed, because etcd may
-     * have applied it.
+     * The markers that this holder raised. Includes those whose request failed, because etcd may
+     * have applied the request anyway.
      */
     private final Set<Long> raised = new HashSet<>();
 
@@ -153,8 +156,8 @@ final class CompanionLock implements EtcdLock {
     }
 
     /**
-     * Drops expired markers. Returns whether a real alarm is active and no other holder has a
-     * marker.
+     * Disarms expired markers. Returns whether a real alarm is active, no other holder has a
+     * marker, and this holder's marker, if it raised one, is still there.
      */
     private boolean sweep(MemberCalls calls) throws E2dException {
       List<Member> members = calls.knownMembers();
@@ -193,7 +196,7 @@ final class CompanionLock implements EtcdLock {
       }
     }
 
-    /** Returns false if the database has filled up, so that a marker must replace the key. */
+    /** Renews the key. Returns false if the database has filled up, so a marker must be used. */
     private boolean renewKey(Duration deadline) throws E2dException {
       if (marked) {
         return false;

@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
  * Reads and hashes the content of clusters, and writes marker keys. Does not own its connections.
  */
 final class ContentClient implements EtcdContent {
-  /** How many times to try hashing the newest revision if compactions interfere. */
+  /** How many times to try hashing at the newest revision if compactions interfere. */
   private static final int ATTEMPTS = 3;
 
   private final ChannelPool channels;
@@ -46,8 +46,8 @@ final class ContentClient implements EtcdContent {
       try {
         return prove(calls, revision);
       } catch (E2dException e) {
-        // Retry if a compaction came between the hash and the count, because the newest revision
-        // has changed.
+        // When hashing at the newest revision, retry if a compaction removed that revision between
+        // the hash and the count.
         if (e.code() != ErrorCode.NOT_FOUND || revision != 0 || attempt == ATTEMPTS) {
           throw e;
         }
@@ -60,15 +60,16 @@ final class ContentClient implements EtcdContent {
     long hashed = revision == 0 ? hash.getHeader().getRevision() : revision;
     return new Proof(
         hashed,
-        // etcd reports -1 for a store that was never compacted.
+        // etcd reports -1 if it has never been compacted.
         Math.max(0, hash.getCompacted()),
         Integer.toUnsignedLong(hash.getHash()),
         calls.count(hashed));
   }
 
   /**
-   * etcd refuses to hash at the compacted revision, although all its keys exist, but it does hash
-   * the newest revision. After a restore with a revision bump, those two are the same.
+   * Returns the hash at a revision. etcd refuses to hash at exactly the compacted revision,
+   * although all its keys exist. After a restore with a revision bump, that revision is also the
+   * newest, so this falls back to requesting the newest (0), which etcd accepts.
    */
   private static HashKVResponse hash(MemberCalls calls, long revision) throws E2dException {
     try {

@@ -3,9 +3,9 @@ package sh.crit.e2d.etcd.client.internal;
 import java.time.Duration;
 
 /**
- * The common deadline of several calls.
+ * A deadline that several calls share.
  *
- * @param endNanos on the clock of {@link System#nanoTime}
+ * @param endNanos the deadline as a value of {@link System#nanoTime}
  */
 public record Deadline(long endNanos) {
   public static Deadline after(Duration time) {

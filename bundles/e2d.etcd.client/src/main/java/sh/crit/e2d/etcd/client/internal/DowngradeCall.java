@@ -15,13 +15,13 @@ import java.util.List;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * etcd's method {@code Downgrade}, and what a member's status says about downgrades. jetcd's
- * protocol file is too old to contain them.
+ * Calls etcd's {@code Downgrade} method, and reads the downgrade fields of a member's status.
+ * jetcd's protocol file is too old to contain them.
  */
 final class DowngradeCall {
   /**
-   * Borrows the message types of {@code Status}, whose response begins with all the fields of this
-   * method's response.
+   * Describes {@code Downgrade} with the message types of {@code Status}. This works because a
+   * status response begins with all the fields of a downgrade response.
    */
   private static final MethodDescriptor<StatusRequest, StatusResponse> METHOD =
       MaintenanceGrpc.getStatusMethod().toBuilder()
@@ -45,7 +45,7 @@ final class DowngradeCall {
   /**
    * Enables or cancels a downgrade.
    *
-   * @param version the minor version to go to; empty to cancel
+   * @param version the minor version to downgrade to; empty to cancel
    */
   static StatusResponse make(Channel channel, String version) {
     try {
@@ -61,8 +61,8 @@ final class DowngradeCall {
 
   /**
    * Whether the cluster version (that of the oldest member) is one minor version above the given
-   * one. This validates a downgrade, which changes nothing, because no other gRPC call reports the
-   * cluster version.
+   * one. No gRPC call reports the cluster version directly, so this asks etcd to validate a
+   * downgrade, which changes nothing.
    */
   static boolean isOneAbove(Channel channel, String version) {
     try {

@@ -9,14 +9,14 @@ import sh.crit.e2d.transport.MemberUrl;
  * The parts of a client URL.
  *
  * @param name the address that the member advertises; its certificate is for this host
- * @param target the address to connect to, usually the same
+ * @param target the address to connect to, usually the same as {@code name}
  * @param tls whether the scheme is https
  */
 record Endpoint(HostPort name, HostPort target, boolean tls) {
   /**
-   * Parses a client URL as members publish it.
+   * Parses a client URL that a member advertises.
    *
-   * @throws E2dException BAD_CONFIGURATION
+   * @throws E2dException BAD_CONFIGURATION if the URL is malformed
    */
   static Endpoint parse(String url) throws E2dException {
     return MemberUrl.parse(url)

@@ -29,7 +29,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.transport.EtcdUser;
 
-/** Provides all clients of etcd over the same connections. */
+/** Provides the clients for the various parts of etcd's API, which share one connection pool. */
 public final class EtcdClient implements AutoCloseable {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdClient.class);
@@ -66,7 +66,7 @@ public final class EtcdClient implements AutoCloseable {
   /**
    * Does not connect yet.
    *
-   * @param pem for URLs that begin with https
+   * @param pem the TLS files for https URLs
    */
   public EtcdClient(PemFiles pem) {
     this(
@@ -80,9 +80,9 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * @param otherwise the endpoints for reads of the cluster if none of the given members was
+   * @param otherwise the fallback endpoints for reads if none of a call's own endpoints is
    *     reachable
-   * @param peer for peer URLs that begin with https
+   * @param peer the TLS files for https peer URLs
    */
   EtcdClient(
       PemFiles pem,
@@ -99,8 +99,8 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * The node presents its server certificate, or its peer certificate if only that one allows
-   * client authentication.
+   * Returns the TLS files with which this node calls etcd: its server certificate, or its peer
+   * certificate if only that one allows client authentication.
    */
   private static PemFiles identity(EtcdConfig config) {
     String ca = text(config.caCert());
@@ -115,7 +115,7 @@ public final class EtcdClient implements AutoCloseable {
     return () -> quota(flags.get().toArray(String[]::new));
   }
 
-  /** The flags of the running etcd, or else the configured ones, each as {@code name=value}. */
+  /** Supplies the running etcd's flags, or else the configured ones, each as {@code name=value}. */
   static Supplier<List<String>> flagsInForce(EtcdConfig config) {
     NodeFiles node = new NodeFiles(Path.of(text(config.dataDir())));
     List<String> configured = Stream.ofNullable(config.flags()).flatMap(Stream::of).toList();
@@ -125,7 +125,10 @@ public final class EtcdClient implements AutoCloseable {
             .orElse(configured);
   }
 
-  /** The quota of an etcd with these flags, 0 for none. All members should have the same. */
+  /**
+   * Returns the storage quota that these etcd flags set; 0 for none. All members are expected to
+   * have the same quota.
+   */
   private static long quota(String... flags) {
     long bytes = EtcdQuota.among(flags);
     return bytes == Long.MAX_VALUE ? 0 : bytes;
@@ -145,16 +148,16 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Returns the reader of records for the member with this database file. Shares connections like
-   * {@link #content}.
+   * Returns the client that reads the key revisions in a member's database file. Shares connections
+   * like {@link #content}.
    */
   public EtcdRecords records(Path database) {
     return new RecordsClient(channels, database);
   }
 
   /**
-   * Returns the client for single keys of an etcd with these flags. Shares connections like {@link
-   * #content}.
+   * Returns the client for single keys, which takes its request limits from the given etcd flags.
+   * Shares connections like {@link #content}.
    */
   public EtcdKeys keys(String... flags) {
     return new KeysClient(channels, any, flags);
@@ -172,8 +175,9 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Returns the client for the users of an etcd with these flags. Shares connections like {@link
-   * #content}.
+   * Returns the client for etcd's users. Shares connections like {@link #content}.
+   *
+   * @param flags etcd's flags, each as {@code name=value}
    */
   EtcdUsers users(String... flags) {
     List<String> arguments =
@@ -192,9 +196,10 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Returns the client for standbys and their primaries. Shares connections like {@link #content}.
+   * Returns the client for standby clusters and their primaries. Shares connections like {@link
+   * #content}.
    *
-   * @param deadline the timeout of each call about roles and fences
+   * @param deadline the timeout of each call about a cluster's role or its fences (write blocks)
    */
   public EtcdStandby standby(Duration deadline) {
     return new StandbyClient(channels, any, deadline);
@@ -213,9 +218,9 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Swaps http and https in this node's own URL, because its etcd may still use the other scheme
-   * while the cluster migrates to TLS. Other members are never called with the other scheme,
-   * because a man in the middle could answer.
+   * Swaps http and https in this node's own URL, because its etcd may still use the old scheme
+   * while the cluster migrates to TLS. The URLs of other members are never swapped, because a man
+   * in the middle could answer.
    */
   private static String otherScheme(String own) {
     return own.startsWith("https:")
@@ -228,9 +233,9 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /**
-   * Loads gRPC and Netty while a joining node waits for its peers, by calling the node's own etcd,
-   * which is not running yet. The first call is without TLS, because the certificates are being
-   * issued concurrently.
+   * Loads gRPC and Netty while a joining node waits for its peers. To do so, it calls the node's
+   * own etcd, although that is not running yet. The first call uses no TLS, because the
+   * certificates are still being issued.
    */
   void preload(String ownUrl) {
     for (String url : List.of(ownUrl.replaceFirst("^https:", "http:"), ownUrl)) {
@@ -243,7 +248,7 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  /** Returns what is wrong with the file of the root password. */
+  /** Returns warnings about the file that contains the password of etcd's root user. */
   List<String> warnings() {
     return root.map(RootUser::warnings).orElse(List.of());
   }

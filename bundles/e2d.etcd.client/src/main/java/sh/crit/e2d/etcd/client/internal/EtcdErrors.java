@@ -15,8 +15,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
- * Translates failures of gRPC and etcd into error codes. etcd's texts are checked before gRPC's
- * codes, because the same code stands for a dead connection, a missing leader and a refused change.
+ * Translates gRPC and etcd failures into e2d's error codes. etcd's error message is checked before
+ * the gRPC status code, because one status code can mean a dead connection, a missing leader or a
+ * refused change.
  */
 public final class EtcdErrors {
   private static final String NO_USER =
@@ -60,10 +61,7 @@ public final class EtcdErrors {
 
   static final String ENDED = "the connection ended within the answer";
 
-  /**
-   * gRPC's messages for a failed connection, which come with various codes, and their plain
-   * wording.
-   */
+  /** Maps gRPC's messages for a failed connection, whatever their status code, to plain wording. */
   private static final List<Map.Entry<String, String>> BROKEN =
       List.of(
           Map.entry("channel closed", ENDED),
@@ -78,8 +76,7 @@ public final class EtcdErrors {
           Map.entry("http2 exception", "the server does not speak HTTP/2 like etcd"));
 
   /**
-   * etcd's errors for a caller that may not manage a cluster with authentication, and the advice
-   * for each.
+   * etcd's errors for a caller that fails authentication or lacks permission, with advice for each.
    */
   private static final Map<String, String> AUTHENTICATION =
       Map.of(
@@ -114,7 +111,8 @@ public final class EtcdErrors {
   }
 
   /**
-   * Replaces the advice to configure a user, if the node already has one.
+   * If the node already has an etcd user, replaces the advice to configure one with advice to grant
+   * it the root role.
    *
    * @param user the user's name; empty for none
    */
@@ -132,7 +130,7 @@ public final class EtcdErrors {
         failure.getCause());
   }
 
-  /** Whether etcd has refused the caller, which it does only while authentication is enabled. */
+  /** Whether etcd rejected the caller's user, which happens only with authentication enabled. */
   static boolean isAboutUser(E2dException failure) {
     return AUTHENTICATION.keySet().stream().anyMatch(failure.getMessage()::contains);
   }
@@ -157,8 +155,8 @@ public final class EtcdErrors {
   }
 
   /**
-   * Returns the gRPC status behind a failure. For some calls it is rebuilt, because jetcd keeps
-   * only its parts.
+   * Returns the gRPC status behind a jetcd failure. If jetcd has converted the status to an
+   * EtcdException, rebuilds it from the code, message and cause.
    */
   static Status ofJetcd(Throwable failure) {
     if (failure instanceof EtcdException known) {
@@ -170,9 +168,7 @@ public final class EtcdErrors {
     return Status.fromThrowable(failure);
   }
 
-  /**
-   * Whether the failure is a response from the member, so that the request is not still in flight.
-   */
+  /** Whether the failure is a response from the member, which means the request has finished. */
   static boolean isAnswer(Status failure) {
     return failure.getCause() == null
         && failure.getCode() != Status.Code.DEADLINE_EXCEEDED
@@ -180,9 +176,9 @@ public final class EtcdErrors {
   }
 
   /**
-   * Adds the likely cause when a TLS connection closes early. In TLS 1.3 the client is still
-   * writing when the server refuses its certificate, and after a failed write Java does not read
-   * the alert.
+   * Reports a rejected certificate as the likely cause when a TLS connection closes early. The real
+   * cause is lost: in TLS 1.3 the client is still writing when the server rejects its certificate,
+   * and after a failed write Java does not read the server's alert.
    */
   static Status beforeFirstAnswer(Status failure) {
     String text = GrpcStatusText.of(plain(failure));

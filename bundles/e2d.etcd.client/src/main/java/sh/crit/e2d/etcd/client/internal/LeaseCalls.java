@@ -37,7 +37,7 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.LiveLease;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
-/** Calls about the leases of clients, on one member. */
+/** Makes the calls to one member that concern the leases of etcd's clients. */
 public final class LeaseCalls {
   /**
    * The gRPC method that lists leases, which jetcd's protocol file is too old to contain. Its
@@ -52,7 +52,7 @@ public final class LeaseCalls {
           .setResponseMarshaller(ProtoUtils.marshaller(MemberListResponse.getDefaultInstance()))
           .build();
 
-  /** The maximum size of one lease in that response, and an allowance for the response's header. */
+  /** The maximum size of one lease in a lease list, and an allowance for the list's header. */
   private static final int LISTED_BYTES = 13;
 
   private static final int HEADER_BYTES = 64;
@@ -87,7 +87,7 @@ public final class LeaseCalls {
     return found;
   }
 
-  /** Returns the IDs of all leases, however many they are. */
+  /** Returns the IDs of all leases, with no limit on their number. */
   public List<Long> list() throws E2dException {
     return list(Integer.MAX_VALUE);
   }
@@ -116,14 +116,14 @@ public final class LeaseCalls {
     }
     List<LiveLease> living = new ArrayList<>();
     for (long id : ids) {
-      // Use the stub, because jetcd's client would log each failure.
+      // Call gRPC directly, because jetcd's client would log each failure.
       var times =
           byStub(
               LeaseGrpc.getLeaseTimeToLiveMethod(),
               LeaseTimeToLiveRequest.newBuilder().setID(id).build());
       if (times.getGrantedTTL() > 0) {
-        // Cap the TTL and add a second: etcd rounds down, and reports centuries while its member is
-        // not yet the leader.
+        // Cap the TTL, because etcd reports centuries while the member is not yet the leader. Add a
+        // second, because etcd rounds down.
         long left = Math.min(times.getTTL(), times.getGrantedTTL()) + 1;
         living.add(new LiveLease(id, times.getGrantedTTL(), Instant.now().plusSeconds(left)));
       }
@@ -131,7 +131,7 @@ public final class LeaseCalls {
     return Optional.of(living);
   }
 
-  /** Returns the fingerprint of a lease's keys. */
+  /** Returns the fingerprint of a lease's keys: a hash that does not depend on their order. */
   public long keys(long lease) throws E2dException {
     return keys(lease, key -> {});
   }
@@ -159,8 +159,8 @@ public final class LeaseCalls {
   }
 
   /**
-   * Streams the keys. This needs a separate connection, which is not worthwhile for the usual few
-   * keys.
+   * Streams a lease's keys if they are too large for one buffered response. This needs a separate
+   * connection, which is not worthwhile for the usual few keys.
    */
   private void streamKeys(LeaseTimeToLiveRequest request, Consumer<byte[]> keys)
       throws E2dException {
@@ -183,7 +183,9 @@ public final class LeaseCalls {
     }
   }
 
-  /** Attaches the keys of a lease to another lease, in key order and with one revision for each. */
+  /**
+   * Attaches the keys of a lease to the lease {@code heir}, in key order and one revision per key.
+   */
   public void moveKeys(long lease, long heir) throws E2dException {
     List<byte[]> keys = new ArrayList<>();
     forEachKey(lease, keys::add);
@@ -208,7 +210,7 @@ public final class LeaseCalls {
         member -> member.await(client -> client.getLeaseClient().timeToLive(lease, option)));
   }
 
-  /** Grants a lease with a given ID, which jetcd's client cannot. */
+  /** Grants a lease with a given ID, which jetcd's client cannot do. */
   public void grant(long lease, long seconds) throws E2dException {
     byStub(
         LeaseGrpc.getLeaseGrantMethod(),

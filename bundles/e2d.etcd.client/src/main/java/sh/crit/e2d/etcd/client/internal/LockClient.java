@@ -23,9 +23,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * A lock in the form of a key that is attached to a lease. A renewal attaches the key to a new
- * lease, in a transaction that fails if somebody else holds the key. Keeping the old lease alive
- * would not detect that.
+ * The cluster-wide lock, implemented as an etcd key that is attached to a lease. A renewal attaches
+ * the key to a new lease, in a transaction that fails if the lock has been lost. A keep-alive of
+ * the old lease would not detect that another node holds the key.
  */
 final class LockClient implements EtcdLock {
   private static final Logger LOGGER = LoggerFactory.getLogger(LockClient.class);
@@ -55,8 +55,8 @@ final class LockClient implements EtcdLock {
   @Override
   public Answer take(List<String> members, String claim, Duration life, Duration deadline)
       throws E2dException {
-    // Try this node's own member first, because on a standby no other member accepts this node's
-    // writes.
+    // Try this node's own member first, because in a standby cluster no other member accepts this
+    // node's writes.
     List<String> endpoints =
         members.stream().sorted(Comparator.comparing(url -> !OwnEtcds.isAt(url))).toList();
     return any.member(
@@ -66,8 +66,8 @@ final class LockClient implements EtcdLock {
         false,
         (url, calls, status) -> {
           if (!EtcdStandby.fences(status.getErrorsList()).isEmpty()) {
-            // In a fenced cluster, a lock that was taken earlier can neither be released nor
-            // expire.
+            // A fence blocks all writes, so a lock that was taken earlier can neither be released
+            // nor expire. Report Full instead of its holder.
             return new Answer.Full(url + ": the cluster is fenced");
           }
           try {
@@ -81,10 +81,13 @@ final class LockClient implements EtcdLock {
         });
   }
 
-  /** A request for the lock: the cluster's endpoints, the value to write, and the lease's TTL. */
+  /** A lock request: the endpoints, the claim (who takes the lock and why), and the lease's TTL. */
   private record Claim(List<String> endpoints, String claim, Duration life) {}
 
-  /** Reads first: a full database refuses writes, but still shows who holds the lock. */
+  /**
+   * Takes the lock. Reads the key first, so that the holder is reported even if the database is
+   * full and refuses writes.
+   */
   private Answer take(MemberCalls calls, Claim wish) throws E2dException {
     Optional<KeyValue> before = calls.read(KEY).getKvs().stream().findFirst();
     if (before.filter(kv -> kv.getLease() != 0).isPresent()) {
@@ -96,8 +99,8 @@ final class LockClient implements EtcdLock {
       revoke(calls, before.get().getLease());
       before = Optional.empty();
     }
-    // A node always attaches a lease to the lock's key. A key without one would block all nodes
-    // forever.
+    // Replace a key without a lease, which would block all nodes forever. No node wrote it, because
+    // nodes always attach a lease.
     before.ifPresent(
         kv -> LOGGER.warn("the key {} has no lease, so no node wrote it; it is replaced", KEY));
     long modified = before.map(KeyValue::getModRevision).orElse(0L);
@@ -120,7 +123,7 @@ final class LockClient implements EtcdLock {
         found.map(LockClient::claimOf).orElse("a node that has just released it"));
   }
 
-  /** Runs the transaction, and revokes the lease unless it succeeds. */
+  /** Runs the transaction, and revokes the lease if the transaction does not succeed. */
   private static TxnResponse transact(MemberCalls calls, long lease, UnaryOperator<Txn> request)
       throws E2dException {
     boolean used = false;

@@ -13,20 +13,20 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
- * Identifies the process that holds the cluster's lock, in a suffix of the claim (the value of the
- * lock's key). Only one e2d runs on a data directory at a time, so a claim by another process of
- * the same node counts as abandoned.
+ * Identifies the process that holds the cluster-wide lock. The value of the lock's key is a claim
+ * (who holds the lock and why), followed by this identity. Only one e2d process runs on a data
+ * directory at a time, so a lock held by another process of the same node is abandoned.
  *
- * <p>Work that such a process has delegated to another node may continue. That node reports that it
- * is busy, and each change checks this before it stops or removes a member.
+ * <p>Work that the dead process delegated to another node may still be running. That node reports
+ * that it is busy, and every cluster change checks for this before it stops or removes a member.
  */
 record LockOwner(String node, String process) {
   private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
   private static final Pattern SUFFIX = Pattern.compile(" \\[(\\w+)/(\\w+)]$");
 
   /**
-   * Identifies this process. Containers have no machine ID, but have their own peer URL or host
-   * name.
+   * Identifies this process. The node's identity includes its peer URL or host name, because
+   * containers have no machine ID.
    */
   static LockOwner of(EtcdConfig config) {
     String process =
@@ -38,7 +38,8 @@ record LockOwner(String node, String process) {
       String node = StartConditions.machine() + " " + config.dataDir() + " " + address;
       return new LockOwner(digest(node), digest(process));
     } catch (IOException e) {
-      // A node that cannot identify itself waits for its old lock to expire.
+      // With a random identity, the node does not recognise its old lock, and waits for it to
+      // expire.
       return new LockOwner(digest(UUID.randomUUID().toString()), digest(process));
     }
   }
@@ -47,12 +48,12 @@ record LockOwner(String node, String process) {
     return Long.toHexString(UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getMostSignificantBits());
   }
 
-  /** Returns the value of the lock's key for a claim. */
+  /** Appends this owner's identity to a claim, which gives the value of the lock's key. */
   String sign(String claim) {
     return "%s [%s/%s]".formatted(claim, node, process);
   }
 
-  /** Returns the claim in a value of the lock's key. */
+  /** Returns the claim in a value of the lock's key, without the owner's identity. */
   static String claimIn(String value) {
     return SUFFIX.matcher(value).replaceFirst("");
   }

@@ -14,15 +14,17 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** Builds the transactions that take and renew a lock. */
 final class LockRequest {
-  /** The lock's key. Like all volatile keys, it is below the prefix that a restore clears. */
+  /**
+   * The lock's key. It is below {@code /_e2d/}, the prefix for volatile keys that a restore clears.
+   */
   static final ByteSequence KEY = ByteSequence.from(EtcdLock.KEY, UTF_8);
 
   private LockRequest() {}
 
   /**
-   * Writes the claim if the lock is free; otherwise reads the existing claim.
+   * Takes the lock if it is free; otherwise reads the lock's key.
    *
-   * @param modified the revision of an existing key that no node holds; 0 if there is no key
+   * @param modified the mod revision of an existing key that no node holds; 0 if there is no key
    */
   static UnaryOperator<Txn> take(long modified, String claim, long lease) {
     return txn ->

@@ -16,11 +16,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * The transaction that clears a prefix and writes a marker key below it.
+ * Builds the transaction that clears a prefix and writes a marker key below it, unless the marker
+ * already has the desired value.
  *
- * <p>It checks whether the marker already has the value, not whether it differs: in etcd every
- * comparison with the value of a missing key fails, even "not equal". It deletes the ranges before
- * and after the marker, because etcd refuses a transaction that both deletes and writes a key.
+ * <p>The condition is "equal" and the changes are in the else branch, because in etcd every
+ * comparison with the value of a missing key fails, even "not equal". The ranges before and after
+ * the marker are deleted separately, because etcd refuses to both delete and write a key in one
+ * transaction.
  */
 final class MarkRequest {
   private static final ByteSequence NEXT = ByteSequence.from(new byte[1]);
@@ -28,10 +30,10 @@ final class MarkRequest {
   private MarkRequest() {}
 
   /**
-   * Builds the transaction; it succeeds when there is nothing to do.
+   * Builds the transaction. etcd reports it as succeeded if it had nothing to change.
    *
-   * @param prefix clears the key of this name and all below it: {@code /a} stands for {@code /a}
-   *     and {@code /a/…}, not for {@code /ab} or {@code /a-b}
+   * @param prefix the key to delete, with all keys below it: {@code /a} stands for {@code /a} and
+   *     {@code /a/…}, not for {@code /ab} or {@code /a-b}
    * @throws E2dException BAD_USAGE when the marker is not below the prefix
    */
   static UnaryOperator<Txn> of(String prefix, String marker, String value) throws E2dException {
@@ -45,7 +47,7 @@ final class MarkRequest {
     }
     ByteSequence key = ByteSequence.from(marker, UTF_8);
     ByteSequence wanted = ByteSequence.from(value, UTF_8);
-    // In ASCII, 0 follows the slash, so this is the first key after the prefix.
+    // In ASCII, '0' follows '/', so this is the first key after all keys with the prefix.
     ByteSequence end = ByteSequence.from(below.substring(0, below.length() - 1) + "0", UTF_8);
     List<Op> changes = new ArrayList<>();
     changes.add(delete(ByteSequence.from(below, UTF_8), key));

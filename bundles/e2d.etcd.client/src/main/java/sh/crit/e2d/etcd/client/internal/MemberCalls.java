@@ -36,10 +36,10 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * The calls of one operation on one member, with a common deadline.
+ * Makes the calls of one operation to one member, with a shared deadline.
  *
- * <p>They go through jetcd's client. Where a call uses a generated stub instead, its comment says
- * what the client lacks.
+ * <p>The calls go through jetcd's client. Where a call uses a generated gRPC stub instead, its
+ * comment says what jetcd's client lacks.
  */
 final class MemberCalls {
   private static final Logger LOGGER = LoggerFactory.getLogger(MemberCalls.class);
@@ -47,13 +47,13 @@ final class MemberCalls {
   /** A key below e2d's prefix that is never written. Reading a missing key is cheap. */
   static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
 
-  /** etcd reads this as "all keys" when it is both the start and the end of a range. */
+  /** A zero byte, which etcd reads as "all keys" when it is both the start and end of a range. */
   static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
 
   /**
-   * A request with field 1, {@code linearizable}, which jetcd's protocol file is too old to
-   * contain. etcd 3.4 ignores the field and returns its local list, which is at least as recent as
-   * the preceding linearizable read on the same member.
+   * A member list request that sets {@code linearizable} (field 1), which jetcd's protocol file is
+   * too old to contain. etcd 3.4 ignores the field and returns its local list, which is at least as
+   * recent as the preceding linearizable read on the same member.
    */
   private static final MemberListRequest LINEARIZABLE_LIST =
       MemberListRequest.newBuilder()
@@ -99,14 +99,14 @@ final class MemberCalls {
   }
 
   /**
-   * Reads through the quorum. The member has answered before, so a timeout means that there is no
-   * quorum.
+   * Makes a linearizable read. The member has already returned its status, so a timeout means that
+   * there is no quorum.
    */
   GetResponse readThroughQuorum() throws E2dException {
     return read(NO_KEY, GetOption.builder().withCountOnly(true).build());
   }
 
-  /** Returns the current members, by a linearizable read, which jetcd's client lacks. */
+  /** Lists the members with a linearizable read, which jetcd's client does not support. */
   List<Member> members() throws E2dException {
     return byStub(
             ErrorCode.NO_QUORUM,
@@ -118,8 +118,8 @@ final class MemberCalls {
   }
 
   /**
-   * Returns the member list as this member knows it, by a local read. etcd 3.4 gives the same
-   * answer to a linearizable read.
+   * Returns this member's local copy of the member list, which may be stale. etcd 3.4 returns this
+   * copy even for a linearizable request.
    */
   List<Member> knownMembers() throws E2dException {
     return call(client -> client.getClusterClient().listMember()).getMembers().stream()
@@ -182,9 +182,9 @@ final class MemberCalls {
   }
 
   /**
-   * Appends a no-op entry to the Raft log, because etcd persists an entry's commit only together
-   * with the next entry. If the last voter were killed before that, it would wait forever for the
-   * vote of the member that it removed.
+   * Appends a no-op entry to the Raft log, so that a member removal becomes durable. etcd persists
+   * that an entry is committed only when it writes the next entry. If the last voter were killed
+   * before that, it would restart and wait forever for the removed member's vote.
    */
   void settle() throws E2dException {
     alarms();
@@ -211,8 +211,8 @@ final class MemberCalls {
   }
 
   /**
-   * Disarms all NOSPACE alarms, unless a CORRUPT alarm is active: before etcd 3.6, that alarm would
-   * lose its effect too.
+   * Disarms all NOSPACE alarms. Refuses while a CORRUPT alarm is active, because before etcd 3.6
+   * the CORRUPT alarm would lose its effect too.
    */
   void acceptWrites() throws E2dException {
     List<AlarmMember> alarms = alarms();
@@ -229,9 +229,10 @@ final class MemberCalls {
 
   /**
    * Disarms each CORRUPT alarm that is not a fence (an alarm that e2d raised to block writes).
-   * Before etcd 3.6, this suspends the effect of a NOSPACE alarm until a member restarts, and then
-   * only that member would refuse writes. So NOSPACE is disarmed too; it returns with the next
-   * write if the database is still full.
+   *
+   * <p>Unless there are fences, also disarms NOSPACE, which etcd raises again if the database is
+   * still full. Before etcd 3.6, disarming CORRUPT cancels the effect of NOSPACE on each member
+   * until it restarts, so a restarted member would be the only one to refuse writes.
    */
   void disarmCorruption(Set<Long> fences) throws E2dException {
     for (AlarmMember alarm : alarms()) {
@@ -280,13 +281,13 @@ final class MemberCalls {
     return call(client -> client.getKVClient().get(EVERYTHING, all)).getCount();
   }
 
-  /** Makes a local read, for which every version of etcd checks the user. */
+  /** Checks the login with a local read, for which every etcd version authenticates the user. */
   void checkLogin() throws E2dException {
     GetOption local = GetOption.builder().withCountOnly(true).withSerializable(true).build();
     call(client -> client.getKVClient().get(NO_KEY, local));
   }
 
-  /** Reads one key through the quorum. */
+  /** Reads one key with a linearizable read. */
   GetResponse read(String key) throws E2dException {
     return read(ByteSequence.from(key, UTF_8), GetOption.DEFAULT);
   }
@@ -300,7 +301,7 @@ final class MemberCalls {
     return call(client -> request.apply(client.getKVClient().txn()).commit());
   }
 
-  /** Grants a lease of this duration. */
+  /** Grants a lease with the given TTL, and returns its ID. */
   long grant(Duration life) throws E2dException {
     return call(client -> client.getLeaseClient().grant(life.toSeconds())).getID();
   }
@@ -310,7 +311,7 @@ final class MemberCalls {
     call(client -> client.getLeaseClient().revoke(lease));
   }
 
-  /** Converts a member to the type of our API. */
+  /** Converts a member to e2d's own type. */
   private static Member member(io.etcd.jetcd.api.Member member) {
     return new Member(
         member.getID(),

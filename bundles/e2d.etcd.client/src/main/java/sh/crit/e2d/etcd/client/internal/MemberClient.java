@@ -43,10 +43,10 @@ import sh.crit.e2d.transport.EtcdUser;
  */
 public final class MemberClient implements AutoCloseable {
 
-  /** A placeholder for this member wherever jetcd requires an endpoint. It has no address. */
+  /** A placeholder for the member wherever jetcd requires an endpoint. It is not a real address. */
   public static final String TARGET = "ip://member/";
 
-  /** If this process is delayed by more than this, it may have missed the member's answer. */
+  /** If this process stalls for longer than this, a timeout is not blamed on the member. */
   private static final Duration OWN_DELAY = Duration.ofMillis(500);
 
   private final ManagedChannel connection;
@@ -58,7 +58,7 @@ public final class MemberClient implements AutoCloseable {
   private volatile Optional<Deadline> deadline = Optional.empty();
   private volatile boolean answered;
 
-  /** Resolves the member's name; the first call connects. */
+  /** Resolves the member's host name. The connection is opened by the first call. */
   MemberClient(
       NettyTransport transport,
       Endpoint to,
@@ -107,7 +107,7 @@ public final class MemberClient implements AutoCloseable {
     return channel;
   }
 
-  /** Starts a snapshot. The client must not be used for other calls afterwards. */
+  /** Starts receiving a snapshot. The client must not be used for other calls afterwards. */
   synchronized void snapshot(SnapshotFlow flow) {
     route = ClientInterceptors.intercept(channel, flow);
     openJetcd().getMaintenanceClient().snapshot(flow);
@@ -118,7 +118,7 @@ public final class MemberClient implements AutoCloseable {
   }
 
   /**
-   * Fails if this client is closed, because a closed jetcd client would rebuild its channel and
+   * Returns jetcd's client. Fails if it is closed, because it would then rebuild its channel and
    * leak it.
    */
   private Client openJetcd() {
@@ -136,7 +136,8 @@ public final class MemberClient implements AutoCloseable {
       answered = true;
       return answer;
     } catch (StatusRuntimeException e) {
-      // The member receives the deadline too, and reports its expiry in several ways.
+      // Report any failure after the deadline as a timeout. The member receives the deadline too,
+      // and reports its expiry with various errors.
       throw (end.hasPassed() ? Status.DEADLINE_EXCEEDED : explained(e.getStatus()))
           .asRuntimeException();
     } finally {
@@ -144,7 +145,7 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  /** Adds the likely cause if the first call on a connection with TLS has failed. */
+  /** Adds the likely cause to a failure on a TLS connection on which no call has succeeded yet. */
   Status explained(Status failure) {
     return tls && !answered ? EtcdErrors.beforeFirstAnswer(failure) : failure;
   }
@@ -168,10 +169,12 @@ public final class MemberClient implements AutoCloseable {
   }
 
   /**
-   * Requests the status without the user's token, and determines whether the member or this process
-   * is at fault for a failure. If etcd requires a login, it refuses the request without reading its
-   * database. The method then requests a watch, which etcd also refuses, but only after reading its
-   * revision for the response.
+   * Checks whether the member responds, by requesting its status without credentials. Returns
+   * UNKNOWN if a failure may be the fault of this process.
+   *
+   * <p>If etcd requires a login, it refuses the request without reading its database, so the
+   * refusal does not rule out a hang. The method then requests a watch, which etcd refuses only
+   * after reading its current revision.
    */
   Reaction reaction(Duration time) {
     Deadline punctual = Deadline.after(time.plus(OWN_DELAY));
@@ -182,7 +185,8 @@ public final class MemberClient implements AutoCloseable {
       }
       return Reaction.ANSWER;
     } catch (StatusRuntimeException e) {
-      // The member knows the deadline too, and may end the call itself just before it.
+      // A failure in the last tenth of the time is treated as a timeout, because the member knows
+      // the deadline and may end the call just before it.
       boolean early = punctual.leftNanos() > OWN_DELAY.plus(time.dividedBy(10)).toNanos();
       if (early || !isListening() || punctual.hasPassed()) {
         return Reaction.UNKNOWN;
@@ -219,7 +223,7 @@ public final class MemberClient implements AutoCloseable {
     }
   }
 
-  /** Whether the socket is connected, and the thread that reads from it is not held up. */
+  /** Whether the socket is connected, and the thread that reads from it is responsive. */
   private boolean isListening() {
     NioSocketChannel open = socket;
     return open != null

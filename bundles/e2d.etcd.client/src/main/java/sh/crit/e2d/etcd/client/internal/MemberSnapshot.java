@@ -20,10 +20,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   private static final String OPERATION = "etcd.snapshot";
 
-  /**
-   * The size of the hash that etcd appends to the database. The remaining bytes that etcd reports
-   * exclude it.
-   */
+  /** The size of the hash that etcd appends to the database, but omits from its remaining bytes. */
   private static final int HASH = 32;
 
   private final String url;

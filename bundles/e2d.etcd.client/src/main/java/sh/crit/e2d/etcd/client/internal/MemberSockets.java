@@ -12,13 +12,13 @@ import java.util.concurrent.TimeoutException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
-/** Resolves the addresses of members, and opens sockets for calls that bypass the gRPC library. */
+/** Resolves the host names of members, and opens sockets for calls that bypass the gRPC library. */
 final class MemberSockets {
   private static final int CONNECT_MILLIS = 3000;
 
   private MemberSockets() {}
 
-  /** Resolves a host name on another thread, because name resolution has no deadline. */
+  /** Resolves a host name on another thread, because the JDK's lookup accepts no timeout. */
   static InetAddress[] lookUp(String host, Deadline deadline) throws IOException {
     if (host.contains(":") || host.chars().allMatch(c -> c == '.' || Character.isDigit(c))) {
       return InetAddress.getAllByName(host);
@@ -35,13 +35,13 @@ final class MemberSockets {
     }
   }
 
-  /** Returns the connect timeout for the first of the given number of addresses. */
+  /** Returns the timeout for one connection attempt, when this many addresses are left to try. */
   static int connectMillis(Deadline deadline, int addresses) {
     long share = TimeUnit.NANOSECONDS.toMillis(deadline.share(addresses).leftNanos());
     return (int) Math.max(1, Math.min(share, CONNECT_MILLIS));
   }
 
-  /** Connects to the first of the host's addresses that accepts. */
+  /** Tries the host's addresses in order, and returns the first successful connection. */
   static SocketChannel connect(HostPort target, Deadline deadline) throws IOException {
     IOException refusal = new UnknownHostException(target.host());
     InetAddress[] addresses = lookUp(target.host(), deadline);

@@ -8,11 +8,12 @@ import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * Finds the endpoints at which a member may serve its metrics. With {@code
- * --listen-client-http-urls}, its client port serves only gRPC, and no etcd API reports the other
- * port.
+ * --listen-client-http-urls}, the member's client port serves only gRPC, and no etcd API reports
+ * the HTTP port.
  *
  * @param flags etcd's flags as far as they are known, each as {@code name=value}
- * @param companion whether etcd is run by something other than e2d, and so may have other flags too
+ * @param companion whether e2d is the companion of an etcd that it does not run, and whose flags it
+ *     may therefore not all know
  */
 record MetricsListeners(List<String> flags, boolean companion) {
   static final MetricsListeners CLIENT_PORT_ONLY = new MetricsListeners(List.of(), false);

@@ -40,7 +40,7 @@ import sh.crit.e2d.transport.MemberChannels;
 final class NettyTransport {
   private static final Logger LOGGER = LoggerFactory.getLogger(NettyTransport.class);
 
-  /** The flow-control window: how much a member may send before more is read. */
+  /** The flow-control window: how many bytes a member may send ahead of the reader. */
   static final int WINDOW = 1 << 20;
 
   /**
@@ -63,8 +63,8 @@ final class NettyTransport {
   private final EventLoopGroup loop = MemberChannels.eventLoop("e2d-etcd-client");
 
   /**
-   * A separate event loop for snapshots and large responses, which keep a thread busy. On a slow
-   * machine, calls queued behind them would miss their deadlines, and a healthy member would seem
+   * A separate event loop for snapshots and large responses, which keep a thread busy. On a shared
+   * loop of a slow machine, other calls would miss their deadlines, and a healthy member would seem
    * to hang.
    */
   private final EventLoopGroup bulkLoop = MemberChannels.eventLoop("e2d-etcd-bulk");
@@ -72,16 +72,16 @@ final class NettyTransport {
   /** What a connection is for. */
   enum Use {
     CALLS,
-    /** The connection stays open while it is not used. */
+    /** Calls on a connection that stays open even while it is idle. */
     LASTING_CALLS,
     SNAPSHOT
   }
 
   /**
-   * Prepares a gRPC channel that never retries a call. Its callbacks must not block.
+   * Prepares a gRPC channel that never retries a call. The channel's callbacks must not block.
    *
    * @param sockets receives each socket that the channel opens
-   * @throws IOException if the host has no address
+   * @throws IOException if the host name cannot be resolved
    * @throws E2dException if the PEM files cannot be used
    */
   NettyChannelBuilder channel(
@@ -100,9 +100,11 @@ final class NettyTransport {
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                 MemberSockets.connectMillis(deadline, addresses.length))
-            // Discard unsent data on close, or it would arrive when a partition heals.
+            // Discard unsent data on close, or an abandoned request could still arrive when a
+            // network partition heals.
             .withOption(ChannelOption.SO_LINGER, 0)
-            // Without a fixed window gRPC measures the bandwidth, with a ping for each message.
+            // Use a fixed window, or gRPC would send a ping with each message to measure the
+            // bandwidth.
             .flowControlWindow(WINDOW)
             .idleTimeout(
                 use == Use.LASTING_CALLS ? NEVER_IDLE_SECONDS : IDLE_SECONDS, TimeUnit.SECONDS)
@@ -172,7 +174,7 @@ final class NettyTransport {
    */
   static void reset(NioSocketChannel socket) {
     if (!socket.isRegistered() && socket.isOpen()) {
-      // The socket has sent nothing yet, and gRPC closes it.
+      // The socket is not registered yet, so it has sent nothing. Leave it for gRPC to close.
       return;
     }
     try {
@@ -181,7 +183,8 @@ final class NettyTransport {
         first.close().awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
       }
       // Wait for the next iteration of the event loop, because Java closes the operating system's
-      // socket only then. Only a task that the loop itself schedules is sure to run after that.
+      // socket only then. The task is scheduled from within the loop, because only that guarantees
+      // that it runs after the socket is closed.
       EventLoop loop = socket.eventLoop();
       Promise<Void> turned = loop.newPromise();
       loop.execute(() -> {

@@ -10,17 +10,15 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.transport.MemberUrl;
 
 /**
- * Where the etcd of this node listens. The node connects there if the advertised address belongs to
- * a gateway or load balancer: many of them do not let a machine reach itself through them.
+ * The address at which this node's etcd listens. If the advertised address belongs to a gateway or
+ * load balancer, the node connects to the listen address instead, because many gateways do not
+ * route a machine's traffic back to that machine.
  *
- * @param advertised where others reach this etcd
- * @param listener the same etcd, as this machine reaches it
+ * @param advertised the address at which other machines reach this etcd
+ * @param listener the address at which this machine reaches it
  */
 record OwnListener(HostPort advertised, HostPort listener) {
-  /**
-   * The timeout for a lookup, because a node must reach its own etcd even while name resolution
-   * hangs.
-   */
+  /** The timeout for a DNS lookup, because a node must reach its own etcd even while DNS hangs. */
   private static final Duration LOOKUP = Duration.ofMillis(500);
 
   /** Creates the listener from the two URLs; empty if either is missing. */
@@ -33,7 +31,7 @@ record OwnListener(HostPort advertised, HostPort listener) {
                 .map(listener -> new OwnListener(advertised, listener)));
   }
 
-  /** Returns the host at which this machine reaches a listener. */
+  /** Returns the host to connect to for a listen host: a wildcard address becomes loopback. */
   static String reachable(String host) {
     return switch (host) {
       case "0.0.0.0" -> "127.0.0.1";

@@ -8,8 +8,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pauses between the reads of a busy stream of small messages, so that each read gets many of them.
- * Waking the threads for a message costs more CPU time than decoding it.
+ * Pauses between socket reads while small messages arrive at a high rate, so that each read gets
+ * many of them. Waking the threads for a message costs more CPU time than decoding it.
  */
 final class ReadPacer extends ChannelInboundHandlerAdapter {
   static final long PAUSE_MILLIS = 10;
@@ -18,18 +18,18 @@ final class ReadPacer extends ChannelInboundHandlerAdapter {
   private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
-   * No pause is made after this many bytes: a pause would limit the throughput unless most of the
-   * flow-control window is free.
+   * No pause is made if the sampled frames total this many bytes or more. A pause would limit the
+   * throughput unless most of the flow-control window is free.
    */
   private static final int MAX_BYTES = NettyTransport.WINDOW / 4;
 
   /**
-   * No pause is made for frames of this size or more, because they belong to large responses that a
-   * caller is waiting for.
+   * No pause is made if the average frame has this size or more, because such frames belong to
+   * large responses that a caller is waiting for.
    */
   private static final int SMALL_BYTES = 8 << 10;
 
-  /** The number of frames from which the rate is judged. */
+  /** The minimum number of frames over which the rate is measured. */
   private static final int SAMPLE = 16;
 
   private long since;

@@ -9,9 +9,9 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 
 /**
- * An e2db command, implemented as a Gogo {@link Function}. Gogo would convert the arguments of a
- * plain method, but keys must stay as typed. The command is connected to the database only while it
- * runs.
+ * An e2db shell command. It is a Gogo {@link Function}, because Gogo would convert the arguments of
+ * a plain method, and row keys must stay exactly as typed. The command is connected to the database
+ * only while it runs.
  */
 abstract class DbCommand implements Function {
   private final E2dbConfig config;
@@ -51,8 +51,8 @@ abstract class DbCommand implements Function {
   abstract String answer(E2db db, CommandArguments arguments) throws CommandFailure;
 
   /**
-   * Wrong arguments. The shell recognises this type and uses the matching exit code. Gogo prints
-   * the result of {@link #toString} on one line.
+   * Thrown for invalid arguments. The shell recognises this type and uses the matching exit code.
+   * Gogo prints the result of {@link #toString} on one line.
    */
   static final class BadUsage extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -63,7 +63,8 @@ abstract class DbCommand implements Function {
 
     @Override
     @SuppressWarnings(
-        "OverrideThrowableToString") // Gogo prints this, and the default would name the class.
+        "OverrideThrowableToString") // Gogo prints this string, and the default would include the
+    // class name.
     public String toString() {
       return getMessage();
     }
@@ -79,7 +80,8 @@ abstract class DbCommand implements Function {
 
     @Override
     @SuppressWarnings(
-        "OverrideThrowableToString") // Gogo prints this, and the default would name the class.
+        "OverrideThrowableToString") // Gogo prints this string, and the default would include the
+    // class name.
     public String toString() {
       return getMessage();
     }

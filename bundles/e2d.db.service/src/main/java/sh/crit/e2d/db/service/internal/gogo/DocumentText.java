@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.db.internal.codec.JsonCodec;
 
-/** Formats documents as JSON that is safe for terminals. */
+/** Formats documents (table rows) as JSON that is safe to print on a terminal. */
 final class DocumentText {
   /**
    * Characters that could move the cursor or change the writing direction. JSON escapes only those
@@ -24,17 +24,17 @@ final class DocumentText {
         .replaceAll(found -> String.format("\\\\u%04x", (int) found.group().charAt(0)));
   }
 
-  /** One document on one line. */
+  /** Formats a document as one line of JSON. */
   static String line(Map<String, Object> document) {
     return clean(new String(JsonCodec.INSTANCE.encode(document), StandardCharsets.UTF_8));
   }
 
-  /** An array of documents, each on a line of its own. */
+  /** Formats documents as a JSON array, with one document per line. */
   static String array(List<Map<String, Object>> documents) {
     return documents.stream().map(DocumentText::line).collect(Collectors.joining(",\n ", "[", "]"));
   }
 
-  /** Prints one document per line. */
+  /** Formats each document as one line of JSON, without an enclosing array. */
   static String lines(List<Map<String, Object>> documents) {
     return documents.stream().map(DocumentText::line).collect(Collectors.joining("\n"));
   }

@@ -1,2 +1,2 @@
-/** The commands {@code e2db:…}. Their classes are only loaded when a command is called. */
+/** The {@code e2db:…} shell commands. Their classes are loaded only when a command is called. */
 package sh.crit.e2d.db.service.internal.gogo;

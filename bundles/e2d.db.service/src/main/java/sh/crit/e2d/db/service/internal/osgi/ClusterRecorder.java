@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
 /**
- * Writes the {@link ClusterRecord}, at once and then every minute. Several nodes may do so, because
- * writing an equal row changes nothing.
+ * Writes the {@link ClusterRecord} at startup and then every minute. Several nodes may do so,
+ * because writing an identical row changes nothing.
  */
 final class ClusterRecorder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRecorder.class);
@@ -43,8 +43,8 @@ final class ClusterRecorder implements AutoCloseable {
   /**
    * Starts the thread.
    *
-   * @param config the connection; its namespace is ignored
-   * @param context of the framework in which e2d runs
+   * @param config the connection settings; their namespace is ignored
+   * @param context a context in the OSGi framework in which e2d runs
    */
   ClusterRecorder(E2dbConfig config, BundleContext context) {
     this.config = config.withPassingNamespace(ClusterRecord.NAMESPACE);
@@ -82,8 +82,8 @@ final class ClusterRecorder implements AutoCloseable {
   }
 
   /**
-   * Reads the cluster of the e2d node in the same framework. It is a separate class, because the
-   * node's API may be missing where {@link ClusterRecorder} is loaded.
+   * Gets the cluster's ID and members from the e2d node in the same OSGi framework. This is a
+   * separate class, so that {@link ClusterRecorder} can be loaded where the node's API is missing.
    */
   private static final class OwnCluster {
     private final BundleContext context;

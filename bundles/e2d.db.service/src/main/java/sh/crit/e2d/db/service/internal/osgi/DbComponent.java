@@ -24,8 +24,8 @@ import sh.crit.e2d.db.internal.DefaultE2db;
 import sh.crit.e2d.db.lock.Locks;
 
 /**
- * The database in the node's own cluster. It is created when the service is first used, so that
- * nodes that never use it spend neither memory nor connections on it.
+ * The e2db service, which stores its tables in this node's etcd cluster. The component is created
+ * on first use, so that nodes that never use it spend neither memory nor connections on it.
  */
 @Component(
     service = E2db.class,
@@ -35,7 +35,7 @@ public final class DbComponent implements E2db {
   private final DefaultE2db database;
   private final Optional<ClusterRecorder> recorder;
 
-  /** Connects when first used. */
+  /** Connects to etcd. Called when the service is first used. */
   @Activate
   public DbComponent(DbConfig config, BundleContext context) {
     E2dbConfig settings = settings(config);
@@ -44,7 +44,7 @@ public final class DbComponent implements E2db {
         isInE2d() ? Optional.of(new ClusterRecorder(settings, context)) : Optional.empty();
   }
 
-  /** Whether the bundle runs inside e2d; it can also run in other frameworks. */
+  /** Whether this OSGi bundle runs inside e2d; it can also run in other OSGi frameworks. */
   private static boolean isInE2d() {
     try {
       Class.forName(
@@ -55,7 +55,7 @@ public final class DbComponent implements E2db {
     }
   }
 
-  /** The connection to the node's own cluster, from the configuration. */
+  /** Converts the service's configuration to the settings for connecting to etcd. */
   public static E2dbConfig settings(DbConfig config) {
     E2dbConfig plain = E2dbConfig.of(config.endpoints()).withNamespace(config.namespace());
     E2dbConfig settings = withUser(plain, config);

@@ -4,7 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
-/** Configuration of the service. A value that is not set is the empty string. */
+/** The configuration of the e2db service. A value that is not set is the empty string. */
 @ObjectClassDefinition(name = "e2db", description = "Tables of objects in etcd")
 public @interface DbConfig {
   @AttributeDefinition(description = "client URLs of the members")
