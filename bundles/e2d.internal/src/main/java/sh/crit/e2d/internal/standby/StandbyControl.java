@@ -7,10 +7,11 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
- * Controls one node's role in a standby setup.
+ * Controls one node's part in a standby setup, in which a standby cluster follows a primary cluster
+ * through the primary's backup store.
  *
- * <p><b>Lifecycle.</b> The cluster's role is stored on disk and in etcd, so the next instance
- * continues where a closed one has stopped.
+ * <p><b>Lifecycle.</b> The cluster's role is stored on disk and in etcd, so after one instance is
+ * closed, the next one continues where it stopped.
  *
  * <p><b>Threading.</b> Methods may be called from any thread.
  */
@@ -18,16 +19,18 @@ public interface StandbyControl extends StandbyOperations, AutoCloseable {
   /** The local etcd, which starts read-only if the cluster's role requires it. */
   EtcdProcess process();
 
-  /** The backups to restore: those of the followed store for a standby, and otherwise its own. */
+  /**
+   * Returns the backups to restore from: the primary's for a standby, and otherwise {@code own}.
+   */
   Backups backups(Backups own);
 
-  /** Records the backup that this node is about to start with. */
+  /** Records which backup this node's etcd is about to be restored from. */
   void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
 
-  /** The cluster's role in a standby setup; empty if it neither has nor is a standby. */
+  /** Returns the cluster's role and state; empty if it is not a standby and has no standby. */
   Optional<StandbyView> view();
 
-  /** Starts to follow the primary, or to watch for a failover. */
+  /** Starts following the primary on a standby, or watching for a failover on a primary. */
   void start();
 
   /** Stops following or watching; etcd keeps running. */

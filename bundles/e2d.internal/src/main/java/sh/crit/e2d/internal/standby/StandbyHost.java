@@ -5,15 +5,18 @@ import java.util.concurrent.Future;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** What a {@link StandbyControl} needs from core. Methods may be called from any thread. */
+/**
+ * The node's settings, state and actions, which the core bundle provides to a {@link
+ * StandbyControl}. Methods may be called from any thread.
+ */
 public interface StandbyHost {
   /** The client URL of this node's etcd. */
   String clientUrl();
 
-  /** The value of {@code snapshot.file}; empty for none. */
+  /** The URL of the cluster's own backup store ({@code snapshot.file}); empty if not set. */
   String ownStore();
 
-  /** The value of {@code follow}; empty for none. */
+  /** The URL of the primary's backup store (the {@code follow} setting); empty if not set. */
   String follow();
 
   /** The client URLs of the cluster that this node belongs to or joins. */
@@ -25,16 +28,19 @@ public interface StandbyHost {
   /** The names of the nodes that are paused or leaving, and so do not restart their etcd. */
   List<String> inactive();
 
-  /** False while this node is paused, leaves, or takes part in a restore. */
+  /** Whether etcd may be restarted: not while this node is paused, leaving or in a restore. */
   boolean mayRestart();
 
-  /** Restarts etcd between two of the node's own steps, without waiting for the other nodes. */
+  /**
+   * Restarts etcd between two steps of the node's control loop, without waiting for other nodes.
+   */
   Future<Void> restart();
 
   /**
-   * Plans to replace the cluster's data by a backup.
+   * Plans to replace the cluster's data with a backup.
    *
-   * @param last runs when the backup is verified, right before the other nodes are asked to stop
+   * @param last an action that runs after the backup has been verified, right before the other
+   *     nodes are asked to stop
    */
   PreparedOperation restore(String backup, PreparedOperation.Action last) throws E2dException;
 }

@@ -1,2 +1,2 @@
-/** What core and the bundle for standby clusters need from each other. */
+/** The interfaces between the core bundle and the bundle that implements standby clusters. */
 package sh.crit.e2d.internal.standby;

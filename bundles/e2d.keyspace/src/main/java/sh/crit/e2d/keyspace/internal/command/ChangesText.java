@@ -13,9 +13,12 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
-/** Formats the answers of {@code history} and {@code diff}. */
+/** Formats the output of the {@code history} and {@code diff} commands. */
 public final class ChangesText {
-  /** Limits the printed lines of values, because nobody would read more, and each takes memory. */
+  /**
+   * Once this many lines of values are printed, each further value gets a single line. Nobody would
+   * read more, and each line takes memory.
+   */
   private static final int MAX_VALUE_LINES = 20_000;
 
   private static final int MAX_VALUE_LENGTH = 1 << 16;
@@ -103,7 +106,7 @@ public final class ChangesText {
     }
   }
 
-  /** Escapes a binary value but keeps its text readable, such as that in a Kubernetes object. */
+  /** Escapes a binary value, such as a Kubernetes object, but keeps its ASCII text readable. */
   private static String escaped(byte[] value) {
     StringBuilder text = new StringBuilder();
     for (byte b : Arrays.copyOf(value, Math.min(value.length, MAX_VALUE_LENGTH + 1))) {

@@ -15,9 +15,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/**
- * Lists the mass deletions. A deletion may have been intended, so every result counts as success.
- */
+/** Lists the mass deletions. It succeeds even if there are some, as they may be intended. */
 @Component
 @CommandSpec(
     name = "deletions",

@@ -16,7 +16,10 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** Shows how keys have changed, in the cluster or in files. A gap gives the exit code 1. */
+/**
+ * Shows how keys have changed, in the cluster or in database files. The exit code is 1 if the
+ * history has a gap, so that changes may be missing.
+ */
 @Component
 @CommandSpec(
     name = "history",

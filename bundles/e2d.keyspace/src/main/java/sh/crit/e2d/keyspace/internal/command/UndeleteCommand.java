@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** Restores deleted keys. It works on a companion too. */
+/** Restores deleted keys. It also works on a companion (a node that does not run etcd itself). */
 @Component
 @CommandSpec(
     name = "undelete",

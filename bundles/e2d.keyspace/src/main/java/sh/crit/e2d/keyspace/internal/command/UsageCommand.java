@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** Shows what fills the database. */
+/** Shows which keys use the most space in the database and get the most writes. */
 @Component
 @CommandSpec(
     name = "usage",

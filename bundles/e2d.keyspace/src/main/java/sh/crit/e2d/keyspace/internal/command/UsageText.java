@@ -11,7 +11,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
-/** Formats what fills the database. */
+/** Formats the output of the {@code usage} command. */
 public final class UsageText {
   private static final int NAMESPACES = 10;
 

@@ -27,9 +27,9 @@ import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
- * An unpacked backup and the changes after it, which together read like the file of a member that
- * has never compacted since. One thread appends and closes, and any may read. After closing, the
- * files are deleted when the last read has finished.
+ * A local copy of etcd's data: an unpacked backup plus a log of the changes after it. It reads like
+ * the database of a member that has not compacted since the backup. One thread appends and closes,
+ * and any thread may read. After closing, the files are deleted when the last read has finished.
  */
 final class BackupCopy implements DatabaseRecords, AutoCloseable {
 
@@ -92,7 +92,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
         e);
   }
 
-  /** Whether a failure has left the copy unfit for further changes. */
+  /** Whether the failure came from the copy's own files, so that no more changes can be added. */
   static boolean isOfCopy(E2dException failure) {
     return failure.operation().equals(OPERATION);
   }
@@ -118,7 +118,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
     return log.bytes();
   }
 
-  /** Adds the next revision, which readers see only when it is whole. */
+  /** Adds the next revision. Readers see it only after all its changes have been written. */
   void append(EtcdChanges.Revision next) throws E2dException {
     try {
       log.append(next);
@@ -129,7 +129,10 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
     asOf = next.observed();
   }
 
-  /** Whether the copy already has this revision with the same first change. */
+  /**
+   * Whether the copy contains the first change of this revision. Also true if the revision is
+   * compacted in the backup, and so cannot be compared.
+   */
   boolean agreesWith(EtcdChanges.Revision other) throws E2dException {
     EtcdChanges.Change first = other.changes().iterator().next();
     AtomicBoolean same = new AtomicBoolean(other.number() <= begin.compacted());
@@ -182,7 +185,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
     });
   }
 
-  /** Returns whether the visitor wants more. */
+  /** Visits the logged changes in a range of revisions. Returns false if the visitor stopped. */
   private boolean visitLog(long first, long last, boolean backwards, Visitor visitor)
       throws E2dException, IOException {
     long end = Math.min(last, revision);

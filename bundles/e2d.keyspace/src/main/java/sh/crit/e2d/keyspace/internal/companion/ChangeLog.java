@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Stores changes in a temporary file, in order. They are read in blocks, so that the file can be
- * read in both directions with little memory. One thread appends, and any may read.
+ * read in both directions with little memory. One thread appends, and any thread may read.
  */
 final class ChangeLog implements AutoCloseable {
 
@@ -27,10 +27,10 @@ final class ChangeLog implements AutoCloseable {
   private final TemporaryFile file;
   private final List<Block> blocks = new ArrayList<>();
 
-  /** A block of complete changes. A large revision has several blocks. */
+  /** A part of the file that holds only whole changes. A large revision spans several blocks. */
   record Block(long offset, int length, long firstRevision, long lastRevision) {}
 
-  /** A change as a database has it. */
+  /** A logged change, in the same form as a record that is read from etcd's database. */
   record Logged(KeyRecord record, Bytes value) {}
 
   ChangeLog(TemporaryFile file) {
@@ -76,7 +76,7 @@ final class ChangeLog implements AutoCloseable {
         .array();
   }
 
-  /** Returns the blocks that have changes of these revisions, both included. */
+  /** Returns the blocks with changes from revision {@code first} to {@code last}, inclusive. */
   synchronized List<Block> blocks(long first, long last) {
     return blocks.stream()
         .filter(block -> block.lastRevision() >= first && block.firstRevision() <= last)

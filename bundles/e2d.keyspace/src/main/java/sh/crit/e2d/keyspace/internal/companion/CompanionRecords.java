@@ -20,25 +20,25 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 
 /**
- * The key records that a companion (a node that accompanies an externally managed etcd) answers
- * from. They come from a member's database file while that keeps up with the cluster, and otherwise
- * from a copy of the last backup and the changes after it. One thread runs the turns, and any may
- * read.
+ * Supplies etcd's key records on a companion (a node that accompanies an externally managed etcd).
+ * They come from a member's database file while that file keeps up with the cluster, and otherwise
+ * from a local copy of the last backup and the changes after it. One thread calls {@code turn} in a
+ * loop, and any thread may read.
  *
- * <p>The copy is stored in the companion's data directory. While it is used, leases and old
- * revisions are counted from its backup.
+ * <p>The copy is stored in the companion's data directory. While it is used, the counts of leases
+ * and old revisions are based on its backup.
  */
 final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(CompanionRecords.class);
 
   /**
-   * How long a lagging file stays in use, because a member's restart is not worth the download of a
-   * backup.
+   * How long a member's file stays in use after it has fallen behind, so that a mere restart of the
+   * member does not cause the download of a backup.
    */
   private static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
-  /** An answer from the copy that is younger than this counts as current. */
+  /** A copy that was up to date less than this long ago is described as "just now" in answers. */
   private static final Duration CURRENT = Duration.ofSeconds(10);
 
   private final Optional<DatabaseRecords> file;
@@ -47,13 +47,13 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   private final ClusterProbe cluster;
   private final InstantSource clock;
 
-  /** The cluster's revision in the last turn, which a member's file should have reached by now. */
+  /** The cluster's revision at the previous check. The member's file should have reached it. */
   private long expected;
 
-  /** When the file last had the expected revision; empty if it never had. */
+  /** When the file last had the expected revision; empty if it has never had it. */
   private Optional<Instant> kept = Optional.empty();
 
-  /** Whether the file was ever found to be of this cluster. */
+  /** Whether the file has ever passed the check that it belongs to this cluster. */
   private volatile boolean compared;
 
   private volatile boolean readsFile;
@@ -79,7 +79,10 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     readsFile = file.isPresent();
   }
 
-  /** Runs one turn of the update loop, and returns whether the next one is due at once. */
+  /**
+   * Chooses between the file and the copy, and updates the copy if it is in use. Returns true if
+   * this method should be called again without a pause.
+   */
   boolean turn(Optional<StoredHistory> history) {
     Optional<CopyKeeper.Present> now = file.isPresent() ? judge(file.get()) : cluster.now();
     if (readsFile) {
@@ -105,8 +108,8 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   }
 
   /**
-   * Decides whether the member's file is usable. The file is read before the cluster is queried, so
-   * the file of a real member is never ahead of the cluster.
+   * Decides whether the member's file is usable, and returns the cluster's state. The file is read
+   * before the cluster is queried, so the file of a real member is never ahead of the cluster.
    */
   private Optional<CopyKeeper.Present> judge(DatabaseRecords member) {
     Optional<String> problem = Optional.empty();
@@ -140,8 +143,8 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   }
 
   /**
-   * Returns why the file seems to belong to another cluster. Such a file may happen to have the
-   * right revision, but not the right members.
+   * Returns why the file seems to belong to another cluster, if it does. This checks the member
+   * list, because another cluster's file may have the right revision by chance.
    */
   private Optional<String> otherClusterProblem(DatabaseRecords member, CopyKeeper.Present now) {
     if (now.endpoint().isEmpty()) {
@@ -162,7 +165,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     }
   }
 
-  /** Warns if the configured data directory cannot be used. */
+  /** Returns a warning if the member's file in {@code companion.etcdDataDir} cannot be used. */
   List<String> warnings() {
     return fileProblem
         .filter(any -> !readsFile)
@@ -212,8 +215,8 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   @Override
   public Extent extent() throws E2dException {
-    // A request may arrive between the cluster's first answer and the next turn, so check the file
-    // here too.
+    // A request may arrive before turn() has checked which cluster the file belongs to, so check
+    // that here too.
     if (readsFile
         && !compared
         && cluster.now().flatMap(now -> otherClusterProblem(file.orElseThrow(), now)).isPresent()) {

@@ -38,8 +38,8 @@ import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 
 /**
- * Registers the records service on a companion. Other nodes read their records from their own
- * member's file.
+ * Registers the {@code DatabaseRecords} service on a companion (a node that accompanies an
+ * externally managed etcd). Other nodes read the records from their own member's database file.
  */
 @Component(
     service = {},

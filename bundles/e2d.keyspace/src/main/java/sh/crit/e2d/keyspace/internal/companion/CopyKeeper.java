@@ -17,14 +17,14 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 /**
  * Keeps a {@link BackupCopy} up to date. Most changes are read from the backup store, and the
  * latest ones from a watch on etcd, so that the store gets few requests and {@code undelete} sees
- * the latest writes. One thread runs the turns, and any may get the copy.
+ * the latest writes. One thread calls {@code turn} in a loop, and any thread may get the copy.
  */
 final class CopyKeeper implements AutoCloseable {
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration TURN = Duration.ofSeconds(3);
 
-  /** How often the store is read while the watch fails. */
+  /** How often the backup store is read while there is no working watch. */
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   /** How often the store is checked for a newer backup, once the copy is large or old. */
@@ -44,10 +44,10 @@ final class CopyKeeper implements AutoCloseable {
   private long askedNanos;
 
   /**
-   * The cluster as the node sees it.
+   * The cluster's current state, as this node sees it.
    *
-   * @param endpoint of a member that answers; empty for none
-   * @param revision of that member at the given time
+   * @param endpoint the client URL of a reachable member; empty if there is none
+   * @param revision that member's revision at {@code time}
    */
   record Present(
       long clusterId, String endpoint, long memberId, long revision, long dbInUse, Instant time) {}
@@ -70,11 +70,14 @@ final class CopyKeeper implements AutoCloseable {
     return copy;
   }
 
-  /** Updates the copy for some seconds, and returns whether the next turn is due at once. */
+  /**
+   * Updates the copy for a few seconds. Returns true if a watch is open, in which case this method
+   * should be called again without a pause.
+   */
   boolean turn(StoredHistory history, Present now) throws E2dException {
     try {
-      // End the watch if the cluster has gone back to an earlier revision, because it would deliver
-      // nothing.
+      // Close the watch if the endpoint has changed, or if the cluster has gone back to an earlier
+      // revision, in which case the watch would deliver nothing.
       if (!now.endpoint().equals(watched)
           || copy.filter(it -> it.revision() > now.revision()).isPresent()) {
         endWatch();
@@ -144,7 +147,8 @@ final class CopyKeeper implements AutoCloseable {
   }
 
   /**
-   * Starts the watch at the copy's last revision, which verifies that etcd has the same history.
+   * Starts a watch, unless the copy is too far behind. The watch repeats the copy's last revision,
+   * so that {@code follow} can verify that etcd has the same history as the copy.
    */
   private void watch(Present now) throws E2dException {
     BackupCopy kept = copy.orElseThrow();
@@ -190,7 +194,7 @@ final class CopyKeeper implements AutoCloseable {
     previous.ifPresent(BackupCopy::close);
   }
 
-  /** Frees the copy and the watch. A later turn begins again. */
+  /** Closes the copy and the watch. A later call of {@code turn} creates new ones. */
   @Override
   public void close() {
     endWatch();

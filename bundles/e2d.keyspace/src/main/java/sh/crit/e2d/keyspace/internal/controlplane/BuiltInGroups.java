@@ -3,7 +3,7 @@ package sh.crit.e2d.keyspace.internal.controlplane;
 import java.util.Map;
 import java.util.Optional;
 
-/** The API groups of built-in resources, which their keys in etcd do not contain. */
+/** Maps built-in Kubernetes resources to their API groups, which their etcd keys omit. */
 final class BuiltInGroups {
   private static final Map<String, String> RESOURCES =
       Map.ofEntries(
@@ -33,7 +33,10 @@ final class BuiltInGroups {
 
   private BuiltInGroups() {}
 
-  /** Returns RESOURCE.GROUP, where the core group is empty, or nothing if the group is unknown. */
+  /**
+   * Returns RESOURCE.GROUP, such as {@code jobs.batch}, or {@code pods.} for the core group. Empty
+   * if the group is unknown.
+   */
   static Optional<String> qualify(String resource) {
     if (resource.contains(".")) {
       return Optional.of(resource);

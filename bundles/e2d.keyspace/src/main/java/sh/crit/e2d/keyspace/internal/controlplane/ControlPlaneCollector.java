@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
 /**
- * Chooses the control plane files to save. Essential files are read first, so that others cannot
- * use up the limits.
+ * Collects the Kubernetes control plane files to back up. Essential files are read first, so that
+ * other files cannot use up the limits on number and size.
  */
 final class ControlPlaneCollector {
   private static final String KUBESPRAY_ETCD = "/etc/ssl/etcd/ssl";
@@ -33,8 +33,8 @@ final class ControlPlaneCollector {
   private final Path root;
 
   /**
-   * The last seen manifests. Operators stop a static pod by moving its manifest away, but a restore
-   * still needs it.
+   * The last content seen of each manifest, by path. Operators stop a static pod by moving its
+   * manifest away, but a restore still needs that manifest.
    */
   private final Map<String, Bytes> lastManifests = new HashMap<>();
 
@@ -119,14 +119,15 @@ final class ControlPlaneCollector {
   private static void readRancher(HostFileReader reader, RancherLayout layout) {
     reader.readIfPresent(layout.config());
     reader.readIfPresent(layout.config() + ".d", ControlPlaneCollector::isLogOrBackup);
-    // If --data-dir is on the command line, the operator lists the token in the extra paths.
+    // The token may be elsewhere if --data-dir was set on the command line. The operator then has
+    // to list it in companion.extraPaths.
     reader.readIfPresent(layout.token());
     layout.encryptionConfig().ifPresent(reader::require);
   }
 
   /**
-   * Matches the audit log, which may have any name, and its rotated files, which have a time before
-   * the extension.
+   * Matches the configured audit log and its rotated files, whose names have a timestamp before the
+   * extension.
    */
   private static Predicate<String> auditLog(KubeadmLayout layout) {
     String log = layout.apiServerFile("audit-log-path").orElse("");

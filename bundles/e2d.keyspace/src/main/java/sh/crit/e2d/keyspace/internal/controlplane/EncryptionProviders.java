@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
 
-/** An EncryptionConfiguration, which selects the keys for a resource as the API server does. */
+/** A Kubernetes EncryptionConfiguration. It selects a resource's keys as the API server does. */
 final class EncryptionProviders {
   static final EncryptionProviders NONE = new EncryptionProviders("", new byte[0]);
 
-  /** Limits the number of keys, because YAML aliases can multiply those of a small file. */
+  /** Limits the number of encryption keys, because YAML aliases let a small file repeat many. */
   private static final int MAX_KEYS = 5000;
 
   private final String source;
@@ -23,7 +23,7 @@ final class EncryptionProviders {
 
   private record Rule(Set<String> resources, List<ProviderKey> keys) {}
 
-  /** An invalid file has no keys. The source is its name in messages. */
+  /** Parses a file; an invalid one yields no keys. {@code source} names the file in messages. */
   EncryptionProviders(String source, byte[] file) {
     this.source = source;
     for (YamlValue rule : YamlValue.parse(file).get("resources").items()) {
@@ -81,9 +81,9 @@ final class EncryptionProviders {
   }
 
   /**
-   * Returns the keys that apply to a resource. A resource of an unknown group may use any key or
-   * none. That includes ranges and masterleases, which the API server does not encrypt even for
-   * {@code *.*}.
+   * Returns the encryption keys that apply to a resource. A resource whose API group is unknown may
+   * use any key, or be unencrypted. Such resources include ranges and masterleases, which the API
+   * server does not encrypt even if {@code *.*} is configured.
    */
   List<ProviderKey> keysFor(String resource) {
     Optional<String> qualified = BuiltInGroups.qualify(resource);
@@ -105,7 +105,9 @@ final class EncryptionProviders {
         .toList();
   }
 
-  /** Returns the plaintext of a stored value, unless its key is missing or in a KMS. */
+  /**
+   * Returns the plaintext of a stored value; empty if its encryption key is missing or in a KMS.
+   */
   Optional<Bytes> read(String resource, Bytes value) {
     return Stream.concat(Stream.of(ProviderKey.IDENTITY), keysFor(resource).stream())
         .flatMap(key -> key.decrypt(value).stream())

@@ -12,11 +12,12 @@ import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * Keeps the first bytes of encrypted objects, which is enough to test a key.
+ * Keeps the first bytes of encrypted Kubernetes objects, which are enough to test an encryption
+ * key.
  *
- * <p>A key's name may have been reused with another secret, so one object is not enough. All are
- * kept up to a limit. Beyond it, each resource and key name keeps its oldest object, its newest,
- * and an even selection of the others.
+ * <p>A key's name may have been reused with another secret, so one object per name is not enough.
+ * All objects are kept up to a limit. Beyond it, each combination of resource and key name keeps
+ * its oldest object, its newest, and an evenly spaced sample of the others.
  */
 final class EncryptionSamples {
   static final String IDENTITY = "identity";

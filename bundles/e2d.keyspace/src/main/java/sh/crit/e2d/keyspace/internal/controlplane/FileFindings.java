@@ -4,7 +4,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 
-/** Collects the lines of a verification. Names in them may be forged, so each is made printable. */
+/**
+ * Collects the failures and notes from verifying the saved control plane files. Unprintable
+ * characters are replaced, because the names in a message may come from a tampered backup.
+ */
 final class FileFindings {
   private static final int MAX_LINES = 50;
   private static final int MAX_LENGTH = 600;
@@ -21,7 +24,7 @@ final class FileFindings {
     failures.add(printable(line));
   }
 
-  /** Reports a missing file, unless an earlier line already gives the reason. */
+  /** Reports that a file was not saved, unless an earlier failure already reports that. */
   void missing(String path) {
     String line = printable(path + " was not saved");
     if (failures.stream().noneMatch(failure -> failure.startsWith(line))) {

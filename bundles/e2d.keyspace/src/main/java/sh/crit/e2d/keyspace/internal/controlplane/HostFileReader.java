@@ -26,8 +26,9 @@ import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
 /**
- * Reads files within the limits, in the order of the calls. Links are followed, and a file is saved
- * under the link's name. The same files always give the same result, including the problems.
+ * Reads files of the host in the order of the calls, until a limit on their number or size is
+ * reached. Symbolic links are followed, and a file is saved under the link's name. The same files
+ * always give the same result, including the list of problems.
  */
 final class HostFileReader {
   private static final int MAX_FILE_BYTES = 1 << 20;
@@ -48,7 +49,7 @@ final class HostFileReader {
     this.root = root;
   }
 
-  /** Returns a view that also shows the files that are read later. */
+  /** Returns a live view of the files read so far, which also shows those that are read later. */
   HostFileSet files() {
     return new HostFileSet(files);
   }
@@ -66,7 +67,7 @@ final class HostFileReader {
     return root.resolve(path.substring(1)).toFile().exists();
   }
 
-  /** Reads a file or a whole directory, which must exist. */
+  /** Reads a file or a whole directory, and records a problem if it does not exist. */
   void require(String path) {
     visit(path, true, any -> false);
   }
@@ -129,7 +130,8 @@ final class HostFileReader {
         add(path, Bytes.of(in.readNBytes(MAX_FILE_BYTES + 1)));
       }
     } else if (required && ancestors.isEmpty()) {
-      // Opening a FIFO would block. Inside a directory, FIFOs and sockets are simply omitted.
+      // A special file is never opened, because a FIFO would block. It is reported only if it was
+      // requested directly, not if it was found in a directory.
       refuse(path, "it is not a regular file");
     }
   }
@@ -164,7 +166,7 @@ final class HostFileReader {
     problems.putIfAbsent(path, FileFindings.printable(path + " was not saved: " + reason));
   }
 
-  /** Fails after an interrupt, because an incomplete result must not be stored as a new version. */
+  /** Throws if the thread was interrupted, so that an incomplete set of files is not backed up. */
   private static void requireNotInterrupted() {
     if (Thread.currentThread().isInterrupted()) {
       throw new CancellationException("reading the control plane's files was cancelled");

@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
-/** Finds saved files by their absolute paths. Paths stay text, because they may be forged. */
+/**
+ * Looks up saved control plane files by their absolute paths. The paths are kept as strings,
+ * because they may come from a tampered backup.
+ */
 final class HostFileSet {
   private final SortedMap<String, Bytes> files;
 
@@ -27,7 +30,7 @@ final class HostFileSet {
     return files.containsKey(path.substring(1));
   }
 
-  /** Returns no bytes for a missing file. */
+  /** Returns the content of a file, or an empty array if the file is missing. */
   byte[] bytes(String path) {
     return has(path) ? files.get(path.substring(1)).toArray() : new byte[0];
   }

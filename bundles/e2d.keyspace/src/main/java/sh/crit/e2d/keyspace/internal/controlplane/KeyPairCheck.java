@@ -4,7 +4,10 @@ import sh.crit.e2d.common.text.HumanText;
 
 /** Tests each private key against the certificate with the same name. */
 record KeyPairCheck(HostFileSet files, FileFindings findings) {
-  /** Checks only pairs that have a PEM certificate, because other files may have such names too. */
+  /**
+   * Checks each pair of NAME.key and NAME.crt, or NAME-key.pem and NAME.pem. A pair without a PEM
+   * certificate is skipped, because unrelated files may have such names too.
+   */
   void run() {
     int matching = 0;
     for (String path : files.paths().toList()) {

@@ -80,7 +80,10 @@ final class KubeadmCheck {
     }
   }
 
-  /** Compares the public keys, because a CA that was renewed with its key is still trusted. */
+  /**
+   * Checks that the saved CA is the one in the cluster-info ConfigMap. Only the public keys are
+   * compared, because a CA certificate that was renewed with the same key is still trusted.
+   */
   private void checkClusterInfo(String ca, String kubeconfig) {
     List<SubjectPublicKeyInfo> published =
         YamlValue.parse(kubeconfig.getBytes(UTF_8)).get("clusters").items().stream()

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
-/** Where kubeadm's files are, according to the manifests in a directory. */
+/** The locations of kubeadm's files, according to the static pod manifests in a directory. */
 record KubeadmLayout(HostFileSet files, String manifests) {
   static final String HOME = "/etc/kubernetes";
   static final String MANIFESTS = HOME + "/manifests";
@@ -19,8 +19,8 @@ record KubeadmLayout(HostFileSet files, String manifests) {
       Pattern.compile("(?!log[-_]file).*(file|config|certificate|key)");
 
   /**
-   * Finds the directory of the manifests. Manifests elsewhere in /etc/kubernetes are ignored,
-   * because they are copies or were moved away.
+   * Finds the directory of the manifests. Below /etc/kubernetes only the standard directory is
+   * considered, because manifests in other directories there are copies or were moved away.
    */
   static KubeadmLayout find(HostFileSet files) {
     List<String> directories =

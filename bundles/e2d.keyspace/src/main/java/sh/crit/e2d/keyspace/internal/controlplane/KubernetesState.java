@@ -18,7 +18,10 @@ import sh.crit.e2d.keyspace.internal.keys.RootFinder;
 import sh.crit.e2d.keyspace.internal.usage.LiveScan;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** What a restore needs to know of the live objects in a database, in bounded memory. */
+/**
+ * The facts that a control plane restore needs from the current Kubernetes objects in an etcd
+ * database. Memory use is bounded.
+ */
 final class KubernetesState {
   static final String CLUSTER_INFO = "kube-public/cluster-info";
   static final String KUBEADM_CONFIG = "kube-system/kubeadm-config";
@@ -40,8 +43,8 @@ final class KubernetesState {
   private final Map<String, Bytes> bootstraps = new HashMap<>();
 
   /**
-   * The Nodes that may belong to the control plane. Beyond the size limit, only their names are
-   * kept.
+   * The Nodes that may belong to the control plane, by name. Once their total size exceeds the
+   * limit, further Nodes are stored with an empty value.
    */
   private final Map<String, Bytes> nodes = new TreeMap<>();
 
@@ -52,7 +55,10 @@ final class KubernetesState {
     this.root = root;
   }
 
-  /** If several clusters share the database, reads the one with the default or shortest prefix. */
+  /**
+   * Reads the objects. If several Kubernetes clusters share the database, reads the cluster with
+   * the default key prefix, or else the one with the shortest prefix.
+   */
   static KubernetesState read(DatabaseRecords records) throws E2dException {
     RootFinder finder = new RootFinder();
     records.oldestFirst(
@@ -131,7 +137,7 @@ final class KubernetesState {
     return configMaps.containsKey(name);
   }
 
-  /** Returns an entry of a ConfigMap, which is empty if it is absent or cannot be decrypted. */
+  /** Returns an entry of a ConfigMap, or an empty string if it is absent or cannot be decrypted. */
   String entry(String configMap, String key, EncryptionProviders providers) {
     return providers
         .read("configmaps", configMaps.getOrDefault(configMap, NOTHING))
@@ -147,8 +153,8 @@ final class KubernetesState {
   }
 
   /**
-   * Whether a Node has a control plane role. An unreadable Node counts if it has an API server
-   * mirror pod.
+   * Whether a Node has a control plane role. If the Node cannot be read, it is assumed to have one
+   * if a kube-apiserver mirror pod exists for it.
    */
   private boolean isControlPlane(String node, EncryptionProviders providers) {
     return providers

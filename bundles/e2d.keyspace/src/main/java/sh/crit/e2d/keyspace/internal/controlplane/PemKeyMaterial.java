@@ -54,7 +54,7 @@ record PemKeyMaterial(List<PrivateKeyInfo> privateKeys, List<SubjectPublicKeyInf
     }
   }
 
-  /** Whether the other file has the first private key of this one, or its public key. */
+  /** Whether {@code other} contains this file's first private key, or the matching public key. */
   boolean matches(PemKeyMaterial other) {
     if (privateKeys.isEmpty()) {
       return false;

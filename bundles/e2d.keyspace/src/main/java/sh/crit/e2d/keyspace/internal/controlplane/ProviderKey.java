@@ -18,11 +18,11 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * One key of an encryption provider of the API server.
+ * One key of an encryption provider of the Kubernetes API server.
  *
- * <p>A key fits a value if the plaintext begins like a Kubernetes object. Authentication tags are
- * not checked, so that the first bytes of a value are enough. The backup's own checksum detects
- * damage.
+ * <p>A key fits a value if the decrypted bytes begin like a Kubernetes object. Authentication tags
+ * are not checked, so that the first bytes of a value are enough. Damage is detected by the
+ * backup's own checksum instead.
  */
 final class ProviderKey {
   static final ProviderKey IDENTITY =
@@ -105,7 +105,7 @@ final class ProviderKey {
     return padding > BLOCK ? plain : Arrays.copyOf(plain, plain.length - padding);
   }
 
-  /** GCM encrypts in counter mode, beginning at 2, and appends a tag. */
+  /** Decrypts GCM without checking the trailing tag: the rest is CTR mode, counting from 2. */
   private byte[] gcm(byte[] data) throws GeneralSecurityException {
     byte[] counter = Arrays.copyOf(Arrays.copyOf(data, GCM_NONCE), BLOCK);
     counter[BLOCK - 1] = 2;
@@ -119,7 +119,10 @@ final class ProviderKey {
     return cipher;
   }
 
-  /** The tag precedes the ciphertext, and the tag's key is the start of the key stream. */
+  /**
+   * Decrypts a secretbox without checking its tag. Skips the tag, which precedes the ciphertext,
+   * and the first 32 bytes of the key stream, which serve only as the tag's key.
+   */
   private byte[] secretbox(byte[] data) {
     byte[] text = Arrays.copyOfRange(data, BOX_NONCE + BLOCK, data.length);
     XSalsa20Engine cipher = new XSalsa20Engine();

@@ -23,9 +23,9 @@ final class RancherBootstrap {
   private RancherBootstrap() {}
 
   /**
-   * Returns the bootstrap data, if the token fits.
+   * Decrypts the bootstrap data (the CAs and keys); empty if the server token does not match.
    *
-   * @param token {@code K10HASH::USER:PASSWORD}, or only the password
+   * @param token the server token as {@code K10HASH::USER:PASSWORD}, or only its password
    */
   static Optional<Fields> open(Map<String, Bytes> stored, String token) {
     String password = token.strip().replaceFirst("^K10([0-9a-f]*::)?[^:]*:", "");
@@ -53,7 +53,10 @@ final class RancherBootstrap {
     }
   }
 
-  /** Returns the configuration that {@code secrets-encryption} generates, if that is enabled. */
+  /**
+   * Returns the encryption configuration that the {@code secrets-encryption} option generates;
+   * empty if that option is off.
+   */
   static Optional<EncryptionProviders> providers(Fields bootstrap) {
     return Optional.of(EncryptionProviders.base64(bootstrap.text("EncryptionConfig.Content")))
         .filter(file -> file.length > 0)

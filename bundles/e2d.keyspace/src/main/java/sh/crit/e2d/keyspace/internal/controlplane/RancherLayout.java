@@ -22,7 +22,10 @@ record RancherLayout(HostFileSet files, String system) {
     return StaticPod.clean(dataDir + TOKEN);
   }
 
-  /** Returns the operator's own encryption configuration. The generated one is in etcd. */
+  /**
+   * Returns the path of an encryption configuration that the operator has supplied. A configuration
+   * that k3s or RKE2 has generated is stored in etcd instead.
+   */
   Optional<String> encryptionConfig() {
     return values("kube-apiserver-arg").stream()
         .filter(arg -> arg.matches("-*" + KubeadmLayout.ENCRYPTION_FLAG + "=/.*"))
@@ -31,8 +34,8 @@ record RancherLayout(HostFileSet files, String system) {
   }
 
   /**
-   * Returns the values of a setting. A later file replaces them, or appends if the key ends with a
-   * plus.
+   * Returns the values of a setting from config.yaml and config.yaml.d. A later file replaces the
+   * earlier values, or appends to them if its key ends with {@code +}.
    */
   private List<String> values(String key) {
     String names = Pattern.quote(config()) + "(\\.d/[^/]*\\.(?i:ya?ml))?";

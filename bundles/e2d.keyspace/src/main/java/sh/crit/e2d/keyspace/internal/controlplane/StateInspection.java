@@ -13,7 +13,7 @@ import sh.crit.e2d.keyspace.internal.controlplane.guide.RestoreSteps;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** Compares versions of the saved files with one state of etcd. */
+/** Checks saved control plane files against the Kubernetes objects in one etcd database. */
 record StateInspection(KubernetesState state) implements ControlPlanes.Inspection {
   private static final Pattern ENCRYPTION_KIND = Pattern.compile("kind\\W+EncryptionConfig");
 
@@ -46,8 +46,9 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
   }
 
   /**
-   * Checks the files against etcd's data. The data also identifies the distribution, so that the
-   * files of an etcd-only machine do not pass.
+   * Checks the files against etcd's data. The Kubernetes distribution is also detected from the
+   * data, so that the check fails for a machine that runs only etcd and lacks the control plane's
+   * files.
    */
   private void checkAgainstData(ControlPlaneFiles saved, FileFindings findings) {
     HostFileSet files = new HostFileSet(saved.files());
@@ -103,8 +104,8 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
   }
 
   /**
-   * Finds the encryption configuration. If the API server has a manifest, only the file in its flag
-   * is used, as the API server does.
+   * Finds the encryption configuration. If there is an API server manifest, only the file in its
+   * --encryption-provider-config flag is used, because the API server reads no other.
    */
   private EncryptionProviders providers(ControlPlaneFiles saved) {
     HostFileSet files = new HostFileSet(saved.files());

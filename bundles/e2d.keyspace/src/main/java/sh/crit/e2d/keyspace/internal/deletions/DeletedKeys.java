@@ -3,18 +3,18 @@ package sh.crit.e2d.keyspace.internal.deletions;
 import java.time.Duration;
 
 /**
- * A summary of deletions, whose size does not depend on the number of keys.
+ * A summary of deleted keys. Its size does not depend on their number.
  *
- * @param prefix the common prefix of the keys' paths
- * @param first the first revision
- * @param from a time before that revision, in milliseconds since 1970
- * @param to a time after the last revision
+ * @param prefix the common prefix of the keys
+ * @param first the revision of the first deletion
+ * @param from a time before the first deletion, in milliseconds since 1970
+ * @param to a time after the last deletion
  */
 record DeletedKeys(String prefix, long count, long first, long last, long from, long to) {
-  /** The number of keys from which a deletion counts as a mass deletion. */
+  /** The minimum number of keys in a mass deletion. */
   static final int MANY = 100;
 
-  /** A longer pause ends a deletion. */
+  /** A mass deletion is considered finished when it has paused for longer than this. */
   static final Duration PAUSE = Duration.ofSeconds(30);
 
   DeletedKeys plus(DeletedKeys later) {
@@ -29,7 +29,7 @@ record DeletedKeys(String prefix, long count, long first, long last, long from, 
 
   /**
    * Whether the last deletion is older than this age. Also true if the clock was set back by that
-   * much, so that a clock change cannot keep a deletion open.
+   * much, so that a clock change cannot keep a mass deletion from being considered finished.
    */
   boolean isOlderThan(Duration age, long now) {
     return Math.abs(now - to) > age.toMillis();

@@ -11,16 +11,20 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Finds the mass deletions among the changes of keys without leases. It has no clock and does no
+ * Finds mass deletions in the stream of changes to keys without leases. It has no clock and does no
  * I/O, and its memory is bounded. Used by one thread.
  *
- * <p>Its fields and those of its parts are saved as JSON, so that it continues after a restart.
+ * <p>Its fields and all nested objects are saved as JSON, so that detection continues after a
+ * restart.
  */
 final class DeletionDetector {
   /** How many mass deletions are remembered. */
   static final int KEPT = 100;
 
-  /** Resources that controllers delete by the hundred in a rollout, a drain, or after jobs. */
+  /**
+   * Kubernetes resources whose objects controllers routinely delete by the hundred: in a rollout,
+   * in a drain, or after jobs have finished.
+   */
   private static final Set<String> SHORT_LIVED =
       Set.of(
           "certificatesigningrequests",
@@ -52,8 +56,8 @@ final class DeletionDetector {
   private final List<MassDeletion> ended = new ArrayList<>();
 
   /**
-   * The first deletions of the current revision. They can be classified only when the revision is
-   * complete.
+   * The deletions of the current revision, up to {@code DeletedKeys.MANY} of them. They can be
+   * classified only when the revision is complete.
    */
   private final List<DeletedKeys> pending = new ArrayList<>();
 
@@ -98,7 +102,9 @@ final class DeletionDetector {
     }
   }
 
-  /** Evaluates the complete revisions, and ends the deletions that have been idle long enough. */
+  /**
+   * Classifies the pending revision, and ends the mass deletions that have been idle long enough.
+   */
   void settle() {
     if (!pending.isEmpty()) {
       finishRevision();
@@ -113,7 +119,7 @@ final class DeletionDetector {
     return List.copyOf(ended);
   }
 
-  /** Returns the mass deletions that may still grow, possibly into a wider scope. */
+  /** Returns the mass deletions in progress. Their key count and their scope may still grow. */
   List<MassDeletion> underWay() {
     return Stream.of(ranges.underWay(), teardowns.underWay(), gradual.underWay())
         .flatMap(some -> some)
@@ -126,7 +132,8 @@ final class DeletionDetector {
             ? Optional.empty()
             : KubernetesKey.ofPrefix(KeyPaths.bytes(KeyPaths.directory(sum.prefix())));
     if (objects.filter(range -> !range.namespace().isEmpty()).isPresent()) {
-      // Deleting a namespace directly in etcd takes one range for each resource.
+      // Count this range as one step of a larger deletion, because deleting a namespace directly in
+      // etcd takes one range deletion per resource.
       deletedStep(sum, objects, DeletionScope.of(objects.get()));
     } else if (sum.count() >= DeletedKeys.MANY) {
       ranges.deleted(sum, pending.get(0), recent, this::keep);
@@ -152,7 +159,10 @@ final class DeletionDetector {
     recent.subtract(key);
   }
 
-  /** The scopes in which a single key counts. */
+  /**
+   * Returns the scopes that a key counts toward: its directories, or the scopes of its Kubernetes
+   * object. A short-lived object has none.
+   */
   private static List<DeletionScope> scopes(String path, Optional<KubernetesKey> object) {
     if (object.isEmpty()) {
       return KeyPaths.directories(path).stream().map(DeletionScope::prefix).toList();

@@ -30,13 +30,14 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Passes each record of the member to the detector once, including those written while e2d was not
- * running, and publishes the findings.
+ * Passes each record in the local member's database to the mass deletion detector once, including
+ * records written while e2d was not running, and publishes the mass deletions found.
  *
  * <p>It misses deletions that etcd compacts before they are read, and those from before the node
- * joined. If it has missed only the beginning of a deletion, its undelete command does not cover
- * those keys, but another node's may. A standby sends no alerts about deletions. After a restore,
- * earlier deletions stay in the list without their commands.
+ * joined. If it has missed the beginning of a mass deletion, the undelete command that it suggests
+ * does not cover those keys, but the command from another node may. A standby cluster sends no
+ * alerts about deletions. After a restore, earlier mass deletions stay in the list, without an
+ * undelete command.
  */
 @Component(
     service = {MassDeletions.class, RecordListener.class},
@@ -49,19 +50,20 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
    */
   private static final String EVENTS = KubernetesKey.ROOT + "events/";
 
-  /**
-   * A revision jump of this size means a restore, which raises the revision by at least twice as
-   * much.
-   */
+  /** Skipping this many revisions indicates a restore, which skips at least twice as many. */
   private static final long JUMP = 500_000_000;
 
   private static final long SECOND_JUMP = 100_000;
 
-  /** For how long a lower revision is attributed to a member that is receiving its data again. */
+  /**
+   * If the database's revision goes back, the member may just be receiving its data again. Only
+   * after this long is the cluster's data considered replaced.
+   */
   private static final Duration CATCHING_UP = Duration.ofMinutes(5);
 
   /**
-   * How far the database file may lag, so that a poll misses a deletion that has already happened.
+   * How far the database file may lag behind etcd. A deletion may therefore have happened this long
+   * before a poll that did not see it.
    */
   private static final long LAG_MILLIS = 200;
 
@@ -82,12 +84,15 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   private LeasedKeys leased = new LeasedKeys();
 
   /**
-   * False until the first key is deleted, because finding the leased keys requires reading the
-   * whole file.
+   * Whether {@code leased} has been filled. That is put off until the first key is deleted, because
+   * it requires reading the whole database file.
    */
   private boolean leasesKnown;
 
-  /** The last processed record of an unfinished round, which may have to be read again. */
+  /**
+   * The position of the last record processed in an unfinished round (poll). If the round has to be
+   * read again, the records up to this position are skipped.
+   */
   private Optional<Position> taken = Optional.empty();
 
   private Optional<Instant> behindSince = Optional.empty();
@@ -179,8 +184,9 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   }
 
   /**
-   * Whether the cluster was restored. A second restore of the same backup raises the revision by
-   * less than the first. Unlike a compaction, it leaves no record at all in the skipped revisions.
+   * Whether the cluster was restored, judging by how many revisions were skipped. A second restore
+   * of the same backup skips fewer than the first, so a smaller jump also counts if the skipped
+   * revisions have no records. A mere compaction would have left some.
    */
   private boolean isRestored(long compacted) throws E2dException {
     long skipped = compacted - state.revision;

@@ -9,10 +9,10 @@ import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * What deleted keys have in common.
+ * The group that deleted keys belong to: a namespace, a resource, a prefix, or all keys.
  *
  * @param kind a constant of {@link MassDeletionView}
- * @param name of a namespace or resource, or a prefix as one of the {@link KeyPaths}
+ * @param name the name of the namespace or resource, or the prefix as a {@link KeyPaths} path
  */
 record DeletionScope(String kind, String name) {
   static DeletionScope prefix(String path) {
@@ -20,7 +20,8 @@ record DeletionScope(String kind, String name) {
   }
 
   /**
-   * Returns the scopes of an object: its resource, its namespace, and any scope that it defines.
+   * Returns the scopes of a Kubernetes object: its resource, its namespace and, if it is itself a
+   * namespace or a CRD, the scope that it defines.
    */
   static List<DeletionScope> of(KubernetesKey object) {
     List<DeletionScope> all = new ArrayList<>();

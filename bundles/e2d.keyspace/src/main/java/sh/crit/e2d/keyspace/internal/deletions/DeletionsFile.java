@@ -14,8 +14,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /**
- * Saves the detector with its findings across restarts. If the file is lost, only the list of
- * deletions is lost.
+ * Saves the state of the mass deletion detector and its findings across restarts. If the file is
+ * lost, only the list of deletions is lost.
  */
 final class DeletionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionsFile.class);
@@ -25,14 +25,16 @@ final class DeletionsFile {
   private final Path file;
   private boolean failing;
 
-  /** What is saved. */
+  /** The content of the file. */
   static final class Content {
     int format = FORMAT;
 
     /** The last revision that the detector has processed; negative before the first poll. */
     long revision = -1;
 
-    /** When that revision was last seen to be the newest, in milliseconds since 1970. */
+    /**
+     * When {@code revision} was last seen to be the newest revision, in milliseconds since 1970.
+     */
     long time;
 
     /**
@@ -42,18 +44,18 @@ final class DeletionsFile {
 
     DeletionDetector detector = new DeletionDetector();
 
-    /** The deletions in data that the cluster has replaced since, the newest first. */
+    /** The mass deletions from before the cluster's data was last replaced, newest first. */
     List<MassDeletion> replaced = List.of();
 
-    /** The deletions in the present data, the newest first. */
+    /** Returns the mass deletions in the cluster's current data, newest first. */
     private Stream<MassDeletion> present() {
       return Stream.concat(detector.ended().stream(), detector.underWay().stream())
           .sorted(Comparator.comparingLong(each -> -each.keys().first()));
     }
 
     /**
-     * Starts a new detector after the cluster's data was replaced, continuing after this revision
-     * of the new data.
+     * Starts a new detector because the cluster's data was replaced, for example by a restore.
+     * Detection continues after the given revision of the new data.
      */
     void replaceData(long after) {
       replaced = Stream.concat(present(), replaced.stream()).limit(DeletionDetector.KEPT).toList();
@@ -89,8 +91,7 @@ final class DeletionsFile {
       if (Files.exists(file)) {
         Content content = GSON.fromJson(Files.readString(file), Content.class);
         if (content.format == FORMAT) {
-          // Use the content once, so that missing parts cause a failure here instead of in every
-          // round.
+          // Use the content once, so that an incomplete file fails here instead of in every poll.
           content.detector.settle();
           LOG.debug("{} mass deletions are known", content.views().size());
           return content;

@@ -24,16 +24,16 @@ final class GradualDeletions {
   private static final int MAX_SCOPES = 1024;
   private static final int MAX_OVERLAPS = 32;
 
-  /** The number of keys that counts as random fluctuation. */
+  /** A change of up to about this many keys is treated as random fluctuation. */
   private static final int NOISE = 10;
 
   /**
-   * A creation outweighs a deletion. With equal weights, the swings of steady churn would
-   * eventually look like a mass deletion.
+   * One creation offsets this many deletions. With equal weights, the random swings of steady churn
+   * would eventually look like a mass deletion.
    */
   private static final int WEIGHT_OF_CREATION = 2;
 
-  /** The declines by scope, beginning with the scope whose last deletion is the oldest. */
+  /** The declines by scope, ordered by their last deletion, oldest first. */
   private final Map<DeletionScope, Decline> declines = new LinkedHashMap<>();
 
   /** The deletions in one scope since it began to shrink. */
@@ -44,7 +44,10 @@ final class GradualDeletions {
     /** The deletions minus the weighted creations. */
     long balance;
 
-    /** By how much the scope had recently grown. A queue that drains again has lost nothing. */
+    /**
+     * How many keys the scope had recently gained when the decline began. They are not counted as
+     * lost, because a queue that fills and drains again has lost nothing.
+     */
     long recentGrowth;
 
     /** How many of the deleted keys were in a directory that had recently grown. */
@@ -56,7 +59,7 @@ final class GradualDeletions {
     /** The keys that were deleted up to the peak loss. Later deletions are ordinary churn. */
     DeletedKeys keysAtPeak;
 
-    /** How many of the keys have also counted in each wider scope. */
+    /** For each wider scope, how many of this decline's keys were also counted there. */
     final Map<DeletionScope, Long> sharedKeys = new HashMap<>();
 
     boolean isMass() {
@@ -67,14 +70,17 @@ final class GradualDeletions {
       return sharedKeys.getOrDefault(other.scope, 0L) + other.sharedKeys.getOrDefault(scope, 0L);
     }
 
-    /** A deeper prefix gets a bonus, so that its parent does not win by a few unrelated keys. */
+    /**
+     * Ranks declines by their peak loss. A deeper prefix gets a bonus, so that its parent does not
+     * outrank it because of a few unrelated keys.
+     */
     long rank() {
       return peakLoss + (scope.isPrefix() ? (long) NOISE * sharedKeys.size() : 0);
     }
 
     /**
-     * Whether the decline has ended. A small one ends at once, because otherwise the next mass
-     * deletion would seem to begin with it.
+     * Whether the decline has ended. A very small decline ends without waiting for a pause, because
+     * otherwise it would be taken for the beginning of the next mass deletion.
      */
     boolean isOver(long now) {
       if (isMass()) {
@@ -108,7 +114,7 @@ final class GradualDeletions {
     }
   }
 
-  /** Counts a deleted key, or a deleted range of objects, in its scopes, the widest first. */
+  /** Counts a deleted key, or a deleted range of objects, in each scope (given widest first). */
   void deleted(
       DeletedKeys key,
       List<DeletionScope> scopes,
@@ -172,7 +178,10 @@ final class GradualDeletions {
     }
   }
 
-  /** The mass deletions by rank, without those whose keys a better one already has. */
+  /**
+   * Returns the declines to report as mass deletions, highest rank first. A decline is left out
+   * unless it has many keys that the higher-ranked ones do not cover.
+   */
   private List<Decline> reported() {
     Comparator<Decline> best = Comparator.comparingLong(Decline::rank).reversed();
     List<Decline> reported = new ArrayList<>();

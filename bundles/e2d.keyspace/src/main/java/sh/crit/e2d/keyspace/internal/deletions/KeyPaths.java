@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** Treats keys as paths. A path is the beginning of a key, with one character for each byte. */
+/**
+ * Treats etcd keys as paths, whose directories end in a slash or a colon. A path is a string of a
+ * key's first bytes, with one character per byte.
+ */
 final class KeyPaths {
   /** The maximum length of a path. It covers any Kubernetes key up to the object's name. */
   private static final int MAX = 384;
@@ -31,7 +34,7 @@ final class KeyPaths {
     return one.substring(0, length);
   }
 
-  /** The directories of a path, outermost first. A path without any is in the empty directory. */
+  /** The directories of a path, outermost first; only the empty string if the path has none. */
   static List<String> directories(String path) {
     List<String> all = new ArrayList<>();
     for (int i = 1; i < path.length() && all.size() < DEEPEST; i++) {

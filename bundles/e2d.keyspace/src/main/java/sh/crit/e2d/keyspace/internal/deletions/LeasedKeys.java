@@ -6,9 +6,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Remembers which keys have a lease, because the record of a deletion does not show that. It keeps
- * hashes, in at most 5 MiB. Beyond 390,000 keys it mistakes some other keys for leased ones, but it
- * never misses a lease. Used by one thread.
+ * Remembers which keys have a lease, because etcd's record of a deletion does not show that. It
+ * keeps hashes of the keys, in at most 5 MiB. Beyond 390,000 leased keys it mistakes some other
+ * keys for leased ones, but it never misses a lease. Used by one thread.
  */
 final class LeasedKeys {
   private static final int MAX_SLOTS = 1 << 19;
@@ -44,7 +44,7 @@ final class LeasedKeys {
     return !overflow.isEmpty();
   }
 
-  /** The revision of the last record. */
+  /** The revision of the last record that was processed. */
   long revision() {
     return revision;
   }
@@ -105,7 +105,7 @@ final class LeasedKeys {
     return (int) (hash >>> (Long.SIZE - OVERFLOW_BITS));
   }
 
-  /** FNV-1a, with a last multiplication that spreads the last byte over the upper bits. */
+  /** FNV-1a, plus a final multiplication that lets the last byte affect the upper bits. */
   private static long hash(Bytes key) {
     long hash = 0xcbf29ce484222325L;
     for (byte b : key.toArray()) {

@@ -5,13 +5,15 @@ import java.util.Locale;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
-/** What the detector reports. */
+/** A detected mass deletion: the deleted keys, and the scope that they belong to. */
 record MassDeletion(DeletionScope scope, DeletedKeys keys) {
   /**
-   * Builds the view. Its command specifies a revision, which is exact and the same on all nodes.
+   * Builds the view. Its undelete command specifies a revision rather than a time, because a
+   * revision is exact and the same on all nodes.
    *
-   * @param undoable whether its revisions belong to the cluster's current history
-   * @param exact false if some of its keys may have been mistaken for {@link LeasedKeys}
+   * @param undoable whether the deletion's revisions belong to the cluster's current history
+   * @param exact false if some deleted keys may have been mistaken for {@link LeasedKeys}, and so
+   *     not counted
    */
   MassDeletionView view(boolean ended, boolean undoable, boolean exact) {
     String from = Instant.ofEpochSecond(keys.from() / 1000).toString();
@@ -42,8 +44,9 @@ record MassDeletion(DeletionScope scope, DeletedKeys keys) {
   }
 
   /**
-   * Removes the revision from the command. A standby has its own revisions and sees deletions late,
-   * so the primary must find the state to restore from by its own history.
+   * Adapts a standby cluster's view for use on its primary, by removing the revision from the
+   * undelete command. A standby has its own revisions and sees deletions late, so the primary must
+   * find the state to restore from in its own history.
    */
   static MassDeletionView forPrimary(MassDeletionView own) {
     return new MassDeletionView(

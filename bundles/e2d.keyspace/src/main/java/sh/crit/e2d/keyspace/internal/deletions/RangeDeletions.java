@@ -12,12 +12,13 @@ import java.util.stream.Stream;
 
 /**
  * Tracks the revisions that delete many keys at once. Each is a mass deletion, however new its keys
- * are, unless it continues the previous one or is a routine batch of a queue.
+ * are, unless it continues an earlier one or is a routine batch, as when a queue is drained
+ * regularly.
  */
 final class RangeDeletions {
   private static final int MAX = 64;
 
-  /** From this many consecutive batches on, the deletions count as a queue's routine. */
+  /** The number of consecutive batches in a directory at which they become routine. */
   private static final int ROUTINE = 3;
 
   private static final Duration REMEMBERED = Duration.ofHours(1);
@@ -25,14 +26,14 @@ final class RangeDeletions {
   private final List<Series> open = new ArrayList<>();
 
   /**
-   * The batches seen in each directory. Path segments with digits are dropped from the map key,
-   * because batches are often numbered.
+   * The batches of deletions seen in each directory. Path segments with digits are dropped from the
+   * map key, because batches are often numbered.
    */
   private final Map<String, BatchHistory> habits = new LinkedHashMap<>();
 
   private record BatchHistory(int batches, DeletedKeys firstKey) {}
 
-  /** Revisions that belong together, and the keys that were created since the first of them. */
+  /** Revisions that form one deletion, and how many keys were created nearby since it began. */
   private static final class Series {
     DeletedKeys keys;
     String directory;
@@ -89,8 +90,9 @@ final class RangeDeletions {
   }
 
   /**
-   * Counts the consecutive batches in a directory. A queue has new keys in each batch, unlike keys
-   * that were restored and deleted again.
+   * Records a batch, and returns the number of consecutive batches in its directory. The count
+   * restarts if the first key repeats: a queue has new keys in each batch, so these keys were
+   * restored and deleted again.
    */
   private int countBatch(String directory, DeletedKeys firstKey) {
     String shape = directory.replaceAll("[^/:\\d]*+\\d[^/:]*+", "");
@@ -105,7 +107,8 @@ final class RangeDeletions {
   }
 
   /**
-   * Adds a revision with fewer deletions if it is the rest of a series, and returns whether it is.
+   * Adds a revision with only a few deletions to an open series, if it deletes the remaining keys
+   * of that series. Returns whether it was added.
    */
   boolean takeRest(DeletedKeys keys) {
     for (Series series : open) {

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Counts by how many keys each directory has grown in the last 30 to 60 minutes. A queue may lose
- * that many keys again without a mass deletion.
+ * Counts how many keys each directory (key prefix) has gained in the last 30 to 60 minutes. A queue
+ * can lose that many keys again without this counting as a mass deletion.
  */
 final class RecentCreations {
   private static final long PERIOD = Duration.ofMinutes(30).toMillis();
   private static final int MAX_DIRECTORIES = 1024;
 
-  /** The counts by directory, beginning with the directory whose last growth is the oldest. */
+  /** The counts by directory, ordered by their last growth, oldest first. */
   private final Map<String, Count> counts = new LinkedHashMap<>();
 
   private long period;

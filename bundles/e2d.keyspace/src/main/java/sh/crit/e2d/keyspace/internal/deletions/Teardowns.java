@@ -13,22 +13,27 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Tracks how Kubernetes deletes a namespace or a CRD. Kubernetes marks the defining object for
- * deletion, deletes the contents with long pauses, and deletes that object last. The deletion
- * counts from the time of the mark, because a restored state with the mark would be deleted again.
+ * Tracks teardowns, in which Kubernetes deletes a namespace or a CRD with its contents. Kubernetes
+ * first marks the namespace or CRD object for deletion, then deletes the contents with long pauses,
+ * and deletes that object last. A teardown begins at the write that sets the mark, because
+ * Kubernetes would delete everything again if a state with the mark were restored.
  */
 final class Teardowns {
-  /** The minimum size of a reported teardown. An unused namespace has three keys. */
+  /** The minimum number of keys in a reported teardown. An unused namespace has three keys. */
   private static final int MIN_KEYS = 10;
 
   private static final int MAX = 1024;
 
   /**
-   * How long a teardown may be idle, because a finalizer can block a deletion until it is removed.
+   * How long a teardown may be idle. This is long, because a finalizer can block the deletion until
+   * someone removes the finalizer.
    */
   private static final Duration STUCK = Duration.ofDays(1);
 
-  /** For how long an unreadable change is suspected to be the deletion mark. */
+  /**
+   * How long a suspected teardown may be idle. A teardown is only suspected if the written value is
+   * encrypted, so that the deletion mark cannot be seen.
+   */
   private static final Duration SUSPECTED = Duration.ofMinutes(2);
 
   private final Map<DeletionScope, Teardown> open = new LinkedHashMap<>();
@@ -37,12 +42,12 @@ final class Teardowns {
   enum Mark {
     ABSENT,
     PRESENT,
-    /** The value is encrypted. */
+    /** The mark cannot be seen, because the value is encrypted. */
     UNKNOWN;
 
     /**
-     * Finds the mark in a value. CRDs are stored as JSON. Namespaces are protobuf, with their phase
-     * as text.
+     * Looks for the deletion mark in a stored value. A CRD is JSON, and is marked by its
+     * deletionTimestamp. A namespace is protobuf, and is marked by the phase Terminating.
      */
     static Mark in(Bytes value) {
       String text = new String(value.toArray(), StandardCharsets.ISO_8859_1);
@@ -70,8 +75,8 @@ final class Teardowns {
   }
 
   /**
-   * Handles a write of the object that defines a scope. The write is passed as a deletion of zero
-   * keys.
+   * Handles a write of a namespace or CRD object, which may begin or end a teardown. {@code none}
+   * has a key count of zero, and only carries the write's revision and time.
    */
   void written(DeletionScope scope, Mark mark, DeletedKeys none, Consumer<MassDeletion> ended) {
     if (mark == Mark.ABSENT) {

@@ -13,7 +13,8 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Runs the node's single reader of new database records for all {@link RecordListener} services.
+ * Runs the one thread that reads new records from etcd's database file, and passes them to all
+ * {@link RecordListener} services.
  */
 @Component(immediate = true)
 public final class FollowerComponent {

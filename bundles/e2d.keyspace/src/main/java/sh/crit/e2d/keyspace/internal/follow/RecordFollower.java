@@ -32,7 +32,7 @@ public final class RecordFollower {
     this.looked = clock.instant();
   }
 
-  /** Does one round. The first one has no records. */
+  /** Delivers the records written since the last poll, as one round. The first round is empty. */
   public void poll(List<RecordListener> listeners) {
     List<RecordListener> before = inStep;
     inStep = List.of();
@@ -60,7 +60,9 @@ public final class RecordFollower {
     }
   }
 
-  /** Returns false if a compaction may have removed some of the records meanwhile. */
+  /**
+   * Delivers the records. Returns false if a compaction may have removed some of them meanwhile.
+   */
   private boolean deliver(long first, long last, List<Delivery> deliveries) throws E2dException {
     records.oldestFirst(
         first,
@@ -72,7 +74,7 @@ public final class RecordFollower {
     return records.extent().compacted() < first;
   }
 
-  /** One listener's round. Its failure does not affect the other listeners. */
+  /** The delivery of one round to one listener. If it fails, other listeners are not affected. */
   private record Delivery(RecordListener listener, Round round) {
     boolean takes(KeyRecord record, Value value) {
       try {

@@ -6,26 +6,26 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Receives the new records of this node's member every few seconds. Register it as a service. All
- * calls come from one thread. A round is {@link #begin}, the records in their order, and {@link
- * #end}. Rounds without records are delivered too.
+ * Receives the new records in the local etcd member's database every few seconds. Register it as an
+ * OSGi service. All calls come from one thread. Each poll is delivered as a round: {@link #begin},
+ * the records in order, and {@link #end}. Rounds without records are delivered too.
  */
 public interface RecordListener {
   /**
-   * The complete revisions that were written between two polls of the file. A member that catches
-   * up writes them later than its cluster did.
+   * The complete revisions that were written between two polls of the database file. On a member
+   * that is catching up, these times are later than the cluster's original writes.
    *
    * @param first the first revision; above {@code last} if nothing was written
-   * @param continuous false if there may be a gap after the previous round: at the start, after a
-   *     restore or a failure, or if a compaction has overtaken the reader. The revision may then
-   *     even have decreased
+   * @param continuous false if records may be missing since the previous round: at the start, after
+   *     a restore or a failure, or if etcd compacted them before they were read. The revision may
+   *     then even have decreased
    */
   record Round(Instant from, Instant to, long first, long last, boolean continuous) {}
 
-  /** Begins a round. If the reading fails, the round has no end. */
+  /** Begins a round. If reading the records fails, {@code end} is not called for this round. */
   default void begin(Round round) {}
 
-  /** Takes a record, whose value can be read only during this call. */
+  /** Receives a record, whose value can be read only during this call. */
   void take(KeyRecord record, Value value) throws E2dException;
 
   /** Ends the round. */

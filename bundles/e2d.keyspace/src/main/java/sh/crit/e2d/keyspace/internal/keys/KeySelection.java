@@ -15,16 +15,16 @@ public final class KeySelection {
   private static final byte[] OWN = "/_e2d/".getBytes(StandardCharsets.US_ASCII);
 
   /**
-   * Matches the API group of a built-in resource, which kubectl accepts but which is not part of
-   * the keys.
+   * Matches the API group suffix of a built-in resource, as in {@code deployments.apps}. kubectl
+   * accepts the suffix, but the etcd keys do not contain the group.
    */
   private static final Pattern BUILT_IN_GROUP =
       Pattern.compile(
           "\\.(apps|batch|policy|autoscaling|(rbac\\.|flowcontrol\\.)?[a-z]+\\.k8s\\.io)$");
 
   /**
-   * The replacement character, which Java substitutes for non-ASCII characters of an argument if
-   * the locale is not installed.
+   * The Unicode replacement character, as an escaped key. Java substitutes it for the non-ASCII
+   * characters of a command-line argument if the locale is not installed.
    */
   private static final String UNREAD = "\\xef\\xbf\\xbd";
 
@@ -67,19 +67,19 @@ public final class KeySelection {
         "the prefix " + text);
   }
 
-  /** The objects in a namespace of Kubernetes, and the namespace itself. */
+  /** The objects in a Kubernetes namespace, and the namespace itself. */
   public static KeySelection namespace(String namespace) {
     return objects(KubernetesKey.ROOT, namespace, "");
   }
 
-  /** The objects of a resource of Kubernetes in all namespaces, and its definition. */
+  /** The objects of a Kubernetes resource in all namespaces, and its CRD if it has one. */
   public static KeySelection resource(String resource) {
     return objects(KubernetesKey.ROOT, "", resource);
   }
 
   /**
-   * The objects of a {@link #namespace} or a {@link #resource} below a root. With both, these are
-   * only the objects of that resource in that namespace.
+   * The objects of a {@link #namespace} or a {@link #resource} below a root (the API server's
+   * --etcd-prefix). If both are given, selects only the objects of that resource in that namespace.
    */
   public static KeySelection objects(String root, String namespace, String resource) {
     String where = canonical(namespace);
@@ -113,8 +113,8 @@ public final class KeySelection {
   }
 
   /**
-   * Parses the selection of a command line. Arguments that were not given are empty. Together with
-   * a namespace or a resource, the prefix is their root.
+   * Parses the selection from a command line. Arguments that were not given are empty. If a
+   * namespace or a resource is given, {@code prefix} is the API server's --etcd-prefix.
    *
    * @throws E2dException BAD_USAGE unless the keys are selected in exactly one way
    */
@@ -145,7 +145,7 @@ public final class KeySelection {
     return new E2dException(ErrorCode.BAD_USAGE, "keys.select", "", problem);
   }
 
-  /** Whether e2d itself has written a key. */
+  /** Whether a key is one of e2d's own, below /_e2d/. */
   public static boolean isOwn(byte[] key) {
     return startsWith(key, OWN);
   }
@@ -160,7 +160,10 @@ public final class KeySelection {
     return matches(key.toArray());
   }
 
-  /** Returns a hint for an operator who has found nothing, and may have typed a prefix as a key. */
+  /**
+   * Returns a hint to show if no key matched, for example that a prefix may have been typed as a
+   * key.
+   */
   public Optional<String> hintIfEmpty() {
     if (arguments.contains(UNREAD)) {
       return Optional.of(
@@ -177,12 +180,12 @@ public final class KeySelection {
     return prefix;
   }
 
-  /** The selection on a command line, with quotes: {@code --namespace shop}. */
+  /** The selection as command-line arguments, quoted if needed: {@code --namespace shop}. */
   public String arguments() {
     return arguments;
   }
 
-  /** The selection in a sentence: {@code the namespace shop}. */
+  /** The selection as a phrase for messages: {@code the namespace shop}. */
   public String description() {
     return description;
   }

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
-/** Writes any key as one word, as {@link KeyNames#text} does, and reads it back. */
+/**
+ * Converts any etcd key to printable text without spaces, as {@link KeyNames#text} does, and parses
+ * such text.
+ */
 public final class KeyText {
   private static final Pattern ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
   private static final Pattern PLAIN_WORD = Pattern.compile("[A-Za-z0-9_./:@+-]+");
@@ -25,7 +28,7 @@ public final class KeyText {
     return KeyNames.text(key);
   }
 
-  /** Parses a typed key. {@code \xNN} stands for one byte; everything else is taken as UTF-8. */
+  /** Parses a key as an operator types it. {@code \xNN} is one byte; everything else is UTF-8. */
   public static Bytes parse(String text) {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
     Matcher escape = ESCAPE.matcher(text);

@@ -8,13 +8,13 @@ import java.util.Optional;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The Kubernetes object that a key holds. The API server stores objects at {@code
- * ROOT[GROUP/]RESOURCE/[NAMESPACE/]NAME}. All parts are written as {@link KeyText}.
+ * Identifies the Kubernetes object that is stored at an etcd key. The API server stores objects at
+ * {@code ROOT[GROUP/]RESOURCE/[NAMESPACE/]NAME}. All parts are escaped as {@link KeyText}.
  *
- * @param root the {@code --etcd-prefix} of the API server, with a slash at its end
- * @param resource its name in kubectl: {@code pods}, or {@code widgets.example.com} for a custom
- *     one
- * @param namespace empty for a cluster-scoped object, such as a namespace itself
+ * @param root the {@code --etcd-prefix} of the API server, with a trailing slash
+ * @param resource the resource's name in kubectl: {@code pods}, or {@code widgets.example.com} for
+ *     a custom resource
+ * @param namespace the namespace; empty for a cluster-scoped object, such as a namespace itself
  * @param name the name of the object
  */
 public record KubernetesKey(String root, String resource, String namespace, String name) {
@@ -75,8 +75,8 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
   }
 
   /**
-   * Reads a prefix that ends with a slash and holds one resource, or one resource of one namespace.
-   * The name of the result is empty.
+   * Parses the key prefix of a resource, or of a resource in one namespace, such as {@code
+   * /registry/pods/shop/}. The prefix must end with a slash. The result has an empty name.
    */
   public static Optional<KubernetesKey> ofPrefix(Bytes prefix) {
     String text = KeyText.of(prefix);
@@ -97,7 +97,7 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
     return KeyText.parse(root + path + (namespace.isEmpty() ? "/" : "/" + namespace + "/") + name);
   }
 
-  /** Another object of the same API server. */
+  /** Returns another object below the same root. */
   public KubernetesKey other(String itsResource, String itsNamespace, String itsName) {
     return new KubernetesKey(root, itsResource, itsNamespace, itsName);
   }
@@ -109,21 +109,24 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
         : Optional.of(KeyText.parse(root + NAMESPACES + "/" + namespace));
   }
 
-  /** The key of the definition of this object's resource, if that is a custom one. */
+  /** The key of the CRD that defines this object's resource; empty for a built-in resource. */
   public Optional<Bytes> definitionKey() {
     return resource.contains(".")
         ? Optional.of(KeyText.parse(root + DEFINITIONS_PATH + "/" + resource))
         : Optional.empty();
   }
 
-  /** The length of the prefix that a key shares with its whole resource; 0 if it has none. */
+  /** The length of a key's resource prefix, such as {@code /registry/pods/}; 0 if it has none. */
   public static int resourcePrefixLength(String key) {
     int slash = key.startsWith(ROOT) ? key.indexOf('/', ROOT.length()) : -1;
     boolean grouped = slash > 0 && isGroup(key.substring(ROOT.length(), slash));
     return (grouped ? key.indexOf('/', slash + 1) : slash) + 1;
   }
 
-  /** The number of path segments that identify the resource. Only the name of a group has a dot. */
+  /**
+   * The number of path segments that identify the resource: two if the first is an API group, which
+   * is recognized by its dot, or is {@code services}.
+   */
   private static int depth(List<String> parts) {
     return isGroup(parts.get(0)) ? 2 : 1;
   }

@@ -11,13 +11,13 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * The prefixes below which API servers keep their objects. The default prefix is tried even if it
- * was not found.
+ * The roots, which are the key prefixes below which Kubernetes API servers store their objects. The
+ * default root is tried even if it was not found.
  *
- * @param found the prefixes that hold objects, as {@link KeyText} that ends with a slash
+ * @param found the roots that hold objects, each as {@link KeyText} with a trailing slash
  */
 public record KubernetesRoots(List<String> found) {
-  /** Only the default. */
+  /** Only the default root, /registry/. */
   public static final KubernetesRoots DEFAULT = new KubernetesRoots(List.of());
 
   private static final int MAX_NAMED = 5;
@@ -49,9 +49,9 @@ public record KubernetesRoots(List<String> found) {
   }
 
   /**
-   * The root to use if the operator specifies none.
+   * Returns the root to use if the operator specifies none.
    *
-   * @throws E2dException BAD_USAGE if there are several, and none is the default
+   * @throws E2dException BAD_USAGE if there are several roots, and none is the default
    */
   public String impliedRoot() throws E2dException {
     if (found.isEmpty() || found.contains(KubernetesKey.ROOT)) {

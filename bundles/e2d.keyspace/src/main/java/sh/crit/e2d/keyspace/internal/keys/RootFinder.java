@@ -13,12 +13,12 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * Finds each {@code --etcd-prefix} (root) that is in use, from keys and their values.
+ * Finds the roots in use (the {@code --etcd-prefix} of each Kubernetes API server) from keys and
+ * their values.
  *
  * <p>A readable object contains its name and namespace, so its root is certain. For an encrypted
- * object, only a well-known resource in the key shows where the root ends. This guess may be wrong
- * below another root, where a namespace or a custom resource can have the same name as such a
- * resource.
+ * object, the root is guessed to end before a well-known resource name in the key. This guess may
+ * be wrong below another root, where a namespace or a custom resource can have such a name too.
  *
  * <p>If several API servers share the cluster, --namespace and --resource refer to /registry/, and
  * another root has to be specified with --prefix. Mass deletions are reported by namespace and
@@ -80,7 +80,7 @@ public final class RootFinder {
     return certain.contains(KubernetesKey.ROOT);
   }
 
-  /** The roots of the keys so far. */
+  /** Returns the roots found so far, without guessed roots that are nested in another root. */
   public KubernetesRoots roots() {
     List<String> all = new ArrayList<>(certain);
     all.addAll(likely);

@@ -21,7 +21,8 @@ import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 import sh.crit.e2d.keyspace.internal.past.ChangesView.Moment;
 
 /**
- * Counts all changes of an answer, and keeps as many as fit its memory limit.
+ * Counts all changes that a history or diff query finds, and keeps as many as fit in a memory
+ * limit.
  *
  * <p>The limit is 5,000 changes and 1 MiB of keys and values. The text output truncates a value
  * after 65,536 characters, whereas JSON has whole values.
@@ -41,7 +42,7 @@ final class ChangeList {
   /**
    * A change whose time has not been looked up yet.
    *
-   * @param revision 0 if unknown
+   * @param revision the revision of the change; 0 if unknown
    */
   record Row(
       Kind kind,
@@ -100,8 +101,7 @@ final class ChangeList {
   ChangesView view(PastReading past, KeySelection keys, long from, long to, List<Past.Gap> gaps)
       throws E2dException {
     RevisionTimes times = past.times();
-    // Look up the times in the order of revisions, so that each stored chunk of changes is read
-    // once.
+    // Look up the times in revision order, so that each incremental backup is read only once.
     Map<Long, Moment> moments = new HashMap<>();
     for (long revision :
         LongStream.concat(LongStream.of(from, to), rows.stream().mapToLong(Row::revision))

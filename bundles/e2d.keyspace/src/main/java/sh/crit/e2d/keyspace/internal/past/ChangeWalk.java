@@ -13,15 +13,16 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 import sh.crit.e2d.keyspace.internal.past.Past.Gap;
 
 /**
- * Passes the changes between two revisions to a receiver; single use. Each range comes from the
- * cheapest source that has it: the member's file, the recorded changes, or etcd's history within
- * the next backup.
+ * Passes the changes between two revisions to a receiver. An instance is used only once. Each range
+ * of revisions comes from the cheapest source that has it: the member's database file, the changes
+ * recorded in the backup store, or etcd's history inside the next full backup.
  *
- * <p>To fill gaps it unpacks the newest backup that it needs, and older ones up to a total of 2
- * GiB. The rest is reported as a gap, which the operator can read with an earlier --to.
+ * <p>Of the full backups that are needed, the newest is always unpacked, and older ones only up to
+ * a total of 2 GiB. The remaining revisions are reported as a gap, which the operator can read with
+ * an earlier --to.
  */
 final class ChangeWalk {
-  /** Beyond the newest backup that is needed, older ones are only unpacked within this total. */
+  /** The limit on the total size of unpacked backups. The newest needed backup may exceed it. */
   private static final long MAX_UNPACKED = 2L << 30;
 
   private static final String COMPACTED =
@@ -55,7 +56,10 @@ final class ChangeWalk {
     return List.copyOf(gaps);
   }
 
-  /** Handles unrecorded revisions, up to the next backup or recorded change. */
+  /**
+   * Handles revisions whose changes were not recorded in the backup store, up to the next full
+   * backup or recorded change.
+   */
   private void unrecorded(long end) throws E2dException {
     List<FullBackup> backups = sources.backups();
     int next = (int) backups.stream().filter(backup -> backup.revision() <= at).count();
@@ -86,7 +90,10 @@ final class ChangeWalk {
     }
   }
 
-  /** Whether the first of these backups fits the unpacking limit. The later ones have priority. */
+  /**
+   * Whether the first of these backups may be unpacked. The later backups that are needed have
+   * priority, so their sizes count against the limit first.
+   */
   private boolean isAffordable(List<FullBackup> backups, long end) throws E2dException {
     long later = 0;
     for (int i = 1; i < backups.size(); i++) {
@@ -98,8 +105,9 @@ final class ChangeWalk {
   }
 
   /**
-   * Reads the changes in a gap that the member's file still has. A compaction leaves the last
-   * change of each key that still exists.
+   * Reports a gap, and reads those of its changes that the member's file still has: a compaction
+   * keeps the last change of each key that still exists. On a standby nothing is read, because the
+   * revisions are those of the primary.
    */
   private void readCompactedRemains(long upTo, String reason) throws E2dException {
     if (sources.follows()) {

@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * The changes of some keys after one revision, up to and including another.
  *
- * @param keys which keys were asked for, in words
- * @param created the number of such changes, including those that are not listed
+ * @param keys a description of the selected keys
+ * @param created the number of creations, including those that are not listed
  * @param omitted how many changes are not listed
- * @param gaps where changes may be missing from the list and from the numbers
- * @param notes what else the reader must know, one line each
+ * @param gaps the ranges in which changes may be missing from the list and from the counts
+ * @param notes further remarks for the operator, one line each
  */
 public record ChangesView(
     String keys,
@@ -30,12 +30,12 @@ public record ChangesView(
   }
 
   /**
-   * A revision, and the bounds of the time at which it was written. They are ISO 8601 in UTC, equal
-   * if the time was recorded, and empty if unknown.
+   * A revision, and the earliest and latest time at which it may have been written. The times are
+   * ISO 8601 in UTC. They are equal if the exact time was recorded, and empty if unknown.
    */
   public record Moment(long revision, String earliest, String latest) {
 
-    /** Returns the time as a text that shows how exact it is. */
+    /** Formats the time as an exact time, a range, a single bound, or "time unknown". */
     public String time() {
       if (earliest.isEmpty()) {
         return latest.isEmpty() ? "time unknown" : "before " + latest;
@@ -54,14 +54,15 @@ public record ChangesView(
   }
 
   /**
-   * What happened to a key.
+   * One change of a key.
    *
-   * @param key as harmless text that can be typed again
-   * @param at empty for a deletion that is only known from comparing two states
+   * @param key the key as escaped text, which is safe to print and can be typed as an argument
+   * @param at when the key changed; empty for a deletion that is only known from comparing two
+   *     states
    * @param bytes the size of the new value
-   * @param lease of the new value, hexadecimal; empty for none
-   * @param value the new one, if values were asked for
-   * @param previous the one in the earlier state of a comparison, if values were asked for
+   * @param lease the lease ID of the new value, in hexadecimal; empty for none
+   * @param value the new value, if values were requested
+   * @param previous the value in the earlier state of a comparison, if values were requested
    */
   public record KeyChange(
       Kind kind,
@@ -80,9 +81,9 @@ public record ChangesView(
   }
 
   /**
-   * A whole value.
+   * A value, never truncated.
    *
-   * @param base64 whether the content is encoded, because the value is not printable UTF-8
+   * @param base64 whether the content is Base64-encoded, because the value is not printable UTF-8
    */
   public record Value(boolean base64, String content) {}
 

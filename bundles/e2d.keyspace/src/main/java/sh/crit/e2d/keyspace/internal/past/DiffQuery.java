@@ -12,9 +12,9 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 
 /**
- * Lists the keys whose value or lease differs between two states; single use. If all changes
- * between the states are available, only the keys that they touch are compared. Otherwise both
- * states are read.
+ * Lists the keys whose value or lease differs between two states of etcd. An instance is used only
+ * once. If all changes between the states are available, only the changed keys are compared.
+ * Otherwise both states are read.
  */
 final class DiffQuery {
   private static final int FILTER_BITS = 1 << 23;
@@ -65,7 +65,8 @@ final class DiffQuery {
   }
 
   /**
-   * Compares a state of another reading with a state of this one. They need not share a history.
+   * Compares a state from another history, {@code earlier}, with a state from this query's history.
+   * The two histories may be unrelated.
    */
   ChangesView since(PastReading earlier) throws E2dException {
     long from = question.from().isEmpty() ? earlier.latest() : earlier.revision(question.from());
@@ -104,8 +105,8 @@ final class DiffQuery {
   }
 
   /**
-   * Returns the exact state if the operator has typed a revision, and otherwise the last known
-   * state at or before it.
+   * Returns the state at the revision. If the operator typed a time rather than a revision, returns
+   * the last known state at or before that revision.
    */
   private KeyState state(String typed, long revision) throws E2dException {
     return TypedTime.isRevision(typed)
@@ -144,9 +145,10 @@ final class DiffQuery {
   }
 
   /**
-   * Walks through both sides in the order of their keys.
+   * Compares the earlier and the later keys in key order, and lists the differences.
    *
-   * @param whole whether a key that the later side lacks is deleted, rather than untouched
+   * @param whole true if {@code later} has all keys, so that a missing key was deleted; false if it
+   *     has only the changed keys
    */
   private void join(KeyState before, KeyState.Cursor later, Values values, boolean whole)
       throws E2dException {

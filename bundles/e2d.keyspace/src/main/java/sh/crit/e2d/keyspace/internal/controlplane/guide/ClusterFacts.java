@@ -3,7 +3,8 @@ package sh.crit.e2d.keyspace.internal.controlplane.guide;
 import java.util.List;
 
 /**
- * What the exported data says about the control plane. Every field may be forged.
+ * Facts about the Kubernetes control plane, read from an exported etcd snapshot. Every field is
+ * untrusted, because the backup may have been tampered with.
  *
  * @param clusterConfiguration kubeadm's ClusterConfiguration as YAML, or empty
  * @param kubeletConfiguration the KubeletConfiguration as YAML, or empty

@@ -4,10 +4,12 @@ import java.util.Optional;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
 /**
- * Where etcd keeps its state on the host, according to its saved manifest.
+ * Where etcd keeps its state on the host, according to its saved static pod manifest.
  *
- * @param wal empty if the log is in the data directory's {@code member/wal}
- * @param known false if etcd uses a configuration file, or a directory is in no hostPath volume
+ * @param wal the WAL directory; empty if it is the default, {@code member/wal} in the data
+ *     directory
+ * @param known false if the manifest does not show the locations: etcd uses a configuration file,
+ *     or one of the directories is not in a hostPath volume
  */
 record EtcdDirectories(String data, Optional<String> wal, boolean known) {
   static final EtcdDirectories USUAL = new EtcdDirectories("/var/lib/etcd", Optional.empty(), true);
@@ -25,7 +27,10 @@ record EtcdDirectories(String data, Optional<String> wal, boolean known) {
         : new EtcdDirectories(data.orElse(USUAL.data), Optional.empty(), false);
   }
 
-  /** The directories in a manifest that kubeadm creates, which mounts only the data directory. */
+  /**
+   * Returns the directories that apply after kubeadm has regenerated the manifest. The new manifest
+   * mounts only the data directory, so a WAL directory outside it is dropped.
+   */
   EtcdDirectories regenerated() {
     return new EtcdDirectories(data, wal.filter(path -> path.startsWith(data + "/")), true);
   }

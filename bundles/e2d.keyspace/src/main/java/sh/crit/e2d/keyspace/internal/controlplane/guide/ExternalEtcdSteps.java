@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
-/** The restore of an etcd that kubeadm does not run, such as kubespray's systemd service. */
+/** Writes the steps to restore an etcd that kubeadm does not run, such as kubespray's. */
 final class ExternalEtcdSteps {
   static final String CERTIFICATES = "/etc/ssl/etcd/ssl/";
 

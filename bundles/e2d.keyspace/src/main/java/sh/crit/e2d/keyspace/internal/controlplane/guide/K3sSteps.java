@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
-/** The steps for k3s and RKE2, which keep their CAs in etcd, encrypted with the server token. */
+/**
+ * The restore steps for k3s and RKE2. Both keep their CAs in etcd, encrypted with the server token.
+ */
 final class K3sSteps {
   private static final String TOKEN = "/server/token";
 
@@ -68,8 +70,8 @@ final class K3sSteps {
   }
 
   /**
-   * Tells the operator to copy the configuration by hand, because it can specify binaries and files
-   * to write.
+   * Tells the operator to copy the configuration by hand, because it can specify binaries to run
+   * and files to write. Returns the commands that check that this was done.
    */
   private List<String> requireConfiguration() {
     List<String> others = paths.stream().filter(path -> !path.endsWith(TOKEN)).toList();

@@ -13,7 +13,10 @@ import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
 
-/** What the saved files say about a lost kubeadm machine, and which of them a new one needs. */
+/**
+ * Describes a lost kubeadm machine from its saved files, and selects the files that the restore
+ * steps copy to its replacement.
+ */
 final class KubeadmMachine {
   static final String API_SERVER = "kube-apiserver";
   static final List<String> COMPONENTS =
@@ -90,8 +93,8 @@ final class KubeadmMachine {
   }
 
   /**
-   * Returns the machine's name, only as a hint for the operator, because a joined machine's files
-   * may not have it.
+   * Returns the machine's probable Node name. This is only a hint for the operator, because the
+   * files of a machine that was added with kubeadm join may not contain the name.
    */
   String name() {
     return pod("etcd").flatMap(pod -> pod.flag("name")).orElse(files.node());
@@ -119,14 +122,14 @@ final class KubeadmMachine {
         .toList();
   }
 
-  /** Returns saved files that only the operator may copy. */
+  /** Returns the saved files that are unsafe to copy automatically, for the operator to review. */
   List<String> notCopied() {
     return saved().filter(path -> !isSafeTarget(path) && !KUBECONFIGS.contains(path)).toList();
   }
 
   /**
-   * Returns required files that the steps do not copy. They must be in place first, because kubeadm
-   * would replace a missing CA.
+   * Returns the required files that the steps do not copy. The operator must put them in place
+   * first, because kubeadm would generate a new CA if the old one were missing.
    */
   List<String> prerequisites(boolean oldAddress) {
     Set<String> needed = new TreeSet<>();

@@ -17,8 +17,8 @@ final class KubeadmSteps {
       "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
 
   /**
-   * The upload of the configuration is skipped too, because it would record the skipped addons as
-   * disabled.
+   * The skipped kubeadm phases include upload-config/kubeadm, because it would record the skipped
+   * addons as disabled.
    */
   private static final String SKIPPED_AT_NEW_ADDRESS = "preflight,upload-config/kubeadm,addon";
 
@@ -177,8 +177,8 @@ final class KubeadmSteps {
               "test \"$ADDRESS\" = " + StepsText.word(machine.address()),
               "This is a new address, so use B"));
     }
-    // Variant A needs an old node name, because it relies on the restored Node for the control
-    // plane's label and taint.
+    // Variant A needs the name of an old Node, because it relies on the restored Node object for
+    // the control plane label and taint.
     if (oldAddress && !facts.controlPlaneNodes().isEmpty()) {
       List<String> names = facts.controlPlaneNodes().stream().map(StepsText::word).toList();
       commands.add(

@@ -20,8 +20,8 @@ import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod.Flag;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod.Mount;
 
 /**
- * The configuration for kubeadm init. It takes all flags from the saved manifests, because those
- * were in force, whatever the stored ClusterConfiguration says.
+ * Generates the configuration for kubeadm init. All flags come from the saved manifests, because
+ * those are the flags that were in effect, whatever the stored ClusterConfiguration says.
  */
 final class KubeadmYaml {
   private final KubeadmMachine machine;
@@ -45,8 +45,8 @@ final class KubeadmYaml {
   }
 
   /**
-   * Adopts etcd's settings, except those that would point etcd at directories other than the
-   * restored ones.
+   * Copies etcd's settings from its manifest, except those that would point etcd at directories
+   * other than the restored ones.
    */
   private void adoptEtcd(Map<String, Object> etcd) {
     EtcdDirectories directories = machine.etcdDirectories().regenerated();
@@ -59,7 +59,7 @@ final class KubeadmYaml {
     }
   }
 
-  /** Returns an empty map for an invalid document. */
+  /** Parses a YAML mapping. Returns an empty map if the document is invalid. */
   static Map<String, Object> load(String yaml) {
     LoaderOptions options = new LoaderOptions();
     options.setMaxAliasesForCollections(0);
@@ -70,7 +70,10 @@ final class KubeadmYaml {
     }
   }
 
-  /** Returns the flags that were edited in a manifest, without values, which may be secret. */
+  /**
+   * Returns the flags that were edited by hand in a manifest. Their values are left out, because
+   * they may be secret.
+   */
   Set<String> manualFlags() {
     return manualFlags;
   }
@@ -89,7 +92,7 @@ final class KubeadmYaml {
     return new Yaml(options).dumpAll(List.of(init, cluster, kubelet).iterator());
   }
 
-  /** Returns the lines that still contain an old machine's address. */
+  /** Lists the lines of the generated YAML that still contain an old machine's address. */
   List<String> oldAddresses() {
     List<String> lines = text().lines().toList();
     List<String> found = new ArrayList<>();
@@ -129,7 +132,7 @@ final class KubeadmYaml {
         : flag.value().equals(mapping(arguments).get(flag.name()));
   }
 
-  /** Arguments are a map up to v1beta3, and a list since v1beta4. */
+  /** Converts flags to extraArgs, which is a map up to v1beta3, and a list from v1beta4 on. */
   private Object arguments(List<Flag> flags) {
     if (machine.setting("apiVersion").matches(".*/v1beta[123]")) {
       Map<String, String> byName = new LinkedHashMap<>();
@@ -154,8 +157,8 @@ final class KubeadmYaml {
         volume.put("hostPath", mount.hostPath());
         volume.put("mountPath", mount.mountPath());
         volume.put("readOnly", mount.readOnly());
-        // Omit a Directory type, because with a subPath the host path may be a file in that
-        // directory.
+        // Omit the Directory path types. The host path includes the mount's subPath, so it may be a
+        // file even if the volume is a directory.
         if (!mount.pathType().startsWith("Directory")) {
           volume.put("pathType", mount.pathType());
         }

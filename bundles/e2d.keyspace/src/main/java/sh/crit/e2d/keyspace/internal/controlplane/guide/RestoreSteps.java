@@ -9,7 +9,9 @@ import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 public final class RestoreSteps {
   private RestoreSteps() {}
 
-  /** Builds the guide without any I/O. Safe for forged files and facts. */
+  /**
+   * Builds the guide without any I/O. It is safe even if the files and facts were tampered with.
+   */
   public static RestoreGuide of(
       ControlPlaneFiles files, ClusterFacts facts, Path snapshot, Path directory, Path etcdutl) {
     StepsText text = new StepsText(snapshot, directory, etcdutl);

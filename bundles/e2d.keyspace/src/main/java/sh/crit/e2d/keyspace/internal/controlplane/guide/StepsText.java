@@ -12,7 +12,10 @@ import sh.crit.e2d.common.text.ShellQuoting;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 
-/** Collects comments and commands that are safe to paste into a shell. */
+/**
+ * Builds the text of a restore guide, as comments and commands that are safe to paste into a shell.
+ * A "stored" value is one that comes from the backup, and so is untrusted.
+ */
 final class StepsText {
   private static final Pattern PLAIN_PATH = Pattern.compile("(/[\\w.@+:=,-]++)++");
   private static final int LONGEST_VALUE = 255;
@@ -31,15 +34,15 @@ final class StepsText {
   }
 
   /**
-   * Replaces all characters of a stored value that a shell or a terminal interprets. Shell comments
-   * need this too, because an interactive zsh does not treat them as comments.
+   * Replaces each character that a shell or a terminal could interpret with an underscore. Text in
+   * shell comments needs this too, because an interactive zsh does not recognize comments.
    */
   static String inert(String stored) {
     String start = stored.substring(0, Math.min(stored.length(), LONGEST_VALUE));
     return start.replaceAll("[^\\w./@+:=, -]", "_");
   }
 
-  /** Returns a stored value as one quoted word. */
+  /** Sanitizes a stored value, and returns it as one quoted shell word. */
   static String word(String stored) {
     return ShellQuoting.word(inert(stored));
   }
@@ -60,7 +63,7 @@ final class StepsText {
     comment(text);
   }
 
-  /** Adds a comment with stored values, unless there are none. */
+  /** Adds a comment that lists stored values under a heading. Adds nothing if there are none. */
   void list(String heading, Collection<String> stored) {
     if (!stored.isEmpty()) {
       comment(heading);
@@ -89,12 +92,18 @@ final class StepsText {
     return ": " + String.join(" ", Stream.of(names).map(name -> "\"${" + name + ":?}\"").toList());
   }
 
-  /** Returns the data directory as a shell word. The operator must confirm an unusual one. */
+  /**
+   * Returns the data directory as a shell word. If it is not the usual one, adds a command that
+   * requires the operator to confirm it.
+   */
   String dataDirectory(String stored, String usual, List<String> commands) {
     return stored.equals(usual) ? usual : confirmed("data directory", "DATA_DIR", stored, commands);
   }
 
-  /** Returns the shell variable in which the operator must repeat a stored path. */
+  /**
+   * Adds a command that fails unless the operator has confirmed a stored path by setting a shell
+   * variable to it. Returns a quoted reference to that variable.
+   */
   String confirmed(String what, String variable, String stored, List<String> commands) {
     comment("The %s was %s. Set %s to it to confirm.".formatted(what, inert(stored), variable));
     String same =
@@ -103,7 +112,10 @@ final class StepsText {
     return "\"$" + variable + "\"";
   }
 
-  /** Returns a command that copies saved files, and fails if one exists with other content. */
+  /**
+   * Returns a command that copies saved files to their old paths. The command fails if a target
+   * already exists with different content.
+   */
   String copy(String listName, List<String> plainPaths) {
     generate(listName, String.join("", plainPaths.stream().map(path -> path + "\n").toList()));
     return "while read -r f; do if test -e \"$f\"; then cmp \"files$f\" \"$f\";"
@@ -125,8 +137,8 @@ final class StepsText {
   }
 
   /**
-   * Returns commands that move a restored member's log to etcd's wal-dir, and any old log aside.
-   * They move files, because that directory can be a mount point or a link.
+   * Returns commands that move any old WAL files out of etcd's wal-dir, and the restored ones into
+   * it. The directory itself is not moved, because it can be a mount point or a link.
    */
   static List<String> replaceLog(String dataDir, String walDir) {
     return Stream.of(

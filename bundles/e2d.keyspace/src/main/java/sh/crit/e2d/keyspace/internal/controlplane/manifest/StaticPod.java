@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The main container in the manifest of a static pod. Every text may be forged.
+ * The main container in the manifest of a static pod. Every string is untrusted, because the
+ * manifest may have been tampered with.
  *
  * @param name the pod's name
- * @param flags in the order of the command line, where a name may occur more than once
+ * @param flags the flags in command-line order; a name may occur more than once
  * @param mounts the mounts of hostPath volumes
- * @param workingDir empty if the manifest sets none
+ * @param workingDir the working directory; empty if the manifest sets none
  */
 public record StaticPod(
     String name,
@@ -32,7 +33,7 @@ public record StaticPod(
   public record Mount(
       String name, String hostPath, String mountPath, boolean readOnly, String pathType) {}
 
-  /** Returns nothing if the file is not the manifest of a pod. */
+  /** Parses a manifest; empty if the file is not the manifest of a pod. */
   public static Optional<StaticPod> parse(byte[] manifest) {
     YamlValue pod = YamlValue.parse(manifest);
     String name = pod.get("metadata").get("name").text();
@@ -52,12 +53,15 @@ public record StaticPod(
                 c.get("workingDir").text()));
   }
 
-  /** Returns the last value of a flag, given without dashes, unless that value is empty. */
+  /**
+   * Returns the last value of the flag with this name (without dashes); empty if the flag is absent
+   * or that value is empty.
+   */
   public Optional<String> flag(String flag) {
     return values(flag).stream().reduce((first, last) -> last).filter(value -> !value.isEmpty());
   }
 
-  /** Returns a flag of etcd, or else its environment variable. */
+  /** Returns the value of an etcd flag, or else of the equivalent ETCD_ environment variable. */
   public Optional<String> etcdSetting(String flag) {
     String variable = "ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
     return flag(flag)
@@ -74,7 +78,7 @@ public record StaticPod(
     return flag(flag).flatMap(this::onHost);
   }
 
-  /** Translates a path in the container. Returns nothing if no hostPath volume contains it. */
+  /** Translates a container path to a host path; empty if no hostPath volume contains it. */
   public Optional<String> onHost(String containerPath) {
     String path =
         clean(containerPath.startsWith("/") ? containerPath : workingDir + "/" + containerPath);
@@ -84,7 +88,7 @@ public record StaticPod(
         .map(mount -> clean(mount.hostPath() + path.substring(mount.mountPath().length())));
   }
 
-  /** Returns an absolute path without dots and redundant slashes. Accepts any text. */
+  /** Returns an absolute path without "." and ".." segments or extra slashes. Accepts any text. */
   public static String clean(String path) {
     Deque<String> names = new ArrayDeque<>();
     for (String part : path.split("/", -1)) {

@@ -18,8 +18,8 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * A part of an untrusted YAML document. No objects are constructed, and scalars stay text. A part
- * that is absent or has another type is empty.
+ * A node of an untrusted YAML document. Parsing creates no Java objects from tags, and scalars
+ * remain strings. The accessors return an empty result if a node is absent or has another type.
  */
 public final class YamlValue {
   private static final YamlValue ABSENT = new YamlValue(null);
