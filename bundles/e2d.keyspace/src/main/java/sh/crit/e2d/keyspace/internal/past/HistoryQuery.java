@@ -11,9 +11,11 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 
-/** Lists every change of some keys. */
+/** A query that lists every change of the selected keys between two revisions. */
 record HistoryQuery(PastReading past, KeyHistory.Question question) {
-  /** How far the query goes back by default, because the changes of a week take minutes to read. */
+  /**
+   * The default time span of a query. It is short, because a week of changes takes minutes to read.
+   */
   private static final Duration USUAL = Duration.ofDays(1);
 
   ChangesView answer() throws E2dException {

@@ -8,11 +8,11 @@ import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.keyspace.UsageView;
 
 /**
- * Answers queries about a snapshot file, packed or not, or about the data of a stopped member. It
- * needs no node, and only reads the file. A file has revisions, but no times.
+ * Answers queries about a snapshot file, compressed or not, or about the data of a stopped member.
+ * It needs no running node, and never modifies the file. A file has revisions, but no timestamps.
  *
- * <p>Any thread may call, and an interrupt cancels the call. A file that is damaged or is not a
- * snapshot causes SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED.
+ * <p>May be called from any thread, and an interrupt cancels the call. A file that is damaged or is
+ * not a snapshot causes SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED.
  */
 public interface KeyFiles {
 
@@ -26,7 +26,7 @@ public interface KeyFiles {
   /**
    * Like {@link KeyHistory#diff}.
    *
-   * @param later the file with the second state; empty if both are in the first
+   * @param later the file with the later state; empty if both states are in {@code file}
    */
   ChangesView diff(
       Path file, Optional<Path> later, KeyHistory.Question question, Consumer<String> progress)

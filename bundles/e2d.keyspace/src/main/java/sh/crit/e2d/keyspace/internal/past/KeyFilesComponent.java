@@ -25,14 +25,14 @@ import sh.crit.e2d.internal.keyspace.UsageView;
 import sh.crit.e2d.internal.snapshot.SnapshotFiles;
 import sh.crit.e2d.keyspace.internal.usage.FileUsage;
 
-/**
- * Runs the history queries against a file instead of a node. It needs neither a configuration nor a
- * node.
- */
+/** Runs history and usage queries against a file. It needs no configuration and no running node. */
 @Component
 public final class KeyFilesComponent implements KeyFiles, PastFiles {
 
-  /** A database's size is a multiple of this, unless etcd's hash follows it or it is cut off. */
+  /**
+   * A database file's size is a multiple of this, unless it has etcd's hash appended or is
+   * truncated.
+   */
   private static final int PAGE_UNIT = 512;
 
   private final DatabaseFiles databases;
@@ -138,7 +138,9 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
     }
   }
 
-  /** Finds the database in a data directory, or in one of the directories on the way to it. */
+  /**
+   * Returns the database file, given that file, a data directory, or its member or snap directory.
+   */
   private static Path database(Path typed) throws E2dException {
     if (!Files.isDirectory(typed)) {
       return typed;
@@ -156,7 +158,9 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
                     + " is a directory without member/snap/db; specify a snapshot file or an etcd data directory"));
   }
 
-  /** Checks the file, and returns a copy of its database if that cannot be read in place. */
+  /**
+   * Checks a snapshot file and unpacks it to a temporary file; empty if it can be read in place.
+   */
   private Optional<TemporaryFile> unpacked(Path file, Consumer<String> progress)
       throws E2dException {
     if (snapshots.isDatabase(file)) {

@@ -4,19 +4,22 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Reports what was created, changed and deleted, from etcd's own history and from the store. Any
- * thread may call, and an interrupt cancels the call.
+ * Reports which keys were created, changed and deleted, from etcd's own history and from the backup
+ * store. May be called from any thread, and an interrupt cancels the call.
  */
 public interface KeyHistory {
 
   /**
-   * Lists every change, oldest first. If there are too many, the newest are listed.
+   * Lists every change, oldest first. If there are too many, only the newest are listed.
    *
-   * @throws E2dException BAD_USAGE; NOT_FOUND for a time outside the history, with its range
+   * @throws E2dException BAD_USAGE; NOT_FOUND for a time outside the history, with the available
+   *     range in the message
    */
   ChangesView history(Question question, Consumer<String> progress) throws E2dException;
 
-  /** Lists the keys that differ between two states, by name. It fails like {@link #history}. */
+  /**
+   * Lists the keys that differ between two revisions, sorted by key. Fails like {@link #history}.
+   */
   ChangesView diff(Question question, Consumer<String> progress) throws E2dException;
 
   /**

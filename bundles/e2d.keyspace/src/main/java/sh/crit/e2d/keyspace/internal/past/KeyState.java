@@ -5,22 +5,23 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Keys and their values at one revision. They stay on disk until this is closed, in unnamed files,
- * so that a killed process leaves nothing behind. It can be read any number of times, by one thread
- * at a time.
+ * Keys and their values at one revision. They stay on disk until the state is closed, in unlinked
+ * files, so that a killed process leaves nothing behind. A state can be read any number of times,
+ * by one thread at a time.
  */
 public interface KeyState extends AutoCloseable {
 
   long revision();
 
-  /** Returns where it was read, such as "etcd's own history". */
+  /** Describes where the state was read from, such as "etcd's own history". */
   String source();
 
-  /** Begins to read the keys, in etcd's order. */
+  /** Returns a new cursor over the keys, in etcd's key order. */
   Cursor keys();
 
   /**
-   * Looks up one key. A state that was read from the history does not need a full scan for this.
+   * Looks up one key by a full scan. States read from the history override this with a faster
+   * search.
    */
   default Optional<Key> find(Bytes name) throws E2dException {
     Cursor cursor = keys();
@@ -31,7 +32,7 @@ public interface KeyState extends AutoCloseable {
     return next;
   }
 
-  /** Passes on each key with its index. */
+  /** Calls the visitor with each key and its index. */
   default void forEach(Visitor visitor) throws E2dException {
     Cursor cursor = keys();
     int place = 0;
@@ -40,7 +41,7 @@ public interface KeyState extends AutoCloseable {
     }
   }
 
-  /** Reads the value of one of its keys. */
+  /** Reads the value of a key of this state. */
   Bytes value(Key key) throws E2dException;
 
   @Override
@@ -56,7 +57,7 @@ public interface KeyState extends AutoCloseable {
     boolean test(int place, Key key) throws E2dException;
   }
 
-  /** A position among the keys, which need not be closed. */
+  /** An iterator over the keys. It need not be closed. */
   interface Cursor {
     /** Returns the next key; empty after the last one. */
     Optional<Key> next() throws E2dException;
@@ -65,10 +66,10 @@ public interface KeyState extends AutoCloseable {
   /**
    * A key without its value.
    *
-   * @param modified the revision of its last change
-   * @param lease 0 for none
-   * @param offset where its value is kept
-   * @param size the length of its value
+   * @param modified the revision of the key's last change
+   * @param lease the lease ID, or 0 for none
+   * @param offset the position of the value in the state's file
+   * @param size the length of the value
    */
   record Key(Bytes name, long created, long modified, long lease, long offset, int size) {}
 }

@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Keeps the last change of each key, in the order of the keys. It is an external merge sort, so its
- * memory does not depend on the number of keys. Values stay where they were first written.
+ * Keeps the last change of each key, sorted by key. It uses an external merge sort, so its memory
+ * use does not depend on the number of keys. Merging does not move the values in the file.
  */
 final class LastChanges implements AutoCloseable {
   private static final int BUFFER_BYTES = 3 << 20;
@@ -32,7 +32,7 @@ final class LastChanges implements AutoCloseable {
   private static final int DELETED = -1;
   private static final int INDEX_STEP = 64;
 
-  /** What {@link #write} adds to a key's name. */
+  /** The bytes that {@link #write} stores for each key in addition to its name. */
   private static final int NUMBER_BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
 
   private final TemporaryDirectory directory;
@@ -58,7 +58,7 @@ final class LastChanges implements AutoCloseable {
     }
   }
 
-  /** Sorted keys in the file. */
+  /** A sorted sequence of keys in the file, given by its offset and its number of keys. */
   private record Run(long start, long keys) {}
 
   LastChanges(TemporaryDirectory directory) throws E2dException {
@@ -75,12 +75,12 @@ final class LastChanges implements AutoCloseable {
     return key.size() == DELETED;
   }
 
-  /** Adds a change that comes after all others of its revision so far. */
+  /** Adds a change that is newer than all changes appended so far for the same revision. */
   void append(long revision, Change change) throws E2dException {
     add(new Position(revision, appended++), change);
   }
 
-  /** Adds a change, in any order. */
+  /** Adds a change at the given position in the history. Changes may be added in any order. */
   void add(Position position, Change change) throws E2dException {
     byte[] name = change.key().toArray();
     Placed known = buffer.get(name);
@@ -182,7 +182,7 @@ final class LastChanges implements AutoCloseable {
     runs.add(new Run(start, keys));
   }
 
-  /** Reads the keys that pass a test. Deleted ones are tested too. */
+  /** Returns a cursor over the keys that match the predicate, which also sees deleted keys. */
   KeyState.Cursor keys(Predicate<KeyState.Key> wanted) {
     RunReader run = new RunReader(runs.element());
     return () -> {
@@ -199,7 +199,7 @@ final class LastChanges implements AutoCloseable {
     };
   }
 
-  /** Looks for a key, which may be a deleted one. */
+  /** Looks up a key. The key is also returned if its last change was a deletion. */
   Optional<KeyState.Key> find(Bytes name) throws E2dException {
     try {
       if (index.isEmpty()) {

@@ -17,13 +17,15 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 public interface Past {
 
   /**
-   * Begins to read the history up to now. The store is only opened when an answer needs it.
+   * Opens the history up to the present. The backup store is opened only when a query needs it.
    *
-   * @param progress receives a line before each long step
+   * @param progress receives a message before each long step
    */
   Reading open(Consumer<String> progress) throws E2dException;
 
-  /** The history as it was when it was opened. One thread uses it, and an interrupt cancels it. */
+  /**
+   * A view of the history as it was when opened. For one thread only; an interrupt cancels a call.
+   */
   interface Reading extends AutoCloseable {
 
     /** Returns the last revision. */
@@ -33,17 +35,19 @@ public interface Past {
     long oldest() throws E2dException;
 
     /**
-     * Returns the revision that an operator means. For a time, that is the last revision known to
-     * have existed by then, and {@link #notes} reports if a later one may have existed.
+     * Converts an operator's input to a revision. For a time, the result is the last revision known
+     * to have existed by then, and {@link #notes} reports if a later revision may have existed.
      *
      * @param typed an age like {@code 10m}, a time of day, a date and time, or a revision
-     * @throws E2dException BAD_USAGE if it is none of these; NOT_FOUND, with the range that exists
+     * @throws E2dException BAD_USAGE if the input is none of these; NOT_FOUND if it is outside the
+     *     history
      */
     long revision(String typed) throws E2dException;
 
     /**
-     * Returns the last stored revision before the latest restore below this revision; 0 for none.
-     * Billions of unused revisions may follow it, so a search with growing steps should stop there.
+     * Finds the latest restore below this revision, and returns the last stored revision before
+     * that restore; 0 for none. A restore may skip billions of revisions, so a backward search with
+     * growing steps should stop at the result.
      */
     default long beforeRestore(long revision) throws E2dException {
       return 0;
@@ -53,20 +57,21 @@ public interface Past {
     WriteTime time(long revision) throws E2dException;
 
     /**
-     * Passes the changes of some keys to the receiver, in the order in which they were made.
+     * Passes the changes of the matching keys to the receiver, oldest first.
      *
-     * @param after the last revision that is left out
-     * @param upTo the last revision that is included
+     * @param after the start revision, exclusive
+     * @param upTo the end revision, inclusive
      * @return the ranges of revisions in which some or all changes are missing
      */
     List<Gap> changes(Predicate<Bytes> keys, long after, long upTo, Receiver receiver)
         throws E2dException;
 
     /**
-     * Returns the keys that existed at exactly this revision. The result outlives this reading.
+     * Returns the keys that existed at exactly this revision. The result stays valid after {@code
+     * close}.
      *
-     * @throws E2dException NOT_FOUND, with the nearest states that exist; STORAGE_UNUSABLE if the
-     *     disk has no space to spare
+     * @throws E2dException NOT_FOUND if the history lacks that state, with the nearest available
+     *     revisions in the message; STORAGE_UNUSABLE if the disk has too little free space
      */
     KeyState state(Predicate<Bytes> keys, long revision) throws E2dException;
 
@@ -76,15 +81,16 @@ public interface Past {
      */
     KeyState stateAtOrBefore(Predicate<Bytes> keys, long revision) throws E2dException;
 
-    /** Copies some keys of a state into a separate sorted state, which outlives this reading. */
+    /**
+     * Copies the wanted keys of a state into a new sorted state, which stays valid after {@code
+     * close}.
+     */
     KeyState copy(KeyState state, KeyState.Filter wanted) throws E2dException;
 
     /** Visits all records in the member's file, newest first, including those of deleted keys. */
     void newestFirst(DatabaseRecords.Visitor visitor) throws E2dException;
 
-    /**
-     * Returns what the operator must know about the answers so far. No line contains a key name.
-     */
+    /** Returns caveats for the operator about the results so far. They never contain a key name. */
     List<String> notes();
 
     @Override
@@ -105,7 +111,8 @@ public interface Past {
   record Gap(long after, long upTo, String reason) {}
 
   /**
-   * The bounds of the time of a revision. They are equal if it was recorded, and empty if unknown.
+   * The bounds on when a revision was written. Both are equal if the exact time was recorded. An
+   * unknown bound is empty.
    */
   record WriteTime(Optional<Instant> earliest, Optional<Instant> latest) {}
 }

@@ -27,7 +27,8 @@ import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 
 /**
- * Provides the history of keys to commands and to this bundle, and samples the times of revisions.
+ * Provides the history of keys to commands and to this OSGi bundle. It also samples the member's
+ * revision over time, so that revisions can be dated.
  */
 @Component(
     configurationPid = "sh.crit.e2d.keyspace",
@@ -54,7 +55,9 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   private final RevisionSamples samples;
   private final Semaphore questions = new Semaphore(MAX_QUESTIONS);
 
-  /** The cluster ID for new samples. Only the thread that delivers the records uses it. */
+  /**
+   * The cluster ID for new samples. Used only by the thread that calls the RecordListener methods.
+   */
   private String sampledCluster = "";
 
   private interface Query {

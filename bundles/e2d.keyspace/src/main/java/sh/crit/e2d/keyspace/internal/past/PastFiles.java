@@ -6,14 +6,15 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.TypedTime;
 
-/** Reads a snapshot file like a history that has no store. It is a service within this bundle. */
+/** Reads a snapshot file as a key history without a backup store. Internal to this OSGi bundle. */
 public interface PastFiles {
 
-  /** Unpacks and checks a file, and begins to read it. */
+  /** Unpacks and checks a snapshot file, and opens it for reading. */
   Past.Reading open(Path file, Consumer<String> progress) throws E2dException;
 
   /**
-   * Rejects a time, because a file has no timestamps. An empty text means the file's last revision.
+   * Rejects input that is not a revision, because a snapshot file has no timestamps. Empty input is
+   * allowed, and means the file's last revision.
    */
   static void requireRevision(String typed) throws E2dException {
     if (!typed.isEmpty() && !TypedTime.isRevision(typed)) {

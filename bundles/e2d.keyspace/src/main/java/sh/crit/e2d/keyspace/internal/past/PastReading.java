@@ -11,7 +11,9 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.keys.RootFinder;
 
-/** One reading of the history, which combines its sources with the times of their revisions. */
+/**
+ * An open view of the key history, which combines its sources with the times of their revisions.
+ */
 record PastReading(PastSources sources, RevisionTimes times) implements Past.Reading {
 
   static PastReading open(
@@ -84,8 +86,8 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
   }
 
   /**
-   * Finds the Kubernetes root prefix for a query that specifies none. The search stops when it
-   * finds the default root.
+   * Finds the key prefix of the Kubernetes objects (their root), for a query that specifies none.
+   * The search stops as soon as it finds the default root.
    */
   String usualRoot() throws E2dException {
     RootFinder finder = new RootFinder();

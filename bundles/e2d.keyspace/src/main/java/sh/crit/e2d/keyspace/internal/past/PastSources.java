@@ -24,18 +24,19 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 
 /**
- * The sources that one reading of the history has open: the member's file, the backup store once it
- * is needed, and at most one unpacked backup. A standby's file has other revisions than its
- * primary's store, so the two are never used together.
+ * The sources that one reading of the key history has open: the member's database file, the backup
+ * store once it is needed, and at most one unpacked backup.
  *
  * <p>If etcd has compacted changes that have not reached the store yet, a reading waits up to 12
- * seconds for them. If the store cannot be opened, only the member's file is used, and a note says
- * so.
+ * seconds for them. If the store cannot be opened, only the member's file is used, and a note in
+ * the result says so.
  *
- * <p>The history from before a restore appears once the restored cluster has made a backup. It is
- * left out if its revisions were used again. A cluster that only shares the store is left out too.
- * A standby reads its primary's store, and shows the primary's revisions. After a failover it reads
- * only its own file and store.
+ * <p>The history from before a restore appears once the restored cluster has made a backup, unless
+ * its revision numbers were reused. Other clusters that share the store are ignored.
+ *
+ * <p>A standby reads its primary's store and shows the primary's revisions. Its own file has
+ * different revision numbers, so the two are never used together. After a failover it reads only
+ * its own file and store.
  */
 final class PastSources implements AutoCloseable {
   private final Node node;
@@ -51,8 +52,8 @@ final class PastSources implements AutoCloseable {
   /**
    * The sources that the node has at the moment.
    *
-   * @param clusterId hexadecimal; empty if it is not known
-   * @param followed the primary's store; empty unless this is a standby
+   * @param clusterId the cluster ID in hexadecimal; empty if it is not known
+   * @param followed the URL of the primary's backup store; empty unless this is a standby
    */
   record Node(
       DatabaseRecords member,
@@ -90,7 +91,9 @@ final class PastSources implements AutoCloseable {
     return node;
   }
 
-  /** Takes over the temporary file that stands in for the member's, and deletes it at the end. */
+  /**
+   * Takes ownership of a temporary file that serves as the member's file, and deletes it on close.
+   */
   void own(TemporaryFile copy) {
     owned = Optional.of(copy);
   }
@@ -106,13 +109,14 @@ final class PastSources implements AutoCloseable {
     return latest;
   }
 
-  /** Returns the first revision whose state the member's file has right now. */
+  /** Returns the member's compaction revision, or Long.MAX_VALUE if the primary's store is read. */
   long compacted() throws E2dException {
     return follows ? Long.MAX_VALUE : node.member().extent().compacted();
   }
 
   /**
-   * Returns the store; empty if there are no backups. Also empty, with a note, if it is unusable.
+   * Opens the backup store on first use. Empty if there is none, or (with a note) if it is
+   * unusable.
    */
   Optional<StoredHistory.Reading> store() throws E2dException {
     if (!opened && node.history().isPresent()) {
@@ -144,8 +148,9 @@ final class PastSources implements AutoCloseable {
   }
 
   /**
-   * Whether the stored changes differ from the member's. That happens if a cluster has gone back to
-   * older data, because it gets its new timeline only with a backup.
+   * Whether the stored changes differ from the member's at their last common revision. That happens
+   * if the cluster has gone back to older data, because the store starts a new timeline for it only
+   * with the next backup.
    */
   private boolean contradictsMember(StoredHistory.Reading stored) throws E2dException {
     long shared =
@@ -180,7 +185,9 @@ final class PastSources implements AutoCloseable {
     return store().map(StoredHistory.Reading::recorded).orElse(List.of());
   }
 
-  /** Returns the last revision that the recorded changes reach from this one without a gap. */
+  /**
+   * Returns the last revision up to which the stored changes continue from this one without a gap.
+   */
   long reach(long revision) throws E2dException {
     return recorded().stream()
         .filter(stretch -> stretch.after() <= revision)
@@ -188,7 +195,10 @@ final class PastSources implements AutoCloseable {
         .reduce(revision, Math::max);
   }
 
-  /** Passes on recorded changes until one is missing, and returns the revision that is reached. */
+  /**
+   * Passes stored changes to the receiver until one is missing, and returns the last revision
+   * reached.
+   */
   long replay(Predicate<Bytes> keys, long after, long upTo, Past.Receiver receiver)
       throws E2dException {
     if (store().isEmpty()) {
@@ -209,8 +219,8 @@ final class PastSources implements AutoCloseable {
   }
 
   /**
-   * Returns a backup's records, which are valid until the next call; empty, with a note, if the
-   * backup is unusable.
+   * Unpacks a backup and returns its records, which are valid until the next call. If the backup is
+   * unusable, adds a note and returns empty.
    */
   Optional<DatabaseRecords> unpack(FullBackup backup) throws E2dException {
     if (unpacked.filter(last -> last.backup().equals(backup)).isEmpty()) {

@@ -16,8 +16,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 
 /**
- * Remembers when this node saw its member at which revision, because etcd keeps no times. Older
- * samples are thinned out. Safe for several threads.
+ * Remembers when this node saw its member at which revision, because etcd keeps no timestamps.
+ * Older samples are thinned out. Thread-safe.
  */
 final class RevisionSamples {
   private static final Logger LOG = LoggerFactory.getLogger(RevisionSamples.class);
@@ -32,14 +32,14 @@ final class RevisionSamples {
   private long saved;
 
   /**
-   * A period during which the cluster was at one revision, in milliseconds.
+   * A period during which the cluster was at one revision. Times are in epoch milliseconds.
    *
-   * @param reached the time by which it had reached that revision
-   * @param held the last time at which it still had no later revision
+   * @param reached the time by which the cluster had reached that revision
+   * @param held the last time at which the cluster still had no later revision
    */
   record Sample(long revision, long reached, long held) {}
 
-  /** Loads the samples. Without the file, times are only less exact. */
+  /** Loads the samples. A missing file is harmless: it only makes revision times less exact. */
   RevisionSamples(Path file) {
     this.file = file;
     try {
@@ -86,7 +86,7 @@ final class RevisionSamples {
     }
   }
 
-  /** Drops a sample if its neighbours are less than a hundredth of its age apart. */
+  /** Drops each sample whose two neighbours are closer together than 1 % of the sample's age. */
   private void thin(long now) {
     List<Sample> all = List.copyOf(samples);
     samples.clear();

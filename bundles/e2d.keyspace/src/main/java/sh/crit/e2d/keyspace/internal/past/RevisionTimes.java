@@ -17,13 +17,14 @@ import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
 
 /**
- * Converts between revisions and times. Recorded changes have their own times. Other revisions are
- * bounded by two samples of this node, or by two backups.
+ * Converts between revisions and times. A change that was recorded in the backup store has a
+ * timestamp. The time of any other revision is bounded by two backups, or by two samples, in which
+ * this node noted its member's revision.
  *
- * <p>A typed time stands for the last revision that is known to have existed by then, and a note
- * says if a later one may have existed too. Samples are 5 seconds apart; older ones may be as far
- * apart as a hundredth of their age. A recording node that catches up, or a member that was cut
- * off, receives its changes late, so their times are late too.
+ * <p>A time that an operator enters means the last revision known to have existed by then, and a
+ * note says if a later one may have existed too. Samples are 5 seconds apart; older ones may be up
+ * to 1 % of their age apart. Times are late if changes arrived late, because the recording node was
+ * catching up or the member was cut off.
  */
 final class RevisionTimes {
   /** How far the member's file lags behind what etcd serves. */
@@ -79,8 +80,8 @@ final class RevisionTimes {
   }
 
   /**
-   * Returns a revision with its time. Bounds are rounded outwards to seconds, so that only a
-   * recorded time has a fraction.
+   * Returns a revision with its time. The bounds of an inexact time are rounded outwards to whole
+   * seconds, so that only a recorded time has fractional seconds.
    */
   ChangesView.Moment moment(long revision) throws E2dException {
     WriteTime time = time(revision);
@@ -145,13 +146,13 @@ final class RevisionTimes {
     return revision;
   }
 
-  /** Whether the cluster is known to have had no later revision at that time. */
+  /** Whether a sample shows that the cluster was not yet past this revision at the given time. */
   private boolean wasSeenAt(long revision, Instant time) throws E2dException {
     return samples().stream()
         .anyMatch(each -> each.revision() <= revision && each.held() >= time.toEpochMilli());
   }
 
-  /** Returns the revision, unless it is outside the history. */
+  /** Returns the revision, or throws NOT_FOUND if it is outside the history. */
   long requireKnown(long revision, String name) throws E2dException {
     boolean early = revision < 1 || (revision < sources.compacted() && revision < oldest());
     if (!early && revision <= sources.latest()) {

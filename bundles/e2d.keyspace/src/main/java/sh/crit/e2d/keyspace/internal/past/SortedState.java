@@ -5,7 +5,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** The keys that remain after some sorted changes. */
+/** A state with the keys whose last change in {@code changes} is not a deletion. */
 record SortedState(long revision, String source, LastChanges changes) implements KeyState {
 
   /** Like {@link Past.Reading#copy}. */

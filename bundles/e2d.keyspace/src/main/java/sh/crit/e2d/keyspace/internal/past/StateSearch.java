@@ -11,11 +11,12 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
- * Finds the state of some keys: in the member's file, in a backup with the changes after it, or in
- * etcd's history within the next backup. Only those keys are kept, and no database is written.
+ * Finds the state of the selected keys at a revision. It tries the member's database file, then an
+ * earlier backup with the changes after it, then etcd's history inside the next backup. Only the
+ * selected keys are kept, and no database is written.
  *
- * <p>A time within a gap stands for the last state before the gap, and a note says so. A revision
- * within a gap is refused, with the states around it.
+ * <p>For a revision in a gap of the history, {@code atOrBefore} uses the last state before the gap
+ * and adds a note, while {@code exactly} fails and reports the revisions around the gap.
  */
 record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> keys) {
   private static final int MAX_EARLIER_BACKUPS = 3;
@@ -44,7 +45,7 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     return exactly(before);
   }
 
-  /** Returns the last state before the gap that contains a revision; 0 for none. */
+  /** Returns the last available revision before the gap that contains this revision; 0 for none. */
   private long before(long revision) throws E2dException {
     long before = 0;
     for (FullBackup backup : sources.backups()) {
@@ -79,8 +80,8 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
       }
     }
     for (FullBackup backup : candidates(revision)) {
-      // Check again how far the recorded changes reach, because a previous attempt may have found a
-      // damaged chunk of them that this backup needs too.
+      // Check for each backup how far the recorded changes reach, because the attempt with the
+      // previous backup may have found that some of them are damaged.
       Optional<DatabaseRecords> file =
           sources.reach(backup.revision()) >= revision ? sources.unpack(backup) : Optional.empty();
       String name = "backup " + backup.id() + " of " + backup.whose();
@@ -94,8 +95,8 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
   }
 
   /**
-   * Describes the member as a source. A companion's records may come from a backup, in which case
-   * they have notes.
+   * Describes this node's database file as a source. On a companion the file may come from a
+   * backup, which shows in its having notes.
    */
   private String memberName() {
     return sources.node().member().notes().isEmpty() ? "etcd's own history" : "this node's records";
@@ -113,7 +114,9 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
     return candidates;
   }
 
-  /** Returns empty unless the file, with the recorded changes after it, has the whole state. */
+  /**
+   * Builds the state from a database file and the changes recorded after it; empty if incomplete.
+   */
   private Optional<KeyState> read(DatabaseRecords file, String name, long revision)
       throws E2dException {
     DatabaseRecords.Extent extent = file.extent();

@@ -16,18 +16,19 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.TemporaryFile;
 
 /**
- * The directory of the temporary files from which the history is read. It holds nothing else.
+ * The directory for the temporary files that queries of the key history need. It holds nothing
+ * else.
  *
- * <p>Only its owner can read it. It is emptied when the command ends, or at the next start if the
- * node was killed.
+ * <p>Only its owner can read it. A command deletes its files when it finishes. If the node was
+ * killed, they are deleted at the next start.
  *
- * <p>A reading fails instead of using the last 256 MiB of the disk.
+ * <p>A query fails rather than use the disk space that is reserved for etcd and the kubelet.
  */
 record TemporaryDirectory(Path path, FreeSpace space) {
   private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectory.class);
   private static final String OPERATION = "past.scratch";
 
-  /** Deletes what a killed process has left. */
+  /** Deletes the files that a killed process has left behind. */
   void clear() {
     try {
       FileTree.deleteGradually(path);
@@ -36,14 +37,19 @@ record TemporaryDirectory(Path path, FreeSpace space) {
     }
   }
 
-  /** Creates a file that only its owner can read, if there is space for so many bytes. */
+  /**
+   * Creates a file that only its owner can read. Fails unless there is space for this many bytes.
+   */
   TemporaryFile named(long bytes) throws IOException {
     TemporaryFile.Disk disk = disk(bytes);
     disk.reserve().require(bytes, 0);
     return disk.named(path.resolve(UUID.randomUUID() + ".tmp"));
   }
 
-  /** Creates a file without a name. A small one is allowed on a disk that is nearly full. */
+  /**
+   * Creates an unlinked file. Free space is checked only as it grows, so a small file is allowed on
+   * a nearly full disk.
+   */
   TemporaryFile unnamed() throws IOException {
     return disk(0).unnamed();
   }

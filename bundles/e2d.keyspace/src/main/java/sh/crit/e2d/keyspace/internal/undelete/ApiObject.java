@@ -10,9 +10,9 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * One version of an object of Kubernetes.
+ * One version of a Kubernetes object.
  *
- * @param meta empty if the value is encrypted, or is no object
+ * @param meta the object's metadata; empty if the value is encrypted or is not an object
  */
 record ApiObject(
     Bytes key,
@@ -23,7 +23,7 @@ record ApiObject(
     Origin origin) {
   private static final String ACCOUNT = "kubernetes.io/service-account.";
 
-  /** How an object relates to the state that the undelete restores. */
+  /** How an object relates to the earlier state of the keys that the undelete restores. */
   enum Origin {
     /** The object is being restored from that state. */
     RETURNING,
@@ -31,11 +31,11 @@ record ApiObject(
     UNCHANGED,
     /** The object existed in that state, and was written since. */
     CHANGED,
-    /** It was created after that state. */
+    /** The object was created after that state. */
     LATER
   }
 
-  /** Objects by their keys. */
+  /** Looks up objects by their etcd keys. */
   interface Lookup {
     Optional<ApiObject> at(Bytes key) throws E2dException;
   }
@@ -54,12 +54,14 @@ record ApiObject(
     return id.resource().contains(".");
   }
 
-  /** Its key, quoted for a sentence. */
+  /** Returns the object's etcd key, quoted for use in a message. */
   String name() {
     return KeyTally.name(key);
   }
 
-  /** Whether the API server wrote it, but e2d cannot read it. */
+  /**
+   * Whether the API server wrote the value, but e2d cannot read it, which is taken as encryption.
+   */
   boolean isEncrypted() {
     return meta.isEmpty() && Fields.hasSignature(value);
   }
@@ -77,8 +79,8 @@ record ApiObject(
   }
 
   /**
-   * Whether a reference with this UID means this object. An unreadable object matches unless it was
-   * created after the restored state.
+   * Whether a reference with this UID points to this object. If the object's UID cannot be read,
+   * any UID matches, unless the object was created after the restored state.
    */
   boolean hasUid(String uid) {
     return uid().isEmpty() ? origin != Origin.LATER : uid().equals(uid);
@@ -89,8 +91,8 @@ record ApiObject(
   }
 
   /**
-   * Returns the object's owners. A token counts as owned by its service account, because it is
-   * deleted with it.
+   * Returns the object's owners. A service account counts as the owner of its token Secrets,
+   * because Kubernetes deletes them with the account.
    */
   List<ObjectMeta.Owner> owners() {
     List<ObjectMeta.Owner> owners = meta.map(ObjectMeta::owners).orElse(List.of());
@@ -103,7 +105,7 @@ record ApiObject(
         new ObjectMeta.Owner("v1", "ServiceAccount", account, notes.get(ACCOUNT + "uid")));
   }
 
-  /** The object's spec, for comparisons. */
+  /** Returns the raw bytes of the object's spec, for comparisons. */
   ByteBuffer spec() {
     return fields.bytes("spec:2");
   }

@@ -33,8 +33,8 @@ final class BackwardChanges {
     /** Kubernetes has written the object with a deletionTimestamp. */
     MARKED,
     /**
-     * An encrypted object has changed. The change may be a deletionTimestamp, because objects of
-     * its resource get one before they are deleted.
+     * An encrypted object has changed. The change may have set a deletionTimestamp, because objects
+     * of this resource type get one before they are deleted.
      */
     PERHAPS_MARKED,
     /** A key that is known to have had a lease was deleted. */
@@ -61,7 +61,7 @@ final class BackwardChanges {
     this.unread = upTo;
   }
 
-  /** Whether a revision is still of interest. */
+  /** Limits how far back to read: returns false for a revision that is too old to matter. */
   interface Horizon {
     boolean reaches(long revision) throws E2dException;
   }

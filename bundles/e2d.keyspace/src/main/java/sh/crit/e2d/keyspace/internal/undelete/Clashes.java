@@ -13,11 +13,11 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** Finds the addresses, ports and disks of restored objects that another object uses now. */
+/** Finds conflicts: addresses, ports and disks of restored objects that another object uses now. */
 final class Clashes {
   private static final int MAX_LINES = 1000;
 
-  /** The fields that identify a disk among those of its kind. */
+  /** For each volume type, the fields that identify a disk. */
   private static final List<List<String>> DISKS =
       List.of(
           List.of("csi:22.driver:1", "csi:22.volumeHandle:2"),
@@ -28,9 +28,9 @@ final class Clashes {
           List.of("awsElasticBlockStore:2.volumeID:1"));
 
   /**
-   * Something that only one object may have.
+   * An address, port or disk that only one object may use.
    *
-   * @param place distinguishes equal paths on different nodes
+   * @param place a hash of the node affinity, which distinguishes equal paths on different nodes
    */
   private record Holding(String root, String kind, String value, int place) {}
 
@@ -38,7 +38,10 @@ final class Clashes {
   private final List<String> lines = new ArrayList<>();
   private long count;
 
-  /** Records an object that exists and is not overwritten. */
+  /**
+   * Records what an existing object uses, if it has changed since the restored state or is newer.
+   * Not called for objects that will be overwritten.
+   */
   void add(ApiObject object) {
     if (object.origin() != Origin.UNCHANGED) {
       holdings(object).forEach(holding -> holders.put(holding, object.key()));
@@ -50,7 +53,7 @@ final class Clashes {
     return holdings(written).stream().anyMatch(holders::containsKey);
   }
 
-  /** Records the conflicts of an object that is written. */
+  /** Records the conflicts of an object that the undelete will write. */
   void check(ApiObject written) {
     for (Holding holding : holdings(written)) {
       if (holders.containsKey(holding) && count++ < MAX_LINES) {

@@ -12,7 +12,9 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 
-/** The namespaces and CRDs that restored objects need, but that are not restored themselves. */
+/**
+ * The namespaces and CRDs that the restored objects need, but that the undelete does not restore.
+ */
 final class Containers {
   private final KubernetesRoots roots;
   private final KeySample keys = new KeySample();
@@ -27,9 +29,10 @@ final class Containers {
   }
 
   /**
-   * Returns a line about the needed namespaces and CRDs that do not exist.
+   * Returns a warning that lists the needed namespaces and CRDs that do not exist, if there are
+   * any.
    *
-   * @throws E2dException PRECONDITION_FAILED if one is being deleted
+   * @throws E2dException PRECONDITION_FAILED if a needed namespace or CRD is being deleted
    */
   List<String> check(LiveKeys live) throws E2dException {
     KeyTally missing = new KeyTally();

@@ -26,7 +26,7 @@ final class DeletionPredictor {
   private final Lookup present;
   private final Relations relations;
 
-  /** Caches whether each namespace, definition and owner that was checked survives. */
+  /** Caches whether each namespace, CRD and owner that was checked survives. */
   private final Map<Object, Boolean> known = new HashMap<>();
 
   /**
@@ -36,8 +36,7 @@ final class DeletionPredictor {
   private final Set<Bytes> open = new HashSet<>();
 
   /**
-   * Creates a predictor for {@code objects}, which are the present objects with some writes
-   * applied.
+   * Creates a predictor for {@code objects}, which is {@code present} with planned writes applied.
    */
   DeletionPredictor(Lookup objects, Lookup present, Relations relations) {
     this.present = present;
@@ -88,8 +87,8 @@ final class DeletionPredictor {
   }
 
   /**
-   * Whether a namespace or CRD is not being deleted. A missing one also passes, because Kubernetes
-   * then leaves its objects alone.
+   * Whether Kubernetes will not delete this namespace or CRD. Also true if it is missing, because
+   * Kubernetes then leaves its objects alone.
    */
   private boolean containerStays(Optional<Bytes> key) throws E2dException {
     return key.isEmpty() || remembered(key.get(), () -> !goes(objects.at(key.get())));
@@ -168,9 +167,10 @@ final class DeletionPredictor {
   }
 
   /**
-   * Whether the garbage collector may still consider an owner of the PVC deleted. If the collector
-   * sees the PVC before its owner, it checks that owner against its cache of deleted objects. No
-   * pause is guaranteed to be longer than the collector's lag.
+   * Whether the garbage collector may still consider a restored owner of the PVC deleted. If the
+   * collector sees the PVC before that owner, it looks the owner up in its cache of deleted
+   * objects. Pausing between the writes is not safe, because the collector may lag longer than any
+   * pause.
    */
   private boolean isUnsettled(ApiObject claim) throws E2dException {
     for (ObjectMeta.Owner owner : claim.owners()) {
@@ -184,7 +184,9 @@ final class DeletionPredictor {
     return false;
   }
 
-  /** Whether encryption may hide a missing owner, or the deletion of the PVC's namespace. */
+  /**
+   * Whether encryption may hide that the PVC's owner is missing or its namespace is being deleted.
+   */
   private boolean isInDoubt(ApiObject claim) throws E2dException {
     Optional<Bytes> namespace = claim.id().namespaceKey();
     return (claim.isEncrypted()

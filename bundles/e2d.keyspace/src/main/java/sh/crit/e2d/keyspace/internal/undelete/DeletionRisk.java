@@ -1,8 +1,8 @@
 package sh.crit.e2d.keyspace.internal.undelete;
 
 /**
- * Why Kubernetes would delete an object, or its data, once it is written. Causes are listed before
- * their consequences.
+ * Why Kubernetes would delete an object, or its data, after an undelete has restored it. Among the
+ * constants, root causes come before their consequences.
  */
 enum DeletionRisk {
   MARKED("Kubernetes was already deleting in that state", "specify an earlier state with --at"),

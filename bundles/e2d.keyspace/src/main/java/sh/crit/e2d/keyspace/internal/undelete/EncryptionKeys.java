@@ -18,14 +18,14 @@ import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
  * Reports which encryption keys the API server needs for the restored objects. A single object that
- * it cannot decrypt makes every list request for that resource fail. Its configuration is not in
- * etcd, but the newest value of a resource shows the key that it writes with.
+ * the server cannot decrypt makes every list request for that resource fail. The encryption
+ * configuration is not in etcd, but a resource's newest value shows which key is in use.
  */
 final class EncryptionKeys {
   private static final int MAX_KINDS = 1000;
   private static final Bytes NONE = Bytes.of("identity");
 
-  /** The encryption keys of the restored objects, by their resource. */
+  /** The names of the encryption keys that the restored objects need, by resource. */
   private final Map<KubernetesKey, Set<Bytes>> needed = new LinkedHashMap<>();
 
   void add(ApiObject object) {

@@ -22,34 +22,39 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 
 /**
- * Groups objects with everything that they own into families, owners first. Kubernetes
- * garbage-collects a dependent whose owner is missing, and an owner's controller replaces missing
- * dependents, both within milliseconds. So an owner and its children should be restored in one
- * transaction. A volume counts as a child of its PVC.
+ * Groups the objects of an undelete into families: an object and everything that it owns, owners
+ * first. Kubernetes garbage-collects a dependent whose owner is missing, and an owner's controller
+ * replaces missing dependents, both within milliseconds. So an owner and its children should be
+ * restored in one transaction. A volume counts as a child of its PVC.
  *
- * <p>Further generations follow in waves, with pauses between them. Otherwise the garbage collector
- * may see a pod before its ReplicaSet, check the ReplicaSet against its cache of deleted
- * Deployments, and collect it.
+ * <p>Grandchildren and later generations follow in waves, with pauses between them. Otherwise the
+ * garbage collector may see a pod before its ReplicaSet, find the ReplicaSet's Deployment in its
+ * cache of deleted objects, and delete the ReplicaSet.
  */
 final class Families {
   /** The time for controllers to see what has been written. */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
-  /** The numbers of the last two waves. */
+  /**
+   * The indexes of the last two waves, which write encrypted Secrets and then absent namespaces.
+   */
   private static final int SECRETS = 8;
 
   private static final int NAMESPACES = SECRETS + 1;
 
   /**
-   * Parts of families that are written after a pause.
+   * The family members that are written together after a pause.
    *
-   * @param endangered for the wave of absent namespaces, the objects that both own and are owned
+   * @param endangered the objects that both own and are owned, which the garbage collector may have
+   *     deleted again; set only for the wave of absent namespaces
    */
   record Wave(Duration pause, Collection<List<Write>> families, List<Write> endangered) {}
 
   private final List<Write> writes;
 
-  /** The objects by their UIDs, and by their names if no UID can be read or references use none. */
+  /**
+   * The indexes of the writes by UID, or by name if the UID is unreadable or references use none.
+   */
   private final Map<String, List<Integer>> known = new HashMap<>();
 
   private final List<List<String>> references = new ArrayList<>();
@@ -65,7 +70,7 @@ final class Families {
     this.relative = IntStream.range(0, writes.size()).toArray();
   }
 
-  /** Returns the waves, each with the families in the order of their first members. */
+  /** Splits the writes into waves. In a wave, families are ordered by their first members. */
   static List<Wave> of(List<Write> writes, KeyState state) throws E2dException {
     Families families = new Families(writes);
     for (int i = 0; i < writes.size(); i++) {
@@ -86,7 +91,7 @@ final class Families {
       owners.add(owner.uid());
       owners.add((object.namespace() + "/" + owner.name()).intern());
     }
-    // Endpoints belong to the Service of the same name without an owner reference.
+    // Endpoints belong to the Service of the same name, although they have no owner reference.
     if (object.resource().equals("services")) {
       register("service " + name, index);
     } else if (object.resource().equals("endpoints")) {
@@ -126,8 +131,8 @@ final class Families {
     }
     Map<Integer, Map<Integer, List<Write>>> waves = new TreeMap<>();
     for (int i : sorted) {
-      // An owner that was restored earlier may still be cached as deleted, so it counts as a
-      // generation too.
+      // An owner outside these writes counts as a generation too, because it may have been restored
+      // earlier and still be cached as deleted.
       int least = references.get(i).isEmpty() ? 0 : 1;
       depth[i] = owners(i).stream().mapToInt(owner -> depth[owner] + 1).max().orElse(least);
       waves
@@ -149,9 +154,9 @@ final class Families {
   }
 
   /**
-   * Returns the wave of an object. An encrypted Secret may have been adopted by a younger owner, so
-   * it follows the other objects. A volume waits until it is clear that the garbage collector
-   * leaves its PVC alone.
+   * Returns the wave of an object. An encrypted Secret may have been adopted by an owner that was
+   * created later, so it follows the other objects. A volume whose PVC may have an owner is in the
+   * last wave, when it is clear whether the garbage collector leaves that PVC alone.
    */
   private int wave(int index) {
     if (Storage.isVolume(writes.get(index).object())
@@ -171,7 +176,7 @@ final class Families {
     return SETTLING.multipliedBy(wave == NAMESPACES ? 2 : Math.min(wave, 1));
   }
 
-  /** Returns the object that represents a family. */
+  /** Returns the index that represents an object's family (the find operation of union-find). */
   private int head(int index) {
     int at = index;
     while (relative[at] != at) {

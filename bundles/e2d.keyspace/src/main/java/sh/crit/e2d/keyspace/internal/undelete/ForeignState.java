@@ -12,19 +12,22 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
 /**
- * A state from a file that is not known to belong to the cluster's history. Its revisions cannot be
- * compared with those of the cluster, so it counts as older than all that exists.
+ * A state from a snapshot file that is not known to belong to the cluster's history. Its revisions
+ * cannot be compared with the cluster's, so it reports revision 0, older than every existing key.
  */
 record ForeignState(KeyState state) implements KeyState {
 
   private static final int SAMPLE = 1000;
 
-  /** Whether the cluster still has some key exactly as the file has it, at the same revision. */
+  /**
+   * Whether the file belongs to the cluster's history: among sampled keys, at least one has the
+   * same mod revision in both, and all such keys have the same value.
+   */
   static boolean sharesHistory(Past.Reading file, Past.Reading cluster) throws E2dException {
     if (file.latest() > cluster.latest()) {
       return false;
     }
-    // The oldest records of the cluster are the most likely to be in the file.
+    // Sample the cluster's oldest records, because they are the most likely to be in the file.
     Deque<KeyRecord> oldest = new ArrayDeque<>();
     cluster.newestFirst((record, value) -> {
       if (!record.deletion()) {

@@ -7,9 +7,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 
 /**
- * A state with some keys of another state appended to its own.
+ * A state that consists of all keys of {@code selected}, followed by some keys of {@code others}.
  *
- * @param names the keys that are taken from the other state
+ * @param names the keys that are taken from {@code others}
  */
 record JoinedState(KeyState selected, KeyState others, Set<Bytes> names) implements KeyState {
   @Override

@@ -10,13 +10,14 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
 /**
- * An undelete with the state that it restores, and the survey of what it would write.
+ * An undelete plan that is kept until it is confirmed: the request, and a survey that compares the
+ * state to be restored with the current keys.
  *
  * @param origin the lines that explain how the state was chosen
  */
 record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeNanos) {
 
-  /** Chooses and reads the state, which the plan then owns. */
+  /** Chooses and reads the state to restore, and returns a plan that owns this state. */
   static KeptPlan of(
       Undeletion operation,
       Past.Reading past,
@@ -39,7 +40,8 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
     } else {
       state = at.isEmpty() ? choice.beforeDeletion(events, live) : choice.at(at);
     }
-    // All keys of an API server may be gone, and then only the state shows its root.
+    // If all keys of an API server are gone, only the earlier state shows its key prefix (root). If
+    // the state adds a root, plan again.
     Undeletion wider = StateChoice.closingOnFailure(state, () -> operation.withRootsOf(state));
     if (!wider.equals(operation)) {
       state.close();
@@ -54,7 +56,8 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
   }
 
   /**
-   * Takes the state from a snapshot file. The cluster may have lost all keys that show its roots.
+   * Makes a plan that restores from a snapshot file. The API servers' key prefixes (roots) are read
+   * from the file too, because the cluster may have lost all keys below them.
    */
   static KeptPlan ofFile(Undeletion typed, Past.Reading file, Past.Reading cluster, LiveKeys live)
       throws E2dException {

@@ -5,7 +5,7 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 
-/** How an undeletion treats a key. */
+/** How an undelete treats a key. */
 enum KeyRole {
   /** A namespace, whose deletion also deletes its objects. */
   NAMESPACE,
@@ -13,10 +13,10 @@ enum KeyRole {
   DEFINITION,
   /** An object of a kind that Kubernetes itself deletes all the time. */
   TRANSIENT,
-  /** Any other object of Kubernetes. */
+  /** Any other Kubernetes object. */
   OBJECT,
   /**
-   * A key in which e2d or the API server records current state. An old value would mislead them.
+   * A key with internal state of e2d or the API server, which a restored old value would mislead.
    */
   BOOKKEEPING,
   PLAIN;

@@ -12,7 +12,7 @@ final class KeySample {
   private final Set<Bytes> keys = new LinkedHashSet<>();
   private long bytes;
 
-  /** About how much of the heap a key takes in a collection. */
+  /** Returns the approximate heap size of a key in a collection, in bytes. */
   static long weight(Bytes key) {
     return key.size() + 100L;
   }

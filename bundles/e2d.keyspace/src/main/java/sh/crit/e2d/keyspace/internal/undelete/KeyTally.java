@@ -28,7 +28,7 @@ final class KeyTally {
     return count;
   }
 
-  /** Adds a line with the number between two texts, and the examples, unless there is no key. */
+  /** Adds the line "{@code before} N keys {@code after}: examples", unless no key was counted. */
   void addLine(List<String> lines, String before, String after) {
     if (count > 0) {
       lines.add(

@@ -23,10 +23,10 @@ import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
  * Carries out one undelete plan, in transactions that keep each family (an owner with its
  * dependents) together where etcd's limits allow.
  *
- * <p>The garbage collector caches up to 500 deleted owners, even after they were restored. If it
- * sees a pod before its ReplicaSet, it checks that ReplicaSet against this cache and deletes it.
- * That is the reason for the pauses between generations, and for rewriting collected objects before
- * a deleted namespace is restored.
+ * <p>Kubernetes' garbage collector caches up to 500 owners as deleted, even after they were
+ * restored. If it sees a pod before its ReplicaSet, it finds the ReplicaSet's owner in this cache
+ * and deletes the ReplicaSet. This class therefore pauses between generations of dependents, and
+ * rewrites garbage-collected objects before it restores their namespace.
  */
 final class KeyWriter {
   private static final int MAX_CONFLICTS = 20;
@@ -37,7 +37,9 @@ final class KeyWriter {
   private static final Duration QUIET = Duration.ofSeconds(3);
   private static final Duration BETWEEN_LINES = Duration.ofSeconds(2);
 
-  /** For a state with more keys, the check for keys that were deleted again is skipped. */
+  /**
+   * If the restored state has more keys than this, they are not checked for being deleted again.
+   */
   private static final int MAX_CHECKED = 100_000;
 
   private final Survey survey;
@@ -50,7 +52,9 @@ final class KeyWriter {
   private final KeyTally expired = new KeyTally();
   private final KeyTally refused = new KeyTally();
 
-  /** The indexes of the keys that had become unsafe to write. */
+  /**
+   * The indexes of the keys that were skipped because writing them became unsafe after the plan.
+   */
   private final BitSet withheld = new BitSet();
 
   private long batchBytes;
@@ -131,8 +135,8 @@ final class KeyWriter {
   }
 
   /**
-   * Rewrites, with longer pauses, objects that the garbage collector has deleted because it lagged
-   * by more than a pause. No other object can take their place while the namespace is absent.
+   * Rewrites, with longer pauses, the objects that the garbage collector has deleted again because
+   * its lag exceeded a pause. No other object can take their names while the namespace is absent.
    */
   private void repair(List<Write> written, Families.Wave next) throws E2dException {
     for (int i = 1; i <= MAX_REPAIRS && !absent(next.endangered()).isEmpty(); i++) {
@@ -154,9 +158,10 @@ final class KeyWriter {
   }
 
   /**
-   * Removes the deletion marks of terminating namespaces and CRDs. A controller pass that has
-   * already begun keeps deleting, and then removes its finalizer. So this waits until no more keys
-   * disappear. The namespaces and CRDs are later written again with the other keys.
+   * Cancels the deletion of terminating namespaces and CRDs by writing their earlier versions. A
+   * controller pass that has already begun keeps deleting, and then removes its finalizer, so this
+   * method waits until no more keys disappear. The namespaces and CRDs are later written again with
+   * the other keys.
    */
   private void endDeletions(List<Write> portion) throws E2dException {
     boolean ended = false;
@@ -211,8 +216,9 @@ final class KeyWriter {
   }
 
   /**
-   * Adds a family to the batch, and pauses between families. It pauses within a family only if the
-   * family is too large to be written before a controller reacts anyway.
+   * Adds a family to the batch, and flushes full batches with a pause to limit the load. A family
+   * is interrupted by a pause only if it is too large to be written before a controller reacts
+   * anyway.
    */
   private void add(List<Write> family) throws E2dException {
     long bytes = family.stream().mapToLong(write -> LiveKeys.bytes(write.key())).sum();
@@ -235,7 +241,7 @@ final class KeyWriter {
     }
   }
 
-  /** Writes the batch, and returns the time at which the write began. */
+  /** Writes the batch, and returns the System.nanoTime() at which the write began. */
   private long flush() throws E2dException {
     long begin = System.nanoTime();
     write(batch);
@@ -269,7 +275,8 @@ final class KeyWriter {
   }
 
   /**
-   * Retries an attempt that got no answer, which is safe because each attempt reads the keys again.
+   * Attempts the write, and retries if etcd does not respond. That is safe, because each attempt
+   * reads the keys again.
    */
   private EtcdKeys.Outcome patientAttempt(List<Write> open) throws E2dException {
     for (int failures = 1; ; failures++) {
@@ -284,12 +291,16 @@ final class KeyWriter {
     }
   }
 
-  /** Removes the keys that need or allow no write from the list, and tries to write the others. */
+  /**
+   * Removes from the list the keys that need not or must not be written, and tries to write the
+   * rest.
+   */
   private EtcdKeys.Outcome attempt(List<Write> open) throws E2dException {
     replaced.dropUnsent();
     Iterator<Long> modified =
         live.modified(open.stream().map(write -> write.key().name()).toList()).iterator();
-    // A file of replaced values has a key twice if an answer was lost, and the later one counts.
+    // If a key occurs twice, the later entry wins. A file of replaced values can contain a key
+    // twice if etcd's response to a write was lost.
     Map<Bytes, EtcdKeys.Entry> entries = new LinkedHashMap<>();
     DeletionPredictor fate = guard.fate(live, entries);
     for (Iterator<Write> each = open.iterator(); each.hasNext(); ) {

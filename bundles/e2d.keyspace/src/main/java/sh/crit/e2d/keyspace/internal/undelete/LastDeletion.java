@@ -12,22 +12,24 @@ import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Kind;
 import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Step;
 
 /**
- * The newest deletion among some keys, traced back to where it began.
+ * The newest deletion among the selected keys, traced back to the revision at which it began.
  *
- * <p>Keys that were deleted with short pauses between them count as one deletion. It reaches no
- * further back than the creation of one of its keys, because an earlier state would lack that key.
- * The deletion of a namespace or a CRD begins exactly when Kubernetes marks it for deletion.
+ * <p>Keys that were deleted with short pauses between them count as one deletion. The search stops
+ * at the creation of any deleted key, because an earlier state would lack that key. The deletion of
+ * a namespace or a CRD begins exactly when Kubernetes marks it with a deletionTimestamp.
  */
 final class LastDeletion {
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
   /**
-   * The longer pause that is allowed between an object's deletion mark and its removal, for grace
-   * periods and finalizers.
+   * The longer pause that is allowed between an object's deletionTimestamp and its removal, for
+   * grace periods and finalizers.
    */
   private static final Duration GRACE = Duration.ofMinutes(2);
 
-  /** The number of revisions that counts as a pause if their times are unknown. */
+  /**
+   * If times are unknown, revisions further apart than this count as separated by too long a pause.
+   */
   private static final long PAUSE_REVISIONS = 1000;
 
   private static final long MAX_STRIDE = 512;
@@ -36,7 +38,7 @@ final class LastDeletion {
   private final boolean withTransient;
   private final KeySample deleted = new KeySample();
 
-  /** The objects whose last version without a deletion mark has not been reached yet. */
+  /** The deleted objects whose last version without a deletionTimestamp has not been read yet. */
   private final KeySample unsettled = new KeySample();
 
   private final KeySample markedContainers = new KeySample();
@@ -45,13 +47,11 @@ final class LastDeletion {
   private long firstMarkOfContainer;
 
   /**
-   * For each pause length, the oldest revision known to be at most that long before the deletion.
+   * For each pause length, the oldest revision known to be at most that long before {@code first}.
    */
   private final Map<Duration, Long> near = new HashMap<>();
 
-  /**
-   * For each pause length, the first revision of the deletion before which such a pause was found.
-   */
+  /** For each pause length, the value of {@code first} when a longer pause was found before it. */
   private final Map<Duration, Long> ended = new HashMap<>();
 
   private boolean guessed;
@@ -64,7 +64,7 @@ final class LastDeletion {
   /**
    * Finds the newest deletion among these changes.
    *
-   * @param withTransient whether short-lived objects, such as pods, count as a deletion
+   * @param withTransient whether deletions of short-lived objects, such as pods, count too
    */
   static Optional<LastDeletion> find(
       Past.Reading past, BackwardChanges changes, boolean withTransient) throws E2dException {
@@ -104,8 +104,8 @@ final class LastDeletion {
   }
 
   /**
-   * Whether a revision is within a pause of the deletion's beginning. Results are cached for many
-   * revisions at once, because a time may have to be read from the store.
+   * Whether a revision is at most {@code pause} before the start of the deletion. Results are
+   * cached for whole ranges of revisions, because a time may have to be read from the backup store.
    */
   private boolean isWithin(long revision, Duration pause) throws E2dException {
     if (revision >= Math.min(first, near.getOrDefault(pause, first))) {
@@ -141,8 +141,8 @@ final class LastDeletion {
         yield true;
       }
       case RELEASED -> {
-        // A leased key may have been deleted with the others, and is then restored if its lease is
-        // still alive.
+        // Include a leased key that was deleted just before the others, because it may be part of
+        // the same deletion. It is restored if its lease is still alive.
         first =
             step.revision() == first - 1 && isWithin(step.revision(), PAUSE)
                 ? step.revision()
@@ -192,8 +192,8 @@ final class LastDeletion {
     if (markedContainers.remove(step.key())) {
       return !markedContainers.isEmpty();
     }
-    // Continue past a creation if the namespace was marked, because an API server may still admit
-    // an object just after the mark.
+    // Continue past a creation if the namespace or CRD is known to have been terminating, because
+    // an API server may still admit an object just after the deletionTimestamp is set.
     boolean certainlyMarked = isOfContainer() && !guessed;
     return certainlyMarked || step.kind() != Kind.CREATED || !deleted.contains(step.key());
   }

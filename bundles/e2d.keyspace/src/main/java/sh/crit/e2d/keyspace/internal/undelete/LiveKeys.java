@@ -13,7 +13,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 
-/** The keys that a cluster has now. One thread uses it for one plan or one run. */
+/**
+ * Reads and writes the cluster's current keys. One thread uses it, to plan or to run one undelete.
+ */
 final class LiveKeys {
   private static final int MAX_KEYS = 512;
   private static final int MAX_BYTES = 1 << 20;
@@ -29,12 +31,14 @@ final class LiveKeys {
     this.endpoints = endpoints;
   }
 
-  /** The bytes that a key adds to a request. The key counts twice, as the condition repeats it. */
+  /**
+   * The bytes that a key adds to a transaction. The name counts twice, as the compare repeats it.
+   */
   static long bytes(KeyState.Key key) {
     return 2L * key.name().size() + key.size() + 64;
   }
 
-  /** Whether this many keys and bytes fit in one short request. */
+  /** Whether this many keys and bytes fit in one request to etcd. */
   boolean fits(int keys, long bytes) {
     return keys <= mostKeys() && bytes <= Math.min(MAX_BYTES, etcd.mostBytes() - 1024);
   }
@@ -43,7 +47,7 @@ final class LiveKeys {
     return Math.min(MAX_KEYS, etcd.mostKeys());
   }
 
-  /** The revision of each key's last change; 0 for one that is absent. */
+  /** Returns the mod revision of each key; 0 for a key that does not exist. */
   List<Long> modified(List<Bytes> keys) throws E2dException {
     List<Long> revisions = new ArrayList<>();
     for (int from = 0; from < keys.size(); from += mostKeys()) {
@@ -76,8 +80,8 @@ final class LiveKeys {
   }
 
   /**
-   * Pauses for as long as the work since this time has taken, up to a limit, to leave etcd to its
-   * clients.
+   * Sleeps for as long as has passed since {@code sinceNanos}, up to a limit, so that etcd has time
+   * for its other clients.
    */
   static void throttle(long sinceNanos) throws E2dException {
     pause(Duration.ofNanos(Math.min(System.nanoTime() - sinceNanos, MAX_REST.toNanos())));

@@ -8,7 +8,7 @@ import sh.crit.e2d.keyspace.internal.values.Fields;
 /**
  * The metadata that decides whether Kubernetes keeps a restored object.
  *
- * @param terminating whether it has a {@code deletionTimestamp}
+ * @param terminating whether the object has a {@code deletionTimestamp}
  */
 record ObjectMeta(String uid, boolean terminating, List<Owner> owners) {
   /** One of the {@code ownerReferences}. */
@@ -18,12 +18,12 @@ record ObjectMeta(String uid, boolean terminating, List<Owner> owners) {
     }
   }
 
-  /** The group in an {@code apiVersion}, which is empty for the core. */
+  /** Returns the API group of an {@code apiVersion}; empty for the core group. */
   static String groupOf(String apiVersion) {
     return apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
   }
 
-  /** Reads a value in protobuf, JSON or CBOR; empty if it is encrypted, or is no object. */
+  /** Parses a value in protobuf, JSON or CBOR; empty if it is encrypted or is not an object. */
   static Optional<ObjectMeta> of(Bytes stored) {
     return of(Fields.of(stored));
   }

@@ -10,7 +10,7 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
-/** The objects of Kubernetes among the keys of a sorted state. */
+/** A view of a sorted key state that decodes its keys as Kubernetes objects. */
 record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key, Origin> origin)
     implements Lookup, AutoCloseable {
 
@@ -24,7 +24,7 @@ record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key,
     return new ObjectState(state, roots, key -> Origin.RETURNING);
   }
 
-  /** Objects that exist, as they relate to the state at a revision. */
+  /** Returns a view of existing objects, classed as unchanged, changed or new since a revision. */
   static ObjectState present(KeyState state, KubernetesRoots roots, long since) {
     return new ObjectState(
         state,
@@ -50,7 +50,7 @@ record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key,
         : Optional.empty();
   }
 
-  /** Passes on the objects that an API server has written. */
+  /** Visits the objects that an API server has written, and skips all other keys. */
   void forEach(Visitor visitor) throws E2dException {
     state.forEach((place, key) -> {
       Optional<ApiObject> object = read(key).filter(it -> !it.isForeign());

@@ -17,24 +17,27 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Adds partners to a state: the absent volumes of selected PVCs, and the absent PVCs of selected
- * volumes. Kubernetes erases a volume that is restored alone, and a PVC is useless without its
- * volume.
+ * Adds partners to the state that an undelete restores: the absent volumes of selected PVCs, and
+ * the absent PVCs of selected volumes. Kubernetes erases a volume that is restored alone, and a PVC
+ * is useless without its volume.
  *
  * <p>If volumes or PVCs were deleted directly in etcd, and the PVC's owner has an owner itself, the
- * volume needs a second undelete, and the plan says so. Run it with --at, once the garbage
- * collector has left the PVC alone for a minute. An encrypted volume is restored only with a
- * readable PVC that refers to it, or with all keys of its API server.
+ * volume needs a second undelete, and the plan says so. The operator runs it with --at, once the
+ * garbage collector has left the PVC alone for a minute. An encrypted volume is restored only with
+ * a readable PVC that refers to it, or with all keys of its API server.
  */
 final class Partners {
-  /** How many revisions before the selected keys their partners may have been deleted. */
+  /** The search for a partner's deletion goes back at most this many revisions before the state. */
   private static final long MAX_EARLIER_REVISIONS = 10_000;
 
   private final Undeletion order;
   private final Past.Reading past;
   private final LiveKeys live;
 
-  /** The partners that have not been found yet, each with the UID of the PVC in its pair. */
+  /**
+   * The partners that have not been found yet, each with the UID of the PVC that it is or is bound
+   * to.
+   */
   private final Map<Bytes, String> wanted = new HashMap<>();
 
   private final KeyTally added = new KeyTally();
@@ -46,7 +49,7 @@ final class Partners {
     this.live = live;
   }
 
-  /** Returns the state with its partners. Closes the state on a failure. */
+  /** Returns the state extended by the partners of its objects. Closes the state on a failure. */
   KeyState addTo(KeyState state) throws E2dException {
     KeyState joined =
         StateChoice.closingOnFailure(
@@ -91,8 +94,8 @@ final class Partners {
   }
 
   /**
-   * Returns the revision before the missing partners were deleted; 0 if unknown. One command may
-   * have deleted the volumes, and the next the PVCs.
+   * Returns the revision before the missing partners were deleted; 0 if unknown. They may have been
+   * deleted before the selected keys, if one command deleted the volumes and the next the PVCs.
    */
   private long beforeDeletion(long revision) throws E2dException {
     Set<Bytes> open = new HashSet<>(wanted.keySet());
@@ -138,8 +141,8 @@ final class Partners {
   }
 
   /**
-   * Finds the volumes that Kubernetes has deleted together with their data, which their last
-   * version shows.
+   * Updates {@code reclaimed}, the volumes that Kubernetes has deleted together with their data,
+   * from the last version of each volume in the history.
    */
   private void followVolumes(Set<Bytes> names, long after, Set<Bytes> reclaimed)
       throws E2dException {

@@ -14,19 +14,19 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
-/** Refuses to write a controller that would adopt existing pods and delete some of them. */
+/** Refuses an undelete that restores a workload which would adopt existing pods and delete some. */
 final class PodAdoptions {
   private static final int MAX_ORPHANS = 20_000;
 
   /** A pod or a replica set without an owner. */
   private record Orphan(Bytes key, Map<String, String> labels, long pods, boolean later) {}
 
-  /** The orphans, grouped by resource and namespace. Each map key has an empty name. */
+  /** The orphans by resource and namespace. The map's keys have an empty object name. */
   private final Map<KubernetesKey, List<Orphan>> orphans = new HashMap<>();
 
   private int count;
 
-  /** Records an object that exists. */
+  /** Records an existing object if it is an orphan that could be adopted. */
   void add(ApiObject object) {
     if ((object.is(Workloads.PODS) || object.is(Workloads.REPLICA_SETS))
         && object.owners().isEmpty()
@@ -46,9 +46,10 @@ final class PodAdoptions {
   }
 
   /**
-   * Checks an object that is written.
+   * Refuses if an object that will be written would adopt and delete orphans, or is an autoscaler
+   * that would scale its target down.
    *
-   * @param doomed whether Kubernetes would delete it, and thereby all that it adopts
+   * @param doomed whether Kubernetes would delete the object, and thereby all that it adopts
    */
   void check(ApiObject written, boolean doomed, Lookup objects) throws E2dException {
     if (written.is("horizontalpodautoscalers")) {
@@ -76,7 +77,7 @@ final class PodAdoptions {
     }
   }
 
-  /** Refuses if a stateful set that is written would delete a pod that exists. */
+  /** Refuses if a restored StatefulSet would delete this existing pod. */
   static void spare(ApiObject pod, Lookup written) throws E2dException {
     Optional<Bytes> key = Workloads.setOf(pod);
     Optional<ApiObject> set = key.isPresent() ? written.at(key.get()) : Optional.empty();

@@ -14,8 +14,8 @@ import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 
 /**
- * The links between objects that their own fields do not show. They are gathered from all objects
- * that a review reads.
+ * The links between Kubernetes objects that cannot be read from a single object. They are gathered
+ * from all objects that the review of an undelete reads.
  */
 final class Relations {
   private static final Set<String> COUNTING =
@@ -31,7 +31,7 @@ final class Relations {
     this.order = order;
   }
 
-  /** Records an object that exists or is restored. */
+  /** Learns the resource of a custom kind from an object that exists or is being restored. */
   void add(ApiObject object) {
     if (object.meta().isPresent() && object.isCustom()) {
       String kind = object.fields().text("kind");
@@ -41,14 +41,18 @@ final class Relations {
     }
   }
 
-  /** Records an object that also exists in the restored state. */
+  /**
+   * Records the volume that a PVC is bound to. Called for objects that are in the restored state.
+   */
   void addOfState(ApiObject object) {
     Storage.volumeOf(object)
         .filter(any -> Storage.phase(object).matches("Bound|Lost"))
         .ifPresent(volume -> claimsByVolume.put(volume, object.key()));
   }
 
-  /** Records an object that is not in the restored state, and may have replaced another. */
+  /**
+   * Records an object that is not in the restored state, and may have replaced a deleted object.
+   */
   void addSuccessor(ApiObject object) {
     countingOwners(object).forEach(replenished::add);
   }
@@ -59,7 +63,8 @@ final class Relations {
   }
 
   /**
-   * Whether an object's controller has since created replacements, and would delete some of them.
+   * Whether the object's controller has created replacements since the restored state, so that
+   * restoring the object would make the controller delete some of them.
    */
   boolean isReplaced(ApiObject object) {
     return countingOwners(object).anyMatch(replenished::contains);
@@ -72,17 +77,23 @@ final class Relations {
         .map(ObjectMeta.Owner::uid);
   }
 
-  /** The PVC that says it is bound to a volume. */
+  /** Returns the key of the PVC whose own fields say that it is bound to this volume. */
   Optional<Bytes> claimOf(ApiObject volume) {
     return Optional.ofNullable(claimsByVolume.get(volume.key()));
   }
 
-  /** Whether all PVCs of the state exist after the undelete, with everything that may own them. */
+  /**
+   * Whether all PVCs of the restored state, and all their possible owners, exist after the
+   * undelete.
+   */
   boolean keepsAllClaims(ApiObject volume) {
     return !claimsInDoubt && order.selects(KeyText.parse(volume.id().root()));
   }
 
-  /** Whether the undelete selects all possible owners of an object in its namespace. */
+  /**
+   * Whether the undelete selects all pods and StatefulSets, the possible owners, in the object's
+   * namespace.
+   */
   boolean selectsNamespaceOf(ApiObject object) {
     return Stream.of(Workloads.PODS, Workloads.SETS)
         .allMatch(
@@ -105,8 +116,8 @@ final class Relations {
   }
 
   /**
-   * Returns the possible resources of an owner's kind. The resource is the kind's plural, unless an
-   * object has shown otherwise.
+   * Returns the resource names that an owner's kind may have. The name is guessed as the kind's
+   * plural, unless an object of that kind has been seen.
    */
   private List<String> resources(ObjectMeta.Owner owner) {
     String group = owner.group();

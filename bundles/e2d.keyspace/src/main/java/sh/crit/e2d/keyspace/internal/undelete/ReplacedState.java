@@ -16,7 +16,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 
-/** A file of {@link ReplacedValues} as a state. Its keys come in the order of their replacement. */
+/**
+ * Reads a file of {@link ReplacedValues} as a state, with the keys in the order of their
+ * replacement.
+ */
 final class ReplacedState implements KeyState {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedState.class);
   private static final Pattern NAME =
@@ -80,8 +83,8 @@ final class ReplacedState implements KeyState {
   }
 
   /**
-   * Reads the key at a position; empty at the end. A crash may have truncated the last record,
-   * whose value was then never replaced.
+   * Reads the key at a file position; empty at the end. A last record that a crash has truncated is
+   * ignored, because its value was never replaced.
    */
   private Optional<Key> keyAt(long position) throws IOException {
     if (position + ReplacedValues.HEAD > in.length()) {

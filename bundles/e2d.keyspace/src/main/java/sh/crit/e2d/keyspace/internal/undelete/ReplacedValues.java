@@ -13,8 +13,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 
 /**
- * Saves the values that an undelete overwrites, each to disk before it is replaced. etcd's history
- * is not enough, because it may be compacted a minute later, and a node may have no backups.
+ * Saves each value that an undelete overwrites to disk before it is replaced. etcd's history is not
+ * enough, because it may be compacted a minute later, and a node may have no backups.
  *
  * <p>A record has the lengths of key and value, the lease, the key, the value, and a CRC-32C of all
  * these. The file is created with its first record, and e2d never deletes it.
@@ -27,7 +27,7 @@ final class ReplacedValues implements AutoCloseable {
   private RandomAccessFile out;
   private long sent;
 
-  /** Names the file after the cluster's revision before the run. */
+  /** Chooses an unused file name from the cluster's revision before the undelete. */
   ReplacedValues(Path directory, long revision) {
     Path free = directory.resolve(PREFIX + revision);
     for (int number = 2; Files.exists(free); number++) {
@@ -36,7 +36,7 @@ final class ReplacedValues implements AutoCloseable {
     file = free;
   }
 
-  /** The file, if a value may have been replaced. */
+  /** Returns the file; empty if it is certain that no value was replaced. */
   Optional<Path> file() {
     return sent == 0 ? Optional.empty() : Optional.of(file);
   }
@@ -62,14 +62,16 @@ final class ReplacedValues implements AutoCloseable {
     }
   }
 
-  /** Computes the checksum for the last bytes of a record. */
+  /** Computes the checksum of a record, without its last four bytes, which hold the checksum. */
   static int sum(byte[] record) {
     CRC32C sum = new CRC32C();
     sum.update(record, 0, record.length - Integer.BYTES);
     return (int) sum.getValue();
   }
 
-  /** Syncs the records of the next transaction to disk, and returns where they begin. */
+  /**
+   * Syncs the records for the next etcd transaction to disk, and returns their offset in the file.
+   */
   long secure() throws E2dException {
     long before = sent;
     try {
@@ -83,12 +85,12 @@ final class ReplacedValues implements AutoCloseable {
     }
   }
 
-  /** Forgets the records of a transaction that was never sent. */
+  /** Removes the records of a transaction that was never sent to etcd. */
   void dropUnsent() throws E2dException {
     dropFrom(sent);
   }
 
-  /** Forgets the records of a transaction that etcd has refused. */
+  /** Removes the records from this offset on, because etcd has rejected their transaction. */
   void dropFrom(long position) throws E2dException {
     sent = position;
     try {

@@ -16,21 +16,22 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Checks what --overwrite does to existing objects, and refuses anything that would delete one.
+ * Checks what an undelete with --overwrite does to existing objects, and refuses it if Kubernetes
+ * would then delete an object.
  *
- * <p>An operation is refused if it would replace a PVC, a volume or a volume snapshot that has
- * since been recreated or bound; change the UID of a pod or of an owner; or write a version that
- * was being deleted or whose owner is gone. It is also refused if it would lower replicas, a
- * history limit or a Job's time to live, also through an autoscaler; revert the spec of a CRD with
- * newer objects, or of a controller whose pods or operator own PVCs; or revert a Service's type
- * LoadBalancer, a pod's node, or the removal of a NoExecute taint.
+ * <p>The undelete must not replace a PVC, a volume or a volume snapshot that has since been
+ * recreated or bound. It must not change the UID of a pod or of an owner, or write a version that
+ * was being deleted or whose owner is gone. It must not lower replicas (even through an
+ * autoscaler), a history limit or a Job's time to live. It must not revert the spec of a CRD with
+ * newer objects, or of a controller whose pods or operator own PVCs. Nor may it remove a Service's
+ * type LoadBalancer, change a pod's node, or bring back a NoExecute taint.
  *
- * <p>Encrypted objects cannot be read, so the worst is assumed. No UID is changed if there is a
- * newer encrypted object that might depend on it. It is not known whether an encrypted namespace is
- * terminating, or whether the owner of a previous Secret is gone.
+ * <p>Encrypted objects cannot be read, so the worst is assumed: no object's UID is changed if a
+ * newer encrypted object might depend on it. This class cannot detect that an encrypted namespace
+ * is terminating, or that the owner of an encrypted Secret's previous version is gone.
  */
 final class Replacements {
-  /** Limits the changed UIDs, because the plan lists each of them. */
+  /** The maximum number of objects whose UID may change, because the plan lists each of them. */
   private static final int MAX_NEW_UIDS = 1000;
 
   private static final int MAX_OTHER_SPECS = 50_000;
@@ -42,9 +43,9 @@ final class Replacements {
   private static final String OTHERWISE = "; omit --overwrite, select other keys, or ";
 
   /**
-   * An object that is replaced by a different one with the same name.
+   * An existing object that is replaced by a different object with the same name.
    *
-   * @param uid empty if it is encrypted
+   * @param uid the existing object's UID; empty if the object is encrypted
    */
   private record Lost(Bytes key, KubernetesKey id, String uid, long created) {}
 
@@ -55,7 +56,7 @@ final class Replacements {
   private final KeyTally controlled = new KeyTally();
 
   /**
-   * Records an object that is replaced.
+   * Checks and records that {@code previous} will overwrite {@code present}.
    *
    * @param sameKey whether the key has existed in etcd without interruption, which shows whether
    *     two encrypted versions are the same object
@@ -113,7 +114,7 @@ final class Replacements {
     lostByReference.put(reference(present), one);
   }
 
-  /** How a dependent is matched with this owner: by its UID, or else by its name. */
+  /** Returns the ID by which dependents are matched to this owner: its UID, or else its name. */
   private static String reference(ApiObject owner) {
     KubernetesKey id = owner.id();
     return owner.uid().isEmpty() ? id.root() + id.namespace() + "/" + id.name() : owner.uid();
@@ -203,8 +204,8 @@ final class Replacements {
   }
 
   /**
-   * Whether objects of other namespaces may be affected, or objects of an aggregated API server,
-   * which has its own key prefix.
+   * Whether a UID change may affect objects in other namespaces, or objects of an aggregated API
+   * server, which has its own key prefix.
    */
   boolean reachesFar(KubernetesRoots roots) {
     return lost.stream()
@@ -212,9 +213,9 @@ final class Replacements {
   }
 
   /**
-   * Refuses if the replacements would make Kubernetes delete an existing object. Called after all
-   * replacements were added. This applies even if the object is replaced too, because Kubernetes
-   * may be faster than the undelete.
+   * Refuses if the replacements would make Kubernetes delete this existing object. That applies
+   * even if the object is replaced too, because Kubernetes may be faster than the undelete. Call
+   * this after all replacements have been added.
    */
   void requireSurvives(ApiObject object, long modified, boolean replaced) throws E2dException {
     for (ObjectMeta.Owner owner : object.owners()) {
@@ -236,8 +237,8 @@ final class Replacements {
   }
 
   /**
-   * Refuses if an encrypted object may depend on a replaced owner. It can refer to an owner only if
-   * it was written after that owner's creation.
+   * Refuses if an encrypted object may depend on a replaced owner. The object can refer to an owner
+   * only if it was written after that owner's creation.
    */
   private void spareEncrypted(ApiObject object, long modified) throws E2dException {
     for (Lost one : lost) {
@@ -252,8 +253,8 @@ final class Replacements {
   }
 
   /**
-   * Refuses if a PVC would be deleted with a pod that is replaced, or belongs to an operator's
-   * object.
+   * Refuses if the spec of a direct or indirect owner of this PVC is reverted. A controller may
+   * then replace the pod that owns the PVC, or an operator may delete the PVC.
    */
   void spareClaim(ApiObject claim, Relations relations, Lookup objects) throws E2dException {
     List<ApiObject> generation = List.of(claim);
@@ -279,7 +280,7 @@ final class Replacements {
     }
   }
 
-  /** A line for each object whose UID changes. */
+  /** Returns a line of the plan for each object whose UID changes. */
   List<String> newUids() {
     return lost.stream()
         .map(one ->

@@ -11,13 +11,16 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * The kinds whose CRDs are restored. The garbage collector leaves an object alone while it does not
- * know the kind of its owner, and collects it once it can see that the owner is missing.
+ * The kinds whose CRDs an undelete restores. The garbage collector leaves an object alone while its
+ * owner's kind is unknown, so restoring a CRD can make it delete objects whose owners are missing.
  */
 final class ReturningKinds {
   private final Map<List<String>, Bytes> definitions = new HashMap<>();
 
-  /** Records an object that is written. */
+  /**
+   * Records the kind that a restored object defines, if the object is a CRD that does not exist
+   * now.
+   */
   void add(ApiObject object, Lookup present) throws E2dException {
     if (object.is(KubernetesKey.DEFINITIONS) && present.at(object.key()).isEmpty()) {
       Fields spec = object.fields().first("spec");
@@ -26,7 +29,7 @@ final class ReturningKinds {
     }
   }
 
-  /** Refuses if an object that exists would be collected because of one of these kinds. */
+  /** Refuses if restoring one of these CRDs would get this existing object garbage-collected. */
   void spare(ApiObject object, DeletionPredictor later) throws E2dException {
     for (ObjectMeta.Owner owner : object.owners()) {
       Bytes definition = definitions.get(List.of(object.id().root(), owner.group(), owner.kind()));

@@ -15,17 +15,19 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
  * Predicts what Kubernetes does when an undelete writes its keys. A review is made for the plan,
- * and again for the confirmation.
+ * and again when the operator confirms it. The objects stay on disk, so their number does not
+ * matter.
  *
- * <p>If an existing object would be deleted, the undelete is refused. An absent object that
- * Kubernetes would delete again is left out if that could remove anything else. Other harm is
- * reported. The objects stay on disk, so that their number does not matter.
+ * <p>The undelete is refused if an existing object would be deleted. A CRD is therefore not
+ * restored without those of its custom objects that own existing objects.
  *
- * <p>A CRD is not restored without those of its objects that own others, because their dependents
- * would be garbage-collected. An absent object is left out if it has a finalizer and its owner is
- * gone, or if it is a pod that would displace its successor. A volume keeps the policy Retain. If
- * nothing else is left to write, the undelete is refused. The plan also lists workloads whose pods
- * are replaced, and webhooks, network policies, quotas and role bindings that apply again.
+ * <p>An absent object is left out if Kubernetes would delete it again and that could remove
+ * anything else, as with an object that has a finalizer and whose owner is gone. So is a pod that
+ * would displace its replacement, and a version of a volume that would lose the policy Retain. If
+ * nothing is left to write, the undelete is refused.
+ *
+ * <p>Other harm is reported. The plan also lists workloads whose pods will be replaced, and the
+ * webhooks, network policies, quotas and role bindings that will apply again.
  */
 final class Review {
   private final Survey survey;
@@ -47,7 +49,7 @@ final class Review {
   }
 
   /**
-   * Reviews a survey against the last state of a reading.
+   * Reviews the writes that a survey has found, against the latest state in {@code past}.
    *
    * @throws E2dException PRECONDITION_FAILED if the undelete would cause a loss, or can write
    *     nothing
@@ -98,8 +100,8 @@ final class Review {
     podAdoptions.add(object);
     Optional<KeyState.Key> replacing = written.state().find(key.name());
     if (replacing.isPresent()) {
-      // A file of replaced values does not record when its keys were created, so they never count
-      // as the same key.
+      // The file in which --overwrite saves replaced values has no create revisions, so a key from
+      // that file never counts as the same key.
       boolean sameKey =
           replacing.get().modified() > 0 && replacing.get().created() == key.created();
       replacements.add(written.read(replacing.get()).orElseThrow(), object, key.created(), sameKey);
@@ -111,7 +113,8 @@ final class Review {
     } else if (!object.owners().isEmpty() || bearsOnVolumes(object)) {
       gatherLater(object);
     }
-    // The change of an encrypted namespace may have been its deletion mark.
+    // The change to an encrypted namespace may have set its deletionTimestamp, so its PVCs may be
+    // deleted.
     if (object.is(KubernetesKey.NAMESPACES)
         && object.isEncrypted()
         && object.origin() == Origin.CHANGED) {
@@ -119,7 +122,9 @@ final class Review {
     }
   }
 
-  /** Records an object that is newer than the state. An earlier undelete may have restored it. */
+  /**
+   * Records an object that was created after the restored state, possibly by an earlier undelete.
+   */
   private void gatherLater(ApiObject object) throws E2dException {
     Optional<ApiObject> previous =
         ObjectState.returning(survey.state(), survey.roots()).at(object.key());
@@ -203,8 +208,8 @@ final class Review {
   }
 
   /**
-   * Returns why an object is not written. An object whose deletion would be harmless is written
-   * anyway.
+   * Returns why an object must be left out; empty if it can be written. An object that Kubernetes
+   * would delete again is still written if that deletion is harmless.
    */
   private Optional<DeletionRisk> obstacle(
       ApiObject object, Optional<ApiObject> now, Optional<DeletionRisk> doom) {
@@ -232,13 +237,13 @@ final class Review {
     return guard;
   }
 
-  /** Returns a hash of the findings that a confirmation agrees to, in addition to the survey. */
+  /** Returns a hash of the findings that the operator accepts by confirming the plan. */
   String basis() {
     String agreed = replacements.newUids() + " " + clashes.lines() + " " + leftOut;
     return Sha256.of(agreed.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** What the operator must know, the most serious first. */
+  /** Returns the plan's warnings for the operator, the most serious first. */
   List<String> lines() {
     List<String> lines = new ArrayList<>(replacements.newUids());
     lines.addAll(clashes.lines());

@@ -21,7 +21,7 @@ import sh.crit.e2d.keyspace.internal.past.Past;
 
 /** Chooses and reads the earlier state that an undelete restores keys from. */
 final class StateChoice {
-  /** The maximum number of deletions that are skipped because all of their keys had leases. */
+  /** How many deletions may be skipped as lease expiries, because all of their keys had leases. */
   private static final int MAX_EXPIRIES = 3;
 
   private static final int SAMPLE = 64;
@@ -36,15 +36,15 @@ final class StateChoice {
     this.operation = operation;
   }
 
-  /** The state that an interrupted run of the same command has used. */
+  /** Returns the state that an interrupted run of the same command used. */
   KeyState resumed(long revision) throws E2dException {
     reason = ", as in the run that was interrupted";
     return read(revision);
   }
 
   /**
-   * The state at a typed time. If the selected namespace or CRD was being deleted then, the state
-   * before that deletion.
+   * Returns the state at the time or revision that the operator entered. If the selected namespace
+   * or CRD was being deleted then, returns the state before that deletion.
    */
   KeyState at(String typed) throws E2dException {
     return unmarked(read(past.revision(typed)), operation::isItsContainer);
@@ -108,8 +108,8 @@ final class StateChoice {
   }
 
   /**
-   * Returns the state before a gap in the history. If a deletion was compacted before it was
-   * stored, the backup before the gap can still undo it.
+   * Returns the state before a gap in the history. The gap may hide a deletion that etcd compacted
+   * before it reached the backup store, and the backup before the gap can still undo that deletion.
    */
   private KeyState beforeGap(Optional<Past.Gap> gap) throws E2dException {
     if (gap.isPresent() && gap.get().upTo() > past.oldest()) {
@@ -128,8 +128,8 @@ final class StateChoice {
   }
 
   /**
-   * Whether a mass deletion takes precedence over the last deletion. If it has not been undone, a
-   * few keys that were deleted after it must not hide it.
+   * Whether to undo a detected mass deletion instead of the last deletion. Until the mass deletion
+   * has been undone, a few keys that were deleted after it must not hide it.
    */
   private boolean outweighs(MassDeletionView event, Optional<LastDeletion> last, LiveKeys live)
       throws E2dException {
@@ -200,8 +200,8 @@ final class StateChoice {
   }
 
   /**
-   * Goes back to before these objects were marked for deletion, because Kubernetes would delete
-   * them again.
+   * Replaces the state with one from before these objects got a deletionTimestamp, because
+   * Kubernetes would otherwise delete them again.
    */
   private KeyState unmarked(KeyState state, Predicate<Bytes> objects) throws E2dException {
     long revision = closingOnFailure(state, () -> beforeMarks(state, objects));
@@ -214,8 +214,9 @@ final class StateChoice {
   }
 
   /**
-   * Returns the revision before the deletion marks. Keeps the state's revision if going back would
-   * lose changes of other objects, as when one object has waited long for a finalizer.
+   * Returns the revision before any of these objects got a deletionTimestamp. Keeps the state's
+   * revision if going back would lose changes of other objects, as when one object has waited long
+   * for a finalizer.
    */
   private long beforeMarks(KeyState state, Predicate<Bytes> objects) throws E2dException {
     KeySample marked = new KeySample();
@@ -282,7 +283,7 @@ final class StateChoice {
             + past.notes().stream().map(note -> "; " + note).collect(Collectors.joining()));
   }
 
-  /** Work that reads a state. */
+  /** A computation that may throw E2dException. */
   interface Work<T> {
     T run() throws E2dException;
   }

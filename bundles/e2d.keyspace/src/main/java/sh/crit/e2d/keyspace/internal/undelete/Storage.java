@@ -7,9 +7,9 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 
 /**
- * The kinds of objects that represent data outside of etcd. Each is a volume that is bound to a
- * claim, such as a PVC. Unless its policy is Retain, the data is erased when that claim is missing,
- * has another UID or refers to another volume.
+ * The kinds of Kubernetes objects that represent data outside of etcd. Each constant is a pair of a
+ * volume and its claim, such as a PV and its PVC. Unless the volume's policy is Retain, its data is
+ * erased when the claim is missing, has another UID or refers to another volume.
  */
 enum Storage {
   VOLUME(
@@ -61,7 +61,8 @@ enum Storage {
   }
 
   /**
-   * Returns a volume's claim; empty if it is unbound, only reserved or encrypted, or not a volume.
+   * Returns the claim that a volume is bound to. Empty if the object is not a volume, is unbound,
+   * is encrypted, or is only reserved for a claim by name.
    */
   static Optional<Binding> binding(ApiObject volume) {
     return ofVolume(volume.id())

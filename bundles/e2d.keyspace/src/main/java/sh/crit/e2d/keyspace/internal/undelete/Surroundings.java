@@ -41,7 +41,7 @@ final class Surroundings {
     }
   }
 
-  /** Adds the namespaces that have objects which an instance of a restored CRD may own. */
+  /** Adds the namespaces with objects that may be owned by an instance of a restored CRD. */
   private void addDependents(Past.Reading past) throws E2dException {
     past.newestFirst((record, value) -> {
       Optional<String> namespace = roots.object(record.key()).map(KubernetesKey::namespace);
@@ -61,7 +61,7 @@ final class Surroundings {
     return touchedRoots.isEmpty();
   }
 
-  /** Includes all namespaces of all roots from now on. */
+  /** Extends the surroundings to all namespaces of all API servers. */
   void widen() {
     everywhere = true;
     touchedRoots.addAll(roots.found());

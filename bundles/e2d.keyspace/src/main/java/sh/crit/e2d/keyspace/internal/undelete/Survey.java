@@ -17,11 +17,13 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 
 /**
- * Compares a state with the cluster's current keys. It keeps three bits for each key, by its index
- * in the state.
+ * Compares the state that an undelete restores with the cluster's current keys. It keeps three bits
+ * for each key (absent, replaced, left out), by the key's index in the state.
  */
 final class Survey {
-  /** Limits the compared values without --overwrite, where they only inform the operator. */
+  /**
+   * How many values are compared without --overwrite, when the result only informs the operator.
+   */
   private static final int MAX_COMPARISONS = 500;
 
   private static final int MAX_RESOURCES = 1000;
@@ -53,14 +55,13 @@ final class Survey {
   }
 
   /**
-   * Receives a key of the state, and the revision of its last change in the cluster; 0 if it is
-   * absent.
+   * Receives a key of the state, with its mod revision in the cluster, or 0 if it is absent there.
    */
   interface Presence {
     void take(int place, KeyState.Key key, long modified) throws E2dException;
   }
 
-  /** Asks the cluster for each key of a state, in short requests. */
+  /** Looks up the current mod revision of each key of a state, in small batches. */
   static void lookUp(KeyState state, LiveKeys live, Presence receiver) throws E2dException {
     KeyState.Cursor cursor = state.keys();
     int place = 0;
@@ -121,7 +122,7 @@ final class Survey {
     return roots.object(key.name()).filter(id -> id.resource().equals("ipaddresses")).isPresent();
   }
 
-  /** Whether a key is absent or is to be replaced, whatever a review says of it. */
+  /** Whether a key is absent or is to be replaced. The safety review may still leave it out. */
   boolean isCandidate(int place) {
     return absent.get(place) || replaced.get(place);
   }
@@ -134,7 +135,7 @@ final class Survey {
     });
   }
 
-  /** Sets the candidates that the latest review forbids. */
+  /** Sets the indexes of the candidates that the latest safety review has left out. */
   void leaveOut(BitSet places) {
     leftOut = places;
   }
@@ -143,7 +144,7 @@ final class Survey {
     return leftOut.get(place);
   }
 
-  /** Passes on the keys that are to be written. */
+  /** Visits the keys that are to be written. */
   void forEachWrite(KeyState.Visitor visitor) throws E2dException {
     forEachCandidate((place, key) -> {
       if (!isLeftOut(place)) {
@@ -181,7 +182,10 @@ final class Survey {
     return 2 * (bytes + 64L * candidates());
   }
 
-  /** What a confirmation agrees to: the state, and the keys that lose their present values. */
+  /**
+   * Identifies what a confirmation applies to: the state's revision, and the keys to be
+   * overwritten.
+   */
   String basis() {
     return state.revision() + " " + Sha256.of(replaced.toByteArray());
   }

@@ -23,7 +23,7 @@ import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.past.PastFiles;
 
-/** Offers the operation {@code undelete} to core. */
+/** Provides the {@code undelete} operation as a service to e2d's core bundle. */
 @Component(
     configurationPid = "sh.crit.e2d.keyspace",
     configurationPolicy = ConfigurationPolicy.REQUIRE,

@@ -30,10 +30,11 @@ import sh.crit.e2d.keyspace.internal.past.PastFiles;
 /**
  * Makes undelete plans, keeps them until they are confirmed, and carries them out.
  *
- * <p>It understands the owner references and finalizers of Kubernetes operators, but not how they
- * react to a previous spec. An entry of a queue is restored as it was. An undelete with --overwrite
- * on a terminating namespace does not stop a pass of the namespace controller that has begun, and
- * controllers may replace some of the objects before a second run.
+ * <p>Plans take the owner references and finalizers of Kubernetes operators into account, but not
+ * how an operator reacts to a previous spec. A key that an application uses as a queue entry is
+ * restored unchanged. An undelete with --overwrite on a terminating namespace does not stop a pass
+ * of the namespace controller that has already begun, and controllers may replace some of the
+ * objects before the undelete is run again.
  */
 final class Undeleter implements Undeletions, AutoCloseable {
   private static final int MAX_PLANS = 3;
@@ -151,8 +152,8 @@ final class Undeleter implements Undeletions, AutoCloseable {
   }
 
   /**
-   * Opens the history once it includes this revision, because a history without the newest deletion
-   * would select an older one.
+   * Waits until the history includes this revision, and opens it. Without the newest deletion in
+   * the history, the plan would undo an older one.
    */
   private Past.Reading upTo(long revision, Consumer<String> progress) throws E2dException {
     List<String> notes = List.of();
@@ -233,7 +234,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
     return plan;
   }
 
-  /** Hands the state of a plan over to its run, which closes it. */
+  /** Removes a plan from the cache and returns its state, which the caller must close. */
   private synchronized KeyState take(Request request, KeptPlan plan) throws E2dException {
     if (!plans.remove(request, plan)) {
       throw Undeletion.refused("the plan has just been replaced or executed; check it again");

@@ -25,7 +25,7 @@ record Undeletion(
 
   static Undeletion of(long clusterId, Operation.Undelete typed, Past.Reading past)
       throws E2dException {
-    // A wrong command line is refused before the database is read.
+    // Parse the selection once in advance, to reject bad arguments before the database is read.
     select(typed, KubernetesRoots.DEFAULT);
     RootFinder finder = new RootFinder();
     past.newestFirst((record, value) -> {
@@ -54,7 +54,9 @@ record Undeletion(
         roots::impliedRoot);
   }
 
-  /** Returns a copy with the additional roots that a state's keys show outside the known roots. */
+  /**
+   * Returns a copy that also has the roots found among the state's keys outside the known roots.
+   */
   Undeletion withRootsOf(KeyState state) throws E2dException {
     RootFinder finder = new RootFinder();
     state.forEach((place, key) -> {
@@ -83,7 +85,7 @@ record Undeletion(
     return selection.matches(key) && role(key) != KeyRole.BOOKKEEPING;
   }
 
-  /** Whether a selected key is the namespace or the definition that the operation specifies. */
+  /** Whether a selected key is the namespace or the CRD that the command specifies. */
   boolean isItsContainer(Bytes key) {
     KeyRole role = role(key);
     return (role == KeyRole.NAMESPACE && !typed.namespace().isEmpty())

@@ -12,9 +12,9 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.Sha256;
 
 /**
- * A file with the revision of an unfinished undelete. The same command reuses that revision for a
- * day. Otherwise it could choose another state, because more keys may have been deleted by then,
- * and an age like 10m would mean a later time.
+ * A file with the revision from which an unfinished undelete restores. For a day, repeating the
+ * command reuses that revision. Otherwise the command could choose another one, because more keys
+ * may have been deleted by then, and an age like 10m would mean a later time.
  */
 final class UnfinishedRun {
   private static final Duration VALID = Duration.ofDays(1);

@@ -10,8 +10,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * The lines of a plan about objects that are left out, may be deleted again, or may have unwanted
- * effects.
+ * Collects an undelete plan's warnings about objects that are left out, may be deleted again, or
+ * may have unwanted effects.
  */
 final class Warnings {
   private static final Set<String> RULES =
@@ -41,7 +41,7 @@ final class Warnings {
     leftOut.computeIfAbsent(doom, any -> new KeyTally()).add(object.key());
   }
 
-  /** Records an object that is written. */
+  /** Records the warnings for an object that will be written. */
   void add(ApiObject object, Optional<DeletionRisk> doom) {
     doom.ifPresent(why -> doomed.computeIfAbsent(why, any -> new KeyTally()).add(object.key()));
     if (RULES.contains(object.id().resource())) {

@@ -42,8 +42,7 @@ final class Workloads {
           List.of("spec:2.successfulJobsHistoryLimit:6", "spec:2.failedJobsHistoryLimit:7"));
 
   /**
-   * For each workload resource, the selector by which its controller adopts objects without an
-   * owner.
+   * For each workload resource, the path of the label selector by which it adopts orphaned objects.
    */
   private static final Map<String, String> SELECTORS =
       Map.of(
@@ -64,7 +63,10 @@ final class Workloads {
     return LIMITS.containsKey(object.id().resource());
   }
 
-  /** Says which limit a previous version of a workload would lower, and how far. */
+  /**
+   * Describes the first limit that restoring the previous version would lower; empty if there is
+   * none.
+   */
   static Optional<String> lowered(ApiObject previous, ApiObject present) {
     if (previous.is("jobs")
         && previous.fields().has(TIME_TO_LIVE)
@@ -99,8 +101,9 @@ final class Workloads {
 
   /**
    * Whether the StatefulSet that {@link #setOf} has found would delete the pod. With {@code
-   * whenScaled: Delete}, the pod's PVCs are deleted too. An encrypted StatefulSet is assumed to
-   * delete it, unless the set is as in the restored state and the pod is not newer.
+   * whenScaled: Delete}, the pod's PVCs are deleted too. For an encrypted StatefulSet this is
+   * assumed if the set or the pod is newer than the restored state, or if the set has changed
+   * since.
    */
   static boolean condemns(ApiObject set, ApiObject pod) {
     if (set.isEncrypted()) {
@@ -114,7 +117,7 @@ final class Workloads {
     return ordinal < start || ordinal - start >= replicas(set).orElse(Long.MAX_VALUE);
   }
 
-  /** Whether an object is a job that has ended. */
+  /** Whether an object is a Job that has completed or failed. */
   static boolean isFinished(ApiObject job) {
     return job.is("jobs")
         && job.fields().all("status:3.conditions:1").stream()
@@ -124,7 +127,8 @@ final class Workloads {
   }
 
   /**
-   * Returns a test for the labels that a controller adopts; empty if labels alone do not decide.
+   * Returns the label selector by which a controller adopts objects; empty if it does not adopt by
+   * labels alone.
    */
   static Optional<Predicate<Map<String, String>>> selector(ApiObject controller) {
     String path = SELECTORS.get(controller.id().resource());

@@ -12,8 +12,8 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 
 /**
- * Repeats the decisive checks of a review just before each transaction, because the cluster keeps
- * changing while an undelete runs.
+ * Repeats the decisive safety checks of an undelete's review just before each transaction, because
+ * the cluster keeps changing while the undelete runs.
  */
 final class WriteGuard {
   private final Survey survey;
@@ -23,7 +23,9 @@ final class WriteGuard {
   /** The keys that other clients have created in place of those being restored. */
   private final KeySample taken = new KeySample();
 
-  /** For each replaced object, by its index, a hash of what the review has relied on. */
+  /**
+   * For each object to be replaced, by its index, a hash of the fields that the review relied on.
+   */
   private int[] seen = new int[0];
 
   WriteGuard(Survey survey, Relations relations, long reviewed) {
@@ -59,7 +61,7 @@ final class WriteGuard {
     return new DeletionPredictor(objects, objects, relations);
   }
 
-  /** Whether it is still safe to write a value in the place of the present one, if there is any. */
+  /** Whether it is still safe to write this value, which replaces {@code now} if the key exists. */
   boolean allows(Write write, Bytes value, Optional<EtcdKeys.Entry> now, DeletionPredictor fate)
       throws E2dException {
     Optional<ApiObject> object = object(write.key().name(), value).filter(it -> !it.isForeign());

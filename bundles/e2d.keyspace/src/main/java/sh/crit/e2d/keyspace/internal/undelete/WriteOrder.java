@@ -11,15 +11,15 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 
 /**
- * Returns the keys of a plan in portions that fit the heap, in the order of their creation within
- * each namespace. {@link Families} corrects the order within a portion.
+ * Returns the keys of an undelete plan in portions that fit the heap, in the order of their
+ * creation within each namespace. {@link Families} then puts owners first within a portion.
  *
  * <p>CRDs come first, and so does a namespace whose deletion must be stopped. An absent namespace
- * comes last: until then Kubernetes admits no new object in it, so no controller can take the name
- * of an object that is about to be restored. A volume never comes before its PVC.
+ * comes last: while it is absent, Kubernetes admits no new object in it, so no controller can take
+ * the name of an object that is about to be restored. A volume never comes before its PVC.
  */
 final class WriteOrder {
-  /** The size of a portion, which holds about 20,000 objects. */
+  /** The heap size of a portion, which is enough for about 20,000 objects. */
   static final long PORTION_BYTES = 16 << 20;
 
   /**
@@ -60,8 +60,8 @@ final class WriteOrder {
   /**
    * A key that is to be written.
    *
-   * @param replaces whether the plan allows replacing its current value
-   * @param namespace the namespace that it is written with, which for a volume is that of its PVC
+   * @param replaces whether the plan allows replacing the key's current value
+   * @param namespace the namespace under which the key is sorted; for a volume, that of its PVC
    */
   record Write(
       int place,

@@ -5,12 +5,13 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * Sums up the records with one prefix: in total, by part, and by Kubernetes namespace.
+ * Sums up the database records under one prefix: in total, by part, and by Kubernetes namespace. A
+ * part is a Kubernetes resource, a subprefix up to the next slash, or a single key.
  *
- * <p>An answer shows the 50 largest parts, and the others as one sum. Names are truncated 512 bytes
- * after the prefix. Among more than 10,000 parts, one with less than about 0.02 % of the total may
- * be missing, and its rates may be too low. The same holds for the busiest keys, but not for the
- * totals and the largest keys.
+ * <p>A report shows the 50 largest parts, and the others as one sum. Names are truncated 512 bytes
+ * after the prefix. If there are more than 10,000 parts, a part with less than about 0.02 % of the
+ * total may be missing, and its rates may be too low. The list of the busiest keys has the same
+ * limitation, but the totals and the largest keys are exact.
  */
 final class Breakdown {
   /** The memory limit of a table, which holds about 10,000 groups. */
@@ -32,7 +33,7 @@ final class Breakdown {
     this.spansResources = KubernetesKey.ROOT.startsWith(prefix);
   }
 
-  /** Counts a record, and returns its part. */
+  /** Counts a record, and returns the name of the part that its key belongs to. */
   String add(String key, KeyRecord record, boolean live) {
     String part = Prefixes.part(key, total.name.length());
     total.add(record, live);

@@ -5,7 +5,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.keyspace.UsageView;
 
-/** Counts the keys of a file that nobody writes to. */
+/** Counts the keys of a database file that is not being written to, such as a snapshot. */
 public final class FileUsage {
 
   private FileUsage() {}

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Finds the heaviest of any number of groups in bounded memory, by lossy counting. A full table
- * forgets its lighter half. So sums are never too high, and each group knows by how much its weight
- * may be too low.
+ * Finds the heaviest of any number of key groups in bounded memory, by lossy counting. A full table
+ * discards its lighter half. Sums are therefore never too high, and each group records by how much
+ * its weight may be too low.
  */
 final class GroupTable {
   /** The approximate heap size of a group, without the characters of its name. */
@@ -62,19 +62,21 @@ final class GroupTable {
     return weight.applyAsLong(group) + group.forgotten;
   }
 
-  /** Whether nothing was forgotten. */
+  /** Whether the table has discarded nothing, so that all sums are exact. */
   boolean isWhole() {
     return forgotten == 0;
   }
 
-  /** Returns a table that counts only the groups of this one, from zero and exactly. */
+  /**
+   * Returns a table for an exact second pass: it has the same groups at zero, and admits no others.
+   */
   GroupTable forRecount() {
     GroupTable table = new GroupTable(0, weight);
     groups.keySet().forEach(name -> table.groups.put(name, new KeyGroup(name)));
     return table;
   }
 
-  /** Returns a group, which is empty if the table does not have it. */
+  /** Returns the group with this name, or an empty group if the table does not have it. */
   KeyGroup get(String name) {
     return groups.getOrDefault(name, new KeyGroup(name));
   }

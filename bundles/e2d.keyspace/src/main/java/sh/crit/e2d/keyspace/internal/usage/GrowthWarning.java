@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 
 /**
- * Builds the warning about what fills a database that nears its quota, or that a flood of writes
- * will soon fill.
+ * Builds the warning that says which keys fill etcd's database, when the database nears its quota
+ * or a flood of writes will soon fill it.
  */
 final class GrowthWarning {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthWarning.class);
@@ -39,8 +39,8 @@ final class GrowthWarning {
   private static final long NEW_KEYS_FILL_SECONDS = Duration.ofHours(1).toSeconds();
 
   /**
-   * The horizon for writes that only add old revisions. It is shorter, because a compaction may
-   * free them.
+   * Writes that only add old revisions are a flood if they reach the quota within this time. It is
+   * shorter than for new keys, because a compaction may free the space.
    */
   private static final long WRITES_FILL_SECONDS = Duration.ofMinutes(10).toSeconds();
 
@@ -61,7 +61,9 @@ final class GrowthWarning {
   private Instant failedAt = Instant.EPOCH;
   private Instant wordedAt = Instant.EPOCH;
 
-  /** The bytes in use at the count that the warning is about; 0 for none. */
+  /**
+   * The database's bytes in use when the warning was built; 0 for no warning or a flood warning.
+   */
   private long wordedInUse;
 
   private volatile Optional<String> line = Optional.empty();
@@ -77,12 +79,12 @@ final class GrowthWarning {
     return line;
   }
 
-  /** Whether {@link #update} has anything to do. This reads nothing. */
+  /** Whether {@link #update} has anything to do. This does not read the database. */
   boolean isDue(Optional<SpaceView> space) {
     return line.isPresent() || space.filter(each -> isScarce(each) || isFlooded(each)).isPresent();
   }
 
-  /** Updates the warning, which may require a count. One thread at a time may call this. */
+  /** Updates the warning, which may require counting all keys. Must not be called concurrently. */
   void update(Optional<SpaceView> space) {
     try {
       if (space.filter(this::isFlooded).isPresent()) {
@@ -117,7 +119,9 @@ final class GrowthWarning {
         && period.bytesPerSecond() * QUOTA_FILLS_SECONDS > (double) space.quota();
   }
 
-  /** Describes a flood from its own records, because a full count would add to the load. */
+  /**
+   * Builds the warning about a flood from the recent writes, because a full count would add load.
+   */
   private void flood(SpaceView space) throws E2dException {
     if (wordedInUse == 0 && isYoungerThan(PERIOD.multipliedBy(PERIODS))) {
       return;

@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The stored result of counting one prefix. All lists are sorted by size, largest first.
+ * The cached result of counting the keys under one prefix. All lists are sorted largest first.
  *
- * @param parts more parts than are shown, so that the sizes of busy parts are known
- * @param below the counts of those parts that need no scan of their own
+ * @param parts the sums by resource, subprefix or key. More are kept than are shown, so that the
+ *     sizes of frequently written parts are known
+ * @param below the counts for those parts that this scan already breaks down, so that they need no
+ *     scan of their own
  */
 record KeyCount(
     KeyGroup total,
@@ -18,7 +20,7 @@ record KeyCount(
 
   static final int SHOWN_PARTS = 50;
 
-  /** Returns a part, which is empty if it was not kept. */
+  /** Returns the part with this name, or an empty group if it was not kept. */
   KeyGroup part(String name) {
     return parts.stream()
         .filter(part -> part.name.equals(name))

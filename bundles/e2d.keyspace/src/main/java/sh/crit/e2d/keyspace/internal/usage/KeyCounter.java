@@ -15,8 +15,8 @@ final class KeyCounter {
   private static final int KEPT = 200;
 
   /**
-   * The memory for key hashes. With the usual heap it holds 1,800,000 changed keys. More keys need
-   * another pass.
+   * The memory for the hashes of changed keys. With the usual heap size it holds 1,800,000 hashes.
+   * More changed keys need another pass over the database.
    */
   private static final long HASH_BYTES = Runtime.getRuntime().maxMemory() / 5;
 
@@ -31,7 +31,10 @@ final class KeyCounter {
     this.sums = new Breakdown(prefix, KeyGroup::bytes);
   }
 
-  /** Counts the state at a revision. The wanted parts are kept even if they are small. */
+  /**
+   * Counts the keys at a revision. The {@code wanted} parts (subprefixes or keys) are in the result
+   * even if they are small.
+   */
   KeyCount count(DatabaseRecords records, long revision, List<String> wanted) throws E2dException {
     new LiveScan(prefix, HASH_BYTES, this::take).read(records, revision);
     if (isInDoubt()) {
@@ -75,7 +78,9 @@ final class KeyCounter {
         .anyMatch(group -> group.forgotten > group.bytes / 100);
   }
 
-  /** Returns a count for each part that holds only further prefixes, and no keys directly. */
+  /**
+   * Returns a breakdown of each subprefix that holds only further prefixes, and no keys directly.
+   */
   private Map<String, KeyCount> below(List<KeyGroup> keys) {
     List<KeyGroup> all = subparts.heaviestFirst().toList();
     Map<String, KeyCount> below = new HashMap<>();
