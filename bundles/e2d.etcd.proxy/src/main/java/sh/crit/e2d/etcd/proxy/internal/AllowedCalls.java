@@ -20,10 +20,11 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
  * They include membership and maintenance calls, because the other nodes need them. Calls added by
  * later etcd versions are refused.
  *
- * <p>So every client may defragment, move the leader, take a snapshot, and list or disarm alarms
- * other than a fence, as far as etcd's roles allow. Membership changes and downgrades need a
- * certificate that is also valid for servers and contains a host. Without TLS the User-Agent header
- * decides instead, which prevents accidents with etcdctl and kubeadm, but stops no attacker.
+ * <p>As far as etcd's roles allow, every client may therefore defragment, move the leader, take a
+ * snapshot, and list or disarm alarms. No client may disarm a fence, which is the alarm with which
+ * e2d blocks writes. Membership changes and downgrades need a client certificate that is also valid
+ * for servers and contains a host. Without TLS the User-Agent header decides instead, which
+ * prevents accidents with etcdctl and kubeadm, but stops no attacker.
  */
 public final class AllowedCalls {
 
@@ -32,7 +33,7 @@ public final class AllowedCalls {
       "e2d: this cluster is read-only: it is a standby, or another one has taken over; see e2d"
           + " status";
 
-  /** The error message for calls that return data, while clients are not admitted. */
+  /** The error message for reads while a standby's users and roles are out of date. */
   public static final String OUTDATED_USERS =
       "e2d: this standby refuses clients until it has the current users and roles of its primary;"
           + " see e2d status";
@@ -80,9 +81,9 @@ public final class AllowedCalls {
   private AllowedCalls() {}
 
   /**
-   * Whether a request for this path is passed on, whatever its content is.
+   * Whether a request for this path is forwarded regardless of its content.
    *
-   * @param node whether the caller may be another node
+   * @param node whether the caller may be another e2d node
    */
   static boolean allows(String path, boolean node) {
     return CALLS.matcher(path).matches()
@@ -103,7 +104,10 @@ public final class AllowedCalls {
     return path.equals(TRANSACTION) || path.equals(ALARM);
   }
 
-  /** Whether the answer may show keys, values or users. The nodes need all other calls. */
+  /**
+   * Whether the response may contain keys, values or users. Other calls stay available even while
+   * clients are refused data, because the other nodes need them.
+   */
   static boolean returnsData(String path) {
     return !CALLS_WITHOUT_DATA.matcher(path).matches() && !isPage(path);
   }
@@ -114,8 +118,8 @@ public final class AllowedCalls {
 
   /**
    * Checks the content of a gRPC call, and returns the body to send to etcd; empty if the call is
-   * refused. A range is checked only while clients are not admitted. The body is re-encoded,
-   * because etcd's parser could read the client's bytes as a different request.
+   * refused. Range requests are checked here only while clients are refused data. The body is
+   * re-encoded, because etcd's parser could read the client's bytes as a different request.
    */
   static Optional<byte[]> checked(String path, byte[] body) {
     ByteBuffer in = ByteBuffer.wrap(body);
@@ -152,8 +156,8 @@ public final class AllowedCalls {
   }
 
   /**
-   * Whether an alarm request only lists alarms, or disarms one that is not a fence. A node raises
-   * and lifts fences by calling its own member directly.
+   * Whether an alarm request only lists alarms, or disarms an alarm that is not a fence. Nodes
+   * raise and disarm fences directly on their own etcd, without this proxy.
    */
   private static boolean leavesFences(AlarmRequest request) {
     boolean fence = (request.getMemberID() ^ EtcdStandby.FENCE_MARK) >>> FENCE_ID_BITS == 0;
@@ -163,8 +167,8 @@ public final class AllowedCalls {
   }
 
   /**
-   * Allows only what the other nodes need: reads of e2d's own keys, and the count of all keys,
-   * which they compare.
+   * Whether a range request only reads e2d's own keys, or counts all keys. The other nodes need
+   * these keys, and they compare the counts.
    */
   private static boolean showsNoData(RangeRequest request) {
     ByteString first = request.getKey();

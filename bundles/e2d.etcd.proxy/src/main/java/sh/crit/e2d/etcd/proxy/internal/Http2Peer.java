@@ -48,14 +48,14 @@ final class Http2Peer {
     this.in = in;
     this.out = out;
     encoded.config().setAllocator(HEAP);
-    // Use no HPACK table, because every peer accepts such headers, whatever its settings are.
+    // Disable HPACK's dynamic table, so that a peer accepts the headers whatever its settings are.
     writer.headersConfiguration().maxHeaderTableSize(0);
   }
 
   /**
-   * Hands each frame to the listener, until the connection ends.
+   * Passes each received frame to the listener, until the connection closes.
    *
-   * @param headerBytes the limit for the headers of a call
+   * @param headerBytes the maximum size of a call's headers
    */
   void read(Http2FrameListener listener, int headerBytes) throws IOException, Http2Exception {
     ByteBuf buffer = HEAP.heapBuffer(FIRST_BUFFER);
@@ -158,8 +158,8 @@ final class Http2Peer {
     }
 
     /**
-     * Forwards the settings, except the frame and table sizes, because the proxy's readers expect
-     * their defaults.
+     * Forwards the settings, except the frame size and the header table size, because the proxy's
+     * frame readers expect the default sizes.
      */
     @Override
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)

@@ -20,22 +20,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Relays the frames of one connection between a client and etcd, except for calls that write. Flow
- * control is between the client and etcd, so responses of any size need no memory here, and a
- * client's pings show whether etcd is alive.
+ * Relays the frames of one connection between a client and etcd, and refuses calls that write. Flow
+ * control runs end to end, so responses of any size are not buffered here. Pings are forwarded too,
+ * so they show the client whether etcd is alive.
  *
- * <p>etcd gets headers and checked requests as they were parsed here, never the client's bytes. A
- * refused call reaches etcd as a call that was cancelled before its body, so both ends count the
- * same streams.
+ * <p>Headers and checked request bodies are re-encoded, so etcd never gets the client's own bytes
+ * for them. A refused call reaches etcd as a call that was cancelled before its body, so that
+ * client and etcd agree on the stream IDs.
  *
- * <p>A tiny {@code max-request-bytes} would not make etcd read-only, because etcd itself has to
- * write when it starts.
+ * <p>A tiny {@code max-request-bytes} cannot replace this relay, because etcd itself has to write
+ * when it starts.
  */
 final class Http2Relay extends Http2Peer.Forwarder {
 
   /**
-   * The limit for held-back bytes: half of the smallest window, so that held-back transactions
-   * block no other call.
+   * The maximum number of request bytes that are held back for checking. It is half of the smallest
+   * flow-control window, so that held-back transactions block no other call.
    */
   private static final int MAX_HELD = 1 << 15;
 
@@ -52,16 +52,14 @@ final class Http2Relay extends Http2Peer.Forwarder {
   private volatile boolean carriesData;
   private final CountDownLatch greeted = new CountDownLatch(1);
 
-  /**
-   * The calls that are held back until their whole body has arrived and can be checked, by stream.
-   */
+  /** The calls that are held back until their whole body can be checked, keyed by stream ID. */
   private final Map<Integer, HeldCall> held = new HashMap<>();
 
   private static final class HeldCall {
     private final String path;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
-    /** The bytes that the client has counted against its window, which include padding. */
+    /** The bytes that this call has used of the client's flow-control window, with padding. */
     private int counted;
 
     HeldCall(String path) {
@@ -70,8 +68,8 @@ final class Http2Relay extends Http2Peer.Forwarder {
   }
 
   /**
-   * @param node whether the client may be another node, given the user agent of its call
-   * @param admitted whether clients may get data now
+   * @param node tests whether the client may be another e2d node, given a call's user agent
+   * @param admitted whether clients may currently read data
    */
   Http2Relay(Http2Peer client, Http2Peer etcd, Predicate<String> node, BooleanSupplier admitted) {
     super(etcd);
@@ -86,7 +84,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
     return carriesData;
   }
 
-  /** Passes on what etcd sends, until the connection ends. */
+  /** Forwards the frames from etcd to the client, until the connection closes. */
   void answers() throws IOException, Http2Exception {
     try {
       etcd.read(
@@ -114,7 +112,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
     }
   }
 
-  /** Passes on what the client sends after its preface, until the connection ends. */
+  /** Forwards the frames that follow the client's HTTP/2 preface, until the connection closes. */
   void requests() throws IOException, Http2Exception {
     client.read(this, REQUEST_HEADER_BYTES);
   }
@@ -191,8 +189,8 @@ final class Http2Relay extends Http2Peer.Forwarder {
   }
 
   /**
-   * Checks a held call and forwards it. etcd never gets more bytes than the client has counted
-   * against its window.
+   * Checks a held call, and forwards or refuses it. The forwarded body is never larger than what
+   * the call has used of the client's flow-control window.
    */
   private void release(int stream, HeldCall call) throws Http2Exception {
     Optional<byte[]> checked =
@@ -211,11 +209,11 @@ final class Http2Relay extends Http2Peer.Forwarder {
   }
 
   /**
-   * Refuses a call. Responds to the client first, because etcd may reset the stream when it is
-   * cancelled. etcd drops any further frames of the stream.
+   * Refuses a call. The client gets its response first, because etcd may reset the stream once the
+   * call is cancelled. etcd drops any further frames of the stream.
    *
-   * @param forUsers whether the refusal lasts only until the standby has its primary's users, so
-   *     that the client should retry
+   * @param forUsers whether the client should retry, because the standby refuses data only until it
+   *     has the current users of its primary
    */
   private void refuse(int stream, boolean grpc, boolean forUsers) throws Http2Exception {
     Http2Headers answer =
@@ -230,7 +228,8 @@ final class Http2Relay extends Http2Peer.Forwarder {
   }
 
   /**
-   * If the call was held, widens the client's window by the bytes that were not forwarded to etcd.
+   * Discards a held call, if any, and credits the client's flow-control window with the bytes that
+   * were not forwarded to etcd.
    */
   private void forget(int stream, int passedOn) throws Http2Exception {
     HeldCall call = held.remove(stream);
@@ -239,7 +238,9 @@ final class Http2Relay extends Http2Peer.Forwarder {
     }
   }
 
-  /** Returns the client once it has received etcd's settings, which must be its first frame. */
+  /**
+   * Returns the client after waiting for etcd's settings, which must be the first frame it gets.
+   */
   private Http2Peer greetedClient() throws Http2Exception {
     try {
       greeted.await();

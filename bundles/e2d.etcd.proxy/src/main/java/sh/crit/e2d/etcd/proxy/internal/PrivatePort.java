@@ -11,9 +11,9 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 
 /**
- * The client port of an etcd that is read-only for clients: it is on loopback, and accepts only
- * this node's own certificate. etcd has no read-only mode: its roles would lock out clients without
- * a user, and its alarms would block the node too.
+ * The client port of an etcd that is read-only for clients. It listens on loopback, and accepts
+ * only this node's own certificate. It is needed because etcd has no read-only mode: roles would
+ * lock out clients without a user, and an alarm would also block this node's writes.
  */
 public final class PrivatePort {
 
@@ -28,10 +28,7 @@ public final class PrivatePort {
 
   private PrivatePort() {}
 
-  /**
-   * Rewrites the command line of an etcd for a private port, and creates the keys that it refers
-   * to.
-   */
+  /** Rewrites etcd's command line to use a private port, and creates that port's TLS files. */
   public static List<String> arguments(List<String> usual, PrivatePortKeys keys)
       throws IOException {
     keys.renew();
@@ -53,9 +50,9 @@ public final class PrivatePort {
   }
 
   /**
-   * Keeps the cipher suites, because they apply to the peer port too, and adds one if none fits the
-   * private port's elliptic-curve key. The added suite does not affect the peers, because their
-   * keys are RSA in that case.
+   * Adds an ECDSA suite to a cipher-suites flag that has none, because the private port has an
+   * elliptic-curve key. The configured suites are kept, because they also apply to the peer port.
+   * The peers must have RSA keys in this case, so the added suite does not affect them.
    */
   private static String withOwnSuite(String argument) {
     return argument.startsWith("--cipher-suites=TLS") && !argument.contains("_ECDSA_")
@@ -63,9 +60,7 @@ public final class PrivatePort {
         : argument;
   }
 
-  /**
-   * The private URL in the command line of an etcd; empty if clients connect to that etcd directly.
-   */
+  /** Returns the private port's URL from etcd's arguments; empty if clients connect directly. */
   public static Optional<String> url(List<String> arguments, PrivatePortKeys keys) {
     return arguments.stream()
         .filter(argument -> argument.startsWith(LISTEN))

@@ -70,10 +70,10 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private SSLContext toClients;
 
   /**
-   * Listens, and serves until it is closed.
+   * Starts listening, and serves clients until the proxy is closed.
    *
-   * @param tls empty for a port without TLS
-   * @param admitted whether clients may get data now
+   * @param tls the client port's TLS settings; empty for a port without TLS
+   * @param admitted whether clients may currently read data
    */
   public ReadOnlyProxy(
       InetSocketAddress address,
@@ -103,7 +103,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     return !listener.isClosed();
   }
 
-  /** Closes the connections that have requested data, unless clients are admitted. */
+  /** If clients may not read data at present, closes the connections that have requested data. */
   public void disconnectRefused() {
     List<Socket> readers =
         relays.entrySet().stream()
@@ -185,8 +185,8 @@ public final class ReadOnlyProxy implements AutoCloseable {
         SSLSocket etcd = connect(link, user, "h2");
         client.setSoTimeout(0);
         etcd.setSoTimeout(0);
-        // Buffer the preface so that it is sent with the first frame, because etcd allows only two
-        // seconds between them.
+        // Buffer the preface so that it is sent together with the first frame, because etcd waits
+        // only two seconds for that frame.
         OutputStream out = new BufferedOutputStream(etcd.getOutputStream(), 1024);
         out.write(PREFACE);
         Http2Relay relay =
@@ -247,8 +247,8 @@ public final class ReadOnlyProxy implements AutoCloseable {
   }
 
   /**
-   * Returns a separate TLS context for each user, because a resumed session keeps its original
-   * certificate.
+   * Returns the TLS context for connecting to etcd as a user. Each user needs a separate context,
+   * because a resumed TLS session keeps its original certificate.
    */
   private synchronized SSLContext contextOf(String user)
       throws IOException, E2dException, GeneralSecurityException {
@@ -278,7 +278,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     }
   }
 
-  /** Ends all connections. The port is free when this returns. */
+  /** Closes all connections. The port is free when this method returns. */
   @Override
   public void close() {
     try {

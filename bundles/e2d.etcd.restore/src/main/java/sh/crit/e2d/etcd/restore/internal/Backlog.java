@@ -33,10 +33,10 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains.Applied;
 
 /**
- * The position of a member's database, and the committed entries of its log that are not yet
- * applied to it. Entries that the log does not show as committed are left out, because other
- * members may have replaced them. The exception is a sole voter, whose entries all count as
- * committed.
+ * The committed entries of a member's Raft log that are not yet applied to its database, and the
+ * log position that the database has reached. Entries that the log does not show as committed are
+ * left out, because a leader may have replaced them. If the member is the only voter, all its
+ * entries count as committed.
  */
 public final class Backlog {
   /** Fields of etcd's message InternalRaftRequest. */
@@ -45,8 +45,8 @@ public final class Backlog {
   private static final int HEADER = 100;
 
   /**
-   * The fields of requests about members and versions, which do not apply to a temporary etcd's
-   * cluster.
+   * The request fields for membership and version changes. Such requests are skipped, because the
+   * temporary etcd that applies the backlog forms a different cluster.
    */
   private static final int[] OF_CLUSTER = {1300, 1301, 1302, 9900};
 
@@ -60,7 +60,7 @@ public final class Backlog {
     this.entries = entries;
   }
 
-  /** Reads etcd's member directory; empty if nothing was ever applied there. */
+  /** Reads the backlog from etcd's member directory; empty if the directory has no log. */
   public static Optional<Backlog> read(Path member)
       throws IOException, CorruptDataException, E2dException {
     MemberFiles files = new MemberFiles(member);
@@ -95,7 +95,8 @@ public final class Backlog {
     List<LogEntry> entries = new ArrayList<>();
     long commit = isAlone(database, log) ? log.lastIndex() : log.commit();
     for (LogEntry entry : log.kept()) {
-      // Stop at a gap, which precedes a snapshot from the leader that the member has not installed.
+      // Stop at a gap in the indexes. A gap means that the member has received a snapshot from the
+      // leader, but has not installed it.
       if (entry.index() <= commit && entry.index() == index + entries.size() + 1) {
         entries.add(entry);
       }
@@ -126,7 +127,10 @@ public final class Backlog {
     return applied;
   }
 
-  /** Describes a copy to which the backlog was applied, by its position in the member's log. */
+  /**
+   * Returns the state of a database copy that has this backlog applied. The term and index refer to
+   * the original member's log.
+   */
   public Applied appliedIn(Path copy) throws IOException, E2dException {
     LogEntry last = entries.get(entries.size() - 1);
     return new Applied(
@@ -169,9 +173,9 @@ public final class Backlog {
   }
 
   /**
-   * Appends the requests to the log of a member that was restored from the database.
+   * Appends the backlog's requests to the log of a member that was restored from the database.
    *
-   * @return the index that this member's database reaches when it has applied them all
+   * @return the index that the restored member's database reaches when it has applied them all
    */
   public long appendTo(Path member) throws IOException, CorruptDataException {
     List<byte[]> all = new ArrayList<>();
@@ -181,14 +185,14 @@ public final class Backlog {
       all.add(alarm(AlarmAction.ACTIVATE, AlarmMember.parseFrom(raised)));
     }
     all.addAll(requests());
-    // Add a dummy change, because etcd saves its index only with a change, and the last request may
-    // make none.
+    // Raise and disarm a dummy alarm, because etcd saves its applied index only with a change, and
+    // the last request may change nothing.
     AlarmMember nobody =
         AlarmMember.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE).build();
     all.add(alarm(AlarmAction.ACTIVATE, nobody));
     all.add(alarm(AlarmAction.DEACTIVATE, nobody));
-    // etcd 3.4 saves the index only with a snapshot, and takes none for a single entry, so add one
-    // more.
+    // Add one more entry, because etcd 3.4 saves the applied index only with a snapshot, and takes
+    // no snapshot for a single entry.
     all.add(alarm(AlarmAction.DEACTIVATE, nobody));
     List<Segment> segments = MemberFiles.segments(new MemberFiles(member).logDirectory());
     return RequestAppender.append(LogReader.read(segments, entry -> false), all) - 1;

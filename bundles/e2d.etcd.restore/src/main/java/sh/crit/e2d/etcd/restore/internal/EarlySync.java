@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Syncs a file to the disk while another process writes it. etcd's tool copies the database and
- * scans it before it syncs, and the disk would be idle until then.
+ * Repeatedly syncs a file to disk while another process writes it. This saves time, because etcd's
+ * restore tool copies and scans the whole database before it syncs.
  */
 final class EarlySync implements AutoCloseable {
   private static final long PAUSE_MILLIS = 10;
@@ -26,7 +26,7 @@ final class EarlySync implements AutoCloseable {
   }
 
   /**
-   * @param file need not exist yet
+   * @param file the file to sync, which need not exist yet
    */
   EarlySync(Path file, Sync sync) {
     work =

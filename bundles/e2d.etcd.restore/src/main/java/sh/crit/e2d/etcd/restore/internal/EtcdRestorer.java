@@ -29,8 +29,8 @@ import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The service for restores. The component is immediate, because a killed e2d process may have left
- * a temporary etcd running.
+ * The service for restores. The component is activated immediately, so that it stops any temporary
+ * etcd that a killed e2d process has left running.
  */
 @Component(
     service = EtcdRestore.class,
@@ -64,7 +64,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   /**
    * Creates the service.
    *
-   * @param etcd locates the etcd whose directory also has the restore tool
+   * @param etcd locates the etcd binary; the restore tool must be in the same directory
    */
   EtcdRestorer(NodeFiles files, BinaryLocator etcd, FreeSpace space, long quota, NodeLogin login) {
     this.login = login;

@@ -16,8 +16,8 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 
 /**
- * Streams a database file followed by etcd's hash. The hash is withheld if etcd has written to the
- * file meanwhile.
+ * Streams a database file in etcd's snapshot format: its content, followed by its SHA-256. If etcd
+ * writes to the file meanwhile, reading fails before the hash.
  */
 final class FileSnapshot extends InputStream implements EtcdContent.Snapshot {
   private static final Logger LOGGER = LoggerFactory.getLogger(FileSnapshot.class);

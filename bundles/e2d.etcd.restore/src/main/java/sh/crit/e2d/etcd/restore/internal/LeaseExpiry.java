@@ -37,14 +37,14 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
- * Restores a database without the leases that have expired since it was backed up, and without
- * their keys. The direct writer creates a new database for this. If it does not support the
+ * Restores a database without the leases that have expired since the backup, and without their
+ * keys. Normally the direct writer writes a new database without them. If it does not support the
  * database, a temporary etcd revokes the leases instead.
  *
- * <p>Every initial member of a cluster does this independently, and all must end with the same
- * revisions. So the leases are revoked in the order of their IDs, and a temporary etcd's result is
- * used only if exactly these leases are missing: a lease that expired on its own would have used up
- * a revision out of order.
+ * <p>Every initial member of a cluster does this independently, and all must get the same
+ * revisions. So the leases are revoked in the order of their IDs. A temporary etcd's result is
+ * discarded if that etcd has expired a lease on its own, because the expiry has used up a revision
+ * out of order.
  */
 final class LeaseExpiry {
   private static final Logger LOGGER = LoggerFactory.getLogger(LeaseExpiry.class);
@@ -70,15 +70,15 @@ final class LeaseExpiry {
     if (!mayChangeLeases(order)) {
       restorer.restore(order);
     } else if (order.hashed() || !restoredByWriter(order)) {
-      // A hashed backup always takes this path, because only etcd's tool checks the hash, before
-      // the temporary etcd starts.
+      // A backup with etcd's hash always needs a temporary etcd, because only etcd's restore tool
+      // checks the hash, and that tool runs before the temporary etcd starts.
       restoreByEtcd(order);
     }
   }
 
   /**
-   * Whether the restore may change any lease. Reads no keys, and spares most small clusters a
-   * second write of the database.
+   * Whether the restore may change any lease. This check reads no keys, and spares most small
+   * clusters from writing the database twice.
    */
   private static boolean mayChangeLeases(Request order) throws E2dException {
     if (order.age().compareTo(Duration.ZERO) <= 0 && order.leases().equals(KnownLeases.NONE)) {
@@ -121,12 +121,12 @@ final class LeaseExpiry {
     }
   }
 
-  /** Restores with the direct writer. Returns false if it does not support the database. */
+  /** Restores with the direct writer. Returns false if the writer does not support the database. */
   private boolean restoredByWriter(Request order) throws E2dException {
     Path workDir = workDir(order);
     try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
-      // Initial members may have different quotas, so the quota must not decide whether old
-      // revisions are kept.
+      // The writer below gets an unlimited quota. Initial members may have different quotas, but
+      // must all keep the same old revisions.
       OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_SPACE;
       Optional<DirectWriter> known =
           writers.open(order.database(), workDir.getParent(), Long.MAX_VALUE, false, share -> {});
@@ -187,16 +187,16 @@ final class LeaseExpiry {
   }
 
   /**
-   * The last attempt runs etcd with a longer minimum lease TTL, because loading a large database or
-   * revoking a lease can outlast short leases.
+   * Returns the temporary etcd's pace for an attempt. The last attempt has a longer minimum lease
+   * TTL, because short leases can expire while etcd loads a large database or revokes a lease.
    */
   private static Pace pace(int attempt) {
     return attempt < ATTEMPTS ? Pace.USUAL : Pace.PATIENT;
   }
 
   /**
-   * Restores with a temporary etcd. Returns false if another lease expired meanwhile, which makes
-   * the result unusable.
+   * Restores with a temporary etcd. Returns false if the result is unusable, because that etcd has
+   * expired a lease on its own.
    */
   private boolean restored(Request order, NavigableMap<Long, Long> ttls, Pace pace)
       throws E2dException {
@@ -218,8 +218,9 @@ final class LeaseExpiry {
   }
 
   /**
-   * Changes the leases of a temporary etcd as the writer would, and returns the leases that must
-   * remain. A lease counts as having keys unless its fingerprint matters.
+   * Changes the leases of a temporary etcd as the direct writer would, and returns the IDs of those
+   * that must remain. A lease's keys are read only if their fingerprint decides what happens to the
+   * lease. All other leases are assumed to have keys.
    */
   private static Set<Long> change(
       String endpoint, ChannelPool channels, Request order, NavigableMap<Long, Long> ttls)
@@ -277,9 +278,7 @@ final class LeaseExpiry {
     }
   }
 
-  /**
-   * Passes the ID and the granted TTL of each lease to the consumer. No etcd may use the database.
-   */
+  /** Passes each lease's ID and granted TTL to the consumer. No etcd may have the database open. */
   private static void read(Path database, BiConsumer<Long, Long> leases) throws E2dException {
     try (BoltFile file = BoltFile.open(database)) {
       Optional<BoltBucket> bucket = file.root().bucket("lease");

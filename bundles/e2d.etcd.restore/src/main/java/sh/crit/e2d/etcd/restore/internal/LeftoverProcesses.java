@@ -11,8 +11,8 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.internal.binary.ProcessTable;
 
 /**
- * Finds processes that a killed e2d process has left behind, by an argument that contains a path
- * that only e2d uses.
+ * Kills the processes that a killed e2d process has left behind. They are recognized by a
+ * command-line argument with a path that only e2d uses.
  */
 final class LeftoverProcesses {
   private static final Logger LOGGER = LoggerFactory.getLogger(LeftoverProcesses.class);
@@ -25,7 +25,7 @@ final class LeftoverProcesses {
    * Kills every process with this argument. None of them holds data that is still needed.
    *
    * @param path the path in the argument
-   * @throws IOException if a process does not exit, so that its files must not be touched
+   * @throws IOException if a process does not exit; its files must then not be touched
    */
   static void end(String argument, Path path) throws IOException {
     for (ProcessHandle handle : ProcessTable.withArgument(argument, path)) {

@@ -30,12 +30,15 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Creates member data with etcd's tool, either complete and durable or not at all. */
+/**
+ * Creates a member's data directory from a backup, using etcd's restore tool. The directory is
+ * either complete and durable, or not created at all.
+ */
 final class MemberRestorer {
   private static final Logger LOGGER = LoggerFactory.getLogger(MemberRestorer.class);
   private static final String OPERATION = "etcd.restore";
 
-  /** With less free space than this, a failure without output counts as a full disk. */
+  /** If the tool fails with fewer free bytes than this, the disk is considered full. */
   private static final long FULL = 1024 * 1024;
 
   private final BinaryLocator etcd;
@@ -76,8 +79,8 @@ final class MemberRestorer {
   }
 
   /**
-   * Whether the revision is raised, which compacts all earlier ones. The target's parent must
-   * exist.
+   * Whether the restore raises the revision, which compacts all earlier revisions. The parent of
+   * the target directory must exist.
    */
   boolean bumps(Request order) throws E2dException, InterruptedException {
     Path directory = order.into().toAbsolutePath().normalize().getParent();
@@ -119,7 +122,7 @@ final class MemberRestorer {
         // cluster of its own version.
         cleared(order, restored, "cluster");
       }
-      // An alarm of the previous cluster's members would make the new cluster refuse writes.
+      // Clear the previous cluster's alarms, which would make the new cluster refuse writes.
       if (cleared(order, restored, "alarm")) {
         freeUpSpace(order, tool, temporary.product());
       }
@@ -190,8 +193,8 @@ final class MemberRestorer {
   }
 
   /**
-   * Defragments the database. Otherwise etcd, which compares the file size with its quota, would
-   * raise the alarm again at the first write.
+   * Defragments a database whose alarms were cleared. Otherwise etcd, which compares the file size
+   * with its quota, would raise the NOSPACE alarm again at the first write.
    */
   private void freeUpSpace(Request order, RestoreTool tool, Path data)
       throws E2dException, InterruptedException {
@@ -209,10 +212,7 @@ final class MemberRestorer {
         ErrorCode.SNAPSHOT_DAMAGED, OPERATION, database.toString(), e.getMessage(), e);
   }
 
-  /**
-   * Requires enough free space, because a restore that filled the disk would stop an etcd that
-   * still runs on it.
-   */
+  /** Requires enough free space, because filling the disk would stop an etcd that still uses it. */
   private void requireSpace(Request order, Path into) throws E2dException, IOException {
     long needed = Files.size(order.database()) + DiskReserve.TO_BEGIN;
     long free = space.at(into.getParent());

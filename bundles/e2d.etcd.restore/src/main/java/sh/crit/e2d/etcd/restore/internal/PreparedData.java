@@ -20,7 +20,7 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.etcd.internal.binary.ProcessFinder;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Replaces this node's member data by prepared data. */
+/** Moves the data that a restore has prepared into this node's data directory. */
 final class PreparedData {
   private static final Logger LOGGER = LoggerFactory.getLogger(PreparedData.class);
   private static final String OPERATION = "etcd.adopt";
@@ -41,7 +41,7 @@ final class PreparedData {
       // Check that both directories can be synced before anything is moved.
       DurableFile.sync(from);
       DurableFile.sync(files.dataDir());
-      // Delete the record of the last start, because an older etcd may start on the new data.
+      // Delete the record of etcd's last start, because an older etcd version may run the new data.
       if (Files.deleteIfExists(files.etcdLaunch())) {
         DurableFile.sync(files.home());
       }
@@ -93,8 +93,7 @@ final class PreparedData {
   }
 
   /**
-   * Makes the move durable. The move has happened; if this fails, a crash can only undo it as a
-   * whole.
+   * Makes the completed move durable. If the sync fails, a crash can at worst undo the whole move.
    */
   private void finish(Path from) {
     try {

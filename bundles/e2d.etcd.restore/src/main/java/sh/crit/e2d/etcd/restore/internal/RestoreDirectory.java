@@ -18,9 +18,9 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * The temporary directory of a restore, next to the target: {@code NAME.e2d-restoring-} and sixteen
- * hexadecimal digits. The data is renamed to the target at the end, so that a directory with the
- * final name is always complete.
+ * The temporary directory of a restore. It is next to the target, and is named {@code
+ * NAME.e2d-restoring-} plus sixteen hexadecimal digits, where NAME is the target's name. The data
+ * is renamed to the target at the end, so that the target is never incomplete.
  */
 final class RestoreDirectory implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestoreDirectory.class);
@@ -85,7 +85,7 @@ final class RestoreDirectory implements AutoCloseable {
     return directory.resolve("data");
   }
 
-  /** Returns the path that the tool must create. */
+  /** Returns the path at which the restored data must be created. */
   Path product() {
     return product(directory);
   }

@@ -17,18 +17,18 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Request;
  * it. It must have the same version as etcd, because a newer tool writes data that an older etcd
  * cannot read. So it is only looked for in the directory of the etcd that will run on the data.
  *
- * @param path absolute
+ * @param path the absolute path of the binary
  */
 record RestoreTool(Path path) {
   private static final String BUMP = "--bump-revision";
 
-  /** The argument that identifies a running tool. */
+  /** Returns the data directory argument, by which e2d also recognizes a running tool. */
   static String dataDirArgument(Path dataDir) {
     return "--data-dir=" + dataDir;
   }
 
   /**
-   * Finds the tool.
+   * Finds the tool in the directory of the etcd binary.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -52,8 +52,8 @@ record RestoreTool(Path path) {
   }
 
   /**
-   * Whether this tool can raise the revision. Its help is checked, not its version, because the
-   * flag was added to patch versions of several branches.
+   * Whether this tool can raise the revision. This checks the tool's help text and not its version,
+   * because the flag was backported to patch releases of several minor versions.
    */
   boolean bumps(Path directory) throws E2dException, InterruptedException {
     return run(List.of(path.toString(), "snapshot", "restore", "--help"), directory)
@@ -64,7 +64,7 @@ record RestoreTool(Path path) {
   /**
    * Runs a restore.
    *
-   * @param dataDir created by the tool
+   * @param dataDir the directory that the tool creates
    * @param bump whether to pass the request's revision bump to the tool
    */
   ToolRun restore(Request order, Path dataDir, boolean bump)
@@ -91,7 +91,7 @@ record RestoreTool(Path path) {
     return run(line, dataDir.getParent());
   }
 
-  /** Defragments the database, which temporarily needs as much space again. */
+  /** Defragments the database, which temporarily needs space for a second copy. */
   ToolRun defragment(Path dataDir) throws E2dException, InterruptedException {
     return run(List.of(path.toString(), "defrag", dataDirArgument(dataDir)), dataDir.getParent());
   }

@@ -15,8 +15,8 @@ import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 
 /**
- * Reads and checks the storage version of a database. From 3.6 on, etcd refuses a later storage
- * version, although its restore tool accepts it.
+ * Reads and checks the storage version of a database. etcd 3.6 and later refuse a storage version
+ * that is newer than their own, although their restore tool accepts it.
  */
 final class StorageVersion {
   private static final String OPERATION = "etcd.restore";
@@ -39,8 +39,8 @@ final class StorageVersion {
   }
 
   /**
-   * Fails if etcd cannot run this storage version. The backup is intact, so the error is not one
-   * that causes a fallback to an older backup.
+   * Fails if etcd cannot run this storage version. The error does not cause a fallback to an older
+   * backup, because this backup is intact.
    */
   static void requireSupported(BinaryLocator etcd, String storage) throws E2dException {
     EtcdBinary own = etcd.locate(storage);

@@ -30,7 +30,9 @@ final class TemporaryEtcdHandle implements TemporaryEtcd {
     return files;
   }
 
-  /** Takes ownership of the process, which replaces one that has exited. */
+  /**
+   * Takes ownership of a started etcd process. It replaces any earlier process, which has exited.
+   */
   synchronized void attach(TemporaryEtcdProcess started) throws IOException {
     if (closed) {
       started.end();
@@ -46,7 +48,8 @@ final class TemporaryEtcdHandle implements TemporaryEtcd {
   }
 
   /**
-   * Stops the etcd so that its database is complete, and keeps the files until this is closed.
+   * Stops etcd gracefully, so that its database is complete. The files remain until this handle is
+   * closed.
    *
    * @return the database, without a hash
    */

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
- * A single-member etcd on loopback that accepts only this process, and no other user of the
- * machine. It is stopped by a Ctrl-C to e2d, and by {@link #end}.
+ * A single-member etcd on loopback that accepts connections only from this e2d process, and not
+ * from other users of the machine. It stops on {@link #end}, or when e2d gets a Ctrl-C.
  */
 final class TemporaryEtcdProcess {
   static final String NAME = "scratch";
@@ -28,8 +28,8 @@ final class TemporaryEtcdProcess {
   private static final long POLL_MILLIS = 50;
 
   /**
-   * The pause between health checks grows to the elapsed time divided by this, so that the watchdog
-   * does not mistake etcd's responses for progress.
+   * The pause between health checks grows to the elapsed time divided by this number. With frequent
+   * checks, the watchdog would mistake etcd's responses for progress.
    */
   private static final long POLL_GROWTH = 20;
 
@@ -53,10 +53,10 @@ final class TemporaryEtcdProcess {
   /**
    * Starts etcd on existing data.
    *
-   * @param etcd the binary, and flags for it
-   * @param peerUrl as in the data
+   * @param etcd the binary, followed by additional flags
+   * @param peerUrl the member's peer URL that is stored in the data
    * @param pem the certificate that etcd presents, and the only one that it trusts
-   * @param quota maximum size of its database in bytes
+   * @param quota the maximum size of the database in bytes
    */
   static TemporaryEtcdProcess start(
       List<String> etcd, TemporaryFiles files, String peerUrl, PemFiles pem, long quota)
@@ -151,7 +151,7 @@ final class TemporaryEtcdProcess {
     return process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Why the watchdog killed etcd for doing no work; empty if it did not. */
+  /** Returns why the watchdog killed a stalled etcd; empty if it did not kill etcd. */
   Optional<String> stalled() {
     return watchdog.verdict();
   }

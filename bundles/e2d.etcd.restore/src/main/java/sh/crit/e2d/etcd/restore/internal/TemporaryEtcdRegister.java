@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Records the work directories of temporary etcds for later e2d processes, in one file for each.
- * The file is written before anything else is created and deleted after everything else.
+ * Records the work directories of temporary etcds, so that a later e2d process can clean them up.
+ * Each directory has one entry file, which is written before the directory is created and is
+ * deleted after it.
  */
 final class TemporaryEtcdRegister {
   private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdRegister.class);
@@ -27,14 +28,15 @@ final class TemporaryEtcdRegister {
   /**
    * Creates the register.
    *
-   * @param directory of the register, created when first needed
+   * @param directory the directory of the entry files, which is created when first needed
    */
   TemporaryEtcdRegister(Path directory) {
     this.directory = directory;
   }
 
   /**
-   * Adds a work directory. The caller passes the result to {@link #unregister} after its deletion.
+   * Adds a work directory, and returns its entry. After deleting the directory, the caller passes
+   * the entry to {@link #unregister}.
    */
   Path enter(Path workDir) throws IOException {
     Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
@@ -49,9 +51,10 @@ final class TemporaryEtcdRegister {
   }
 
   /**
-   * Removes what earlier e2d processes have left. What cannot be removed stays in the register.
+   * Removes the temporary etcds that earlier e2d processes have left behind. If a removal fails,
+   * its entry stays in the register.
    *
-   * @param inUse entries of temporary etcds of this e2d process
+   * @param inUse the entries of this e2d process's own temporary etcds, which are kept
    */
   void tidy(Set<Path> inUse) {
     try {
@@ -72,8 +75,7 @@ final class TemporaryEtcdRegister {
   private void remove(Path entry) {
     try {
       String text = Files.readString(entry, StandardCharsets.UTF_8);
-      // If the file is empty, e2d was killed between creating and writing it, so nothing else
-      // exists.
+      // An empty entry means that e2d was killed before writing it, so no work directory exists.
       if (!text.isEmpty()) {
         new TemporaryFiles(Path.of(text)).remove();
         LOGGER.atInfo().addKeyValue("directory", text).log("removed a temporary etcd left behind");

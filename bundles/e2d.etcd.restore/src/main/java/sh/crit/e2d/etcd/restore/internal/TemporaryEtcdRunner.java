@@ -20,7 +20,7 @@ final class TemporaryEtcdRunner implements AutoCloseable {
   private final TemporaryEtcdStart start;
   private final TemporaryEtcdRegister register;
 
-  /** The running temporary etcds by their entry in the register. */
+  /** The running temporary etcds, keyed by their entry file in the register. */
   private final Map<Path, TemporaryEtcdHandle> running = new ConcurrentHashMap<>();
 
   TemporaryEtcdRunner(TemporaryEtcdStart start, TemporaryEtcdRegister register) {
@@ -47,8 +47,8 @@ final class TemporaryEtcdRunner implements AutoCloseable {
   }
 
   /**
-   * Returns a temporary etcd that has applied a backlog to a copy of a database, and has been
-   * stopped.
+   * Runs a temporary etcd until it has applied the backlog of unapplied log entries to a copy of
+   * the database. Returns the handle of the stopped etcd.
    */
   TemporaryEtcdHandle apply(Path database, Backlog backlog, Path workDir) throws E2dException {
     return open(workDir, empty -> start.apply(database, backlog, empty));
@@ -92,13 +92,14 @@ final class TemporaryEtcdRunner implements AutoCloseable {
   }
 
   /**
-   * Registers the directory first, so that a later e2d process finds everything that is created.
+   * Creates the work directory and its handle. The directory is registered first, so that a later
+   * e2d process can find it after a crash.
    */
   private synchronized TemporaryEtcdHandle enter(TemporaryFiles files) throws IOException {
     tidy();
     boolean inUse = running.values().stream().anyMatch(handle -> handle.files().equals(files));
     if (!inUse) {
-      // An earlier e2d process may have left this directory behind and lost its register.
+      // An earlier e2d process may have left this directory behind, and its entry may be lost.
       files.remove();
     }
     Path entry = register.enter(files.workDir());

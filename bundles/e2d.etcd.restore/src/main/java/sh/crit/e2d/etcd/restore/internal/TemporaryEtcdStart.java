@@ -27,15 +27,14 @@ final class TemporaryEtcdStart {
   private static final int ATTEMPTS = 3;
 
   /**
-   * The minimum quota. etcd's default of 2 GiB would refuse the data of a cluster with a higher
-   * quota.
+   * The minimum quota, because etcd's default of 2 GiB is too small for a larger cluster's data.
    */
   private static final long SMALLEST_QUOTA = 8L << 30;
 
   /**
-   * The flags for a patient etcd, from which it derives its minimum lease TTL and its request
-   * timeout. The TTL is one minute, and must not be longer: every restore revokes such short
-   * leases, so initial members get the same result with or without these flags.
+   * The flags for Pace.PATIENT, from which etcd derives its request timeout and a minimum lease TTL
+   * of one minute. That TTL must not be longer. Every restore revokes leases that short anyway, so
+   * initial members get the same result with or without these flags.
    */
   private static final List<String> PATIENT =
       List.of("--heartbeat-interval=4000", "--election-timeout=40000");
@@ -104,8 +103,9 @@ final class TemporaryEtcdStart {
   }
 
   /**
-   * Restores the database, and has etcd apply a backlog to it. That etcd has no quorum, so it
-   * expires no lease and creates no revision of its own.
+   * Restores the database, and has a temporary etcd apply the backlog's log entries to it. A
+   * second, absent voter denies that etcd a quorum, so it expires no lease and creates no revision
+   * of its own.
    */
   void apply(Path database, Backlog backlog, TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {

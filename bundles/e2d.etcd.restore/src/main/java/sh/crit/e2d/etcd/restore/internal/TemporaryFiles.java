@@ -14,10 +14,10 @@ import sh.crit.e2d.etcd.internal.binary.ProcessTable;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
- * The files of one temporary etcd. The directory has a marker file; a directory without it is never
- * deleted.
+ * The files of one temporary etcd. Their directory contains a marker file, and a directory without
+ * the marker is never deleted.
  *
- * @param workDir absolute
+ * @param workDir the absolute path of the directory
  */
 record TemporaryFiles(Path workDir) {
   private static final String MARK = "e2d-scratch";
@@ -39,7 +39,7 @@ record TemporaryFiles(Path workDir) {
     return workDir.resolve("etcd.log");
   }
 
-  /** Returns the {@link ProcessRecord} of the etcd. */
+  /** Returns the file that holds the {@link ProcessRecord} of the temporary etcd. */
   Path pid() {
     return workDir.resolve("etcd.pid");
   }
@@ -49,9 +49,9 @@ record TemporaryFiles(Path workDir) {
   }
 
   /**
-   * Creates and marks the directory, or uses an empty one.
+   * Creates the directory, or uses an empty one, and adds the marker file.
    *
-   * @throws FileAlreadyExistsException if it is not empty
+   * @throws FileAlreadyExistsException if the directory is not empty
    */
   void create() throws IOException {
     Files.createDirectories(workDir.getParent(), Permissions.OWNER_DIRECTORY);
@@ -83,7 +83,7 @@ record TemporaryFiles(Path workDir) {
         .flatMap(ProcessRecord::find)
         .filter(handle -> ProcessTable.sees(handle, workDir))
         .ifPresent(ProcessHandle::destroyForcibly);
-    // This also finds a process whose e2d process died before it had written the record.
+    // Also search by argument, in case e2d died before it had written the process record.
     LeftoverProcesses.end(RestoreTool.dataDirArgument(data()), data());
     RestoreDirectory.tidy(data());
     // The marker is deleted last, so that an interrupted removal can be finished later.

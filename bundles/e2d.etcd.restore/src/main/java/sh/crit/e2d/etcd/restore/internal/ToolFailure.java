@@ -51,7 +51,7 @@ final class ToolFailure {
   /**
    * Returns the failure to report.
    *
-   * @param full a message if there is no free space, which the tool may not report
+   * @param full a message if the disk is full, because the tool's output may not say so
    */
   static E2dException of(ToolRun run, Path database, Path into, Optional<String> full) {
     String words = words(run.output());
@@ -91,8 +91,8 @@ final class ToolFailure {
   }
 
   /**
-   * Returns the tool's own message in one line: its error, else the beginning of its crash, else
-   * its last line.
+   * Returns one line of the tool's output: its error message, or else the first line of a crash, or
+   * else the last line.
    */
   private static String words(String output) {
     List<String> lines = output.lines().map(String::strip).filter(l -> !l.isEmpty()).toList();

@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.process.ChildEnvironment;
 
 /**
- * One run of etcd's tool.
+ * One run of an etcd binary, such as the restore tool.
  *
  * <p>Its output is read from a pipe, because on a full disk a file would stay empty. Only the
  * beginning of a long output is kept, because a crash prints its reason first and then stack
  * traces.
  *
- * @param exitCode if above 128, it is 128 plus the number of the signal that killed the tool
+ * @param exitCode the exit code, or 128 plus the number of the signal that killed the tool
  * @param output the beginning of what the tool printed
  */
 record ToolRun(int exitCode, String output) {

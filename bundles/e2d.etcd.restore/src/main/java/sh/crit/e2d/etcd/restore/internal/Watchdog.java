@@ -19,13 +19,12 @@ final class Watchdog {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(Watchdog.class);
 
-  /** An etcd without work needs less than a thirtieth of a CPU, for its timers. */
+  /**
+   * A process that uses less than 1/30 of a CPU may be idle, because etcd's timers use some CPU.
+   */
   private static final int IDLE_SHARE = 30;
 
-  /**
-   * An idle etcd also writes fewer bytes per second than this, for its log and to answer health
-   * checks.
-   */
+  /** An idle etcd writes fewer bytes per second than this, for logging and health checks. */
   private static final long IDLE_BYTES = 2048;
 
   private final Process process;
@@ -46,7 +45,7 @@ final class Watchdog {
     return watchdog;
   }
 
-  /** Why the watchdog killed the process; empty if it did not. */
+  /** Returns why the watchdog killed the process; empty if it did not kill it. */
   Optional<String> verdict() {
     return ended
         ? Optional.of("it made no progress for " + patience.toSeconds() + " s, and was killed")
@@ -68,7 +67,7 @@ final class Watchdog {
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes = done.processor().compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
     boolean transfers = done.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
-    // A process that waits for a slow disk or a busy CPU shows little work in its counters.
+    // A process that waits for a slow disk or a busy CPU shows little work, but is not idle.
     boolean isHeldUp = !ProcessInfo.of(process.toHandle()).busyThreads().isEmpty();
     if (computes || transfers || isHeldUp) {
       watch();

@@ -11,16 +11,16 @@ import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
 
 /**
- * Opens a database writer only if this node's etcd can use the result. A cluster moves its data
- * aside once the database is written, so it would otherwise find out too late that no member can
- * start on it.
+ * Opens a direct writer only if this node's etcd can run the resulting database. A restore moves
+ * the cluster's data aside once the database is written, so it would otherwise find out too late
+ * that no member can start on the new database.
  */
 record WriterChoice(BinaryLocator etcd, FreeSpace space) {
   /**
-   * Opens a writer. Returns empty if the database must be left to a temporary etcd, which either
-   * serves it or reports why it cannot.
+   * Opens a writer. Returns empty if a temporary etcd must be used instead, which either serves the
+   * database or reports why it cannot.
    *
-   * @param directory for temporary files
+   * @param directory the directory for temporary files
    * @throws E2dException ETCD_MISSING if etcd or its restore tool is missing
    */
   Optional<DirectWriter> open(

@@ -14,8 +14,8 @@ record AddressFile(EtcdSettings settings) {
   private static final Logger LOGGER = LoggerFactory.getLogger(AddressFile.class);
 
   /**
-   * Describes the change if this node's address is not the one that the running etcd advertises, so
-   * that clients cannot reach etcd there.
+   * Returns a reason for a restart if this node's address differs from the one that the running
+   * etcd advertises. Clients cannot reach etcd at the old address.
    */
   Optional<String> change() throws IOException {
     String now = settings.advertisePeer().host();

@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Prevents a start of etcd on the data of another etcd until the operator has confirmed the {@link
- * AdoptionPlan}.
+ * Handles adoption, which is e2d's first start on the data of an etcd that it did not manage. The
+ * start is refused until the operator has confirmed the {@link AdoptionPlan}.
  */
 final class Adoption {
   private static final Logger LOGGER = LoggerFactory.getLogger(Adoption.class);
@@ -76,8 +76,8 @@ final class Adoption {
   }
 
   /**
-   * Refuses a log that ends before the database, because etcd would skip new writes until the log
-   * has caught up.
+   * Refuses to start if the write-ahead log ends before the database's applied index, because etcd
+   * would skip new writes until the log has caught up.
    */
   private void requireCurrentLog() throws E2dException {
     if (LogCoverage.isBehindDatabase(files.member())) {
@@ -88,8 +88,8 @@ final class Adoption {
   }
 
   /**
-   * Deletes the record of the last start, which was on other data and must not determine the etcd
-   * version for this data.
+   * Deletes the record of etcd's last start. That start used other data, so it must not determine
+   * the etcd version for the adopted data.
    */
   private void forgetLastStart() throws E2dException {
     try {
@@ -100,8 +100,8 @@ final class Adoption {
   }
 
   /**
-   * Returns the effects that the operator still has to confirm. Reads the whole log before an
-   * upgrade to 3.6.
+   * Returns the effects of the adoption that the operator still has to confirm. Before an upgrade
+   * to 3.6, this reads the whole log to check for v2 API data.
    */
   List<String> effects() throws E2dException {
     Optional<AdoptionPlan> plan = unconfirmed();
@@ -158,13 +158,17 @@ final class Adoption {
     }
   }
 
-  /** The flags that stand in for those of the old etcd, if the configured quota is too low. */
+  /**
+   * Returns a quota flag that fits the adopted database, if the configured quota is too low. It
+   * stands in for the old etcd's flags.
+   */
   Optional<List<String>> previousFlags() throws E2dException {
     return plan().filter(AdoptionPlan::exceedsQuota).map(plan -> List.of(plan.quotaFlag()));
   }
 
   /**
-   * Called before a start creates its files, which would make another etcd's data look like e2d's.
+   * Updates the marker files for a start. This must happen before the start creates its own files,
+   * which would make another etcd's data look like e2d's.
    */
   void beforeStart(EtcdLaunch.Mode mode) throws E2dException {
     if (origin.isForeign() || mode == EtcdLaunch.Mode.BOOTSTRAP) {
@@ -177,7 +181,10 @@ final class Adoption {
     }
   }
 
-  /** See {@link KeptHistory}. Also true for data that has yet to be adopted. */
+  /**
+   * Whether e2d's default compaction is off, because the data was adopted or has yet to be adopted.
+   * See {@link KeptHistory}.
+   */
   boolean keepsHistory() {
     return history.isSet() || origin.isForeign();
   }
@@ -191,8 +198,9 @@ final class Adoption {
   }
 
   /**
-   * Keeps another etcd's data recognizable as such. Also called before e2d records a running etcd
-   * that it may not have started.
+   * Ensures that another etcd's data is still recognized as foreign after e2d has created its own
+   * files. Called before a start, and before e2d records a running etcd that it may not have
+   * started.
    */
   void keepForeign() {
     if (origin.isForeign()) {
@@ -229,7 +237,10 @@ final class Adoption {
     keepHistory(history.isSet());
   }
 
-  /** Warns after an adoption, and again when the history may fill the database. */
+  /**
+   * Returns a warning that etcd does not compact the adopted data. The warning is shown for an hour
+   * after the adoption, and whenever the database takes at least half of its quota.
+   */
   Optional<String> warning() {
     boolean recent =
         System.currentTimeMillis() - adopted.toFile().lastModified() < WARNING_TIME.toMillis();

@@ -9,12 +9,12 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * What the first start by e2d would change for the data of another etcd.
+ * The effects of e2d's first start on the data of an etcd that it did not manage.
  *
  * @param dataVersion the cluster version in the database; empty if it has none
- * @param etcdVersion of the etcd that would start
- * @param size of the database file
- * @param flags those of {@code etcd.flags}
+ * @param etcdVersion the version of the etcd that would start
+ * @param size the size of the database file
+ * @param flags the flags in {@code etcd.flags}
  */
 record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<String> flags) {
 
@@ -33,7 +33,7 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
     return size >= PreviousQuota.bytes(flags);
   }
 
-  /** A quota in whole GiB that lets the database grow by at least half. */
+  /** Returns the flag for a quota in whole GiB that lets the database grow by at least half. */
   String quotaFlag() {
     return "--" + EtcdQuota.FLAG + "=" + ((size + size / 2) / GIB + 1) * GIB;
   }
@@ -42,7 +42,7 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
     return "set etcd.binary to an etcd " + Lineage.line(dataVersion);
   }
 
-  /** The causes and the remedies in one line. */
+  /** Returns the one-line message that says why the start is refused, and how to fix that. */
   String refusal() {
     List<String> causes = new ArrayList<>();
     List<String> remedies = new ArrayList<>();

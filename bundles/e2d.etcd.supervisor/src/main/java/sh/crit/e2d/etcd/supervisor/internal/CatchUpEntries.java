@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
  * Decides how many log entries etcd keeps in memory for a member that is down. A member that misses
- * more gets a copy of the leader's whole database file, including its free space. etcd 3.5 keeps up
- * to 100,000, but later versions keep only 5,000.
+ * more entries gets a copy of the leader's whole database file, including its free space. By
+ * default, etcd 3.5 keeps up to 100,000 entries, but later versions keep only 5,000.
  */
 final class CatchUpEntries {
   private static final String NAME = "snapshot-catchup-entries=";
@@ -23,8 +23,8 @@ final class CatchUpEntries {
   private static final long MOST = 100_000;
 
   /**
-   * One entry is kept per this many bytes of quota, because a member's downtime grows with its
-   * database. This ratio allows 500 writes a second.
+   * One entry is kept per this many bytes of quota, because a member with a larger database is down
+   * for longer. The ratio is enough for 500 writes a second during that time.
    */
   private static final long QUOTA_PER_ENTRY = 64 << 10;
 
@@ -48,9 +48,8 @@ final class CatchUpEntries {
   }
 
   /**
-   * Returns a reason for a restart if the entries are so large that etcd uses a third of the
-   * memory. Each such restart at least halves the number of entries, so restarts do not repeat
-   * forever.
+   * Returns a reason for a restart if large entries make etcd use over a third of the memory. Each
+   * such restart at least halves the number of entries, so restarts do not repeat forever.
    */
   static Optional<String> excess(long pid, EtcdSettings settings, LongSupplier memory) {
     long entryBytes = LogUse.entryBytes(settings.files());

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.process.ProcessInfo;
 
 /**
- * An etcd process. If this e2d process started it, its exit code is available; one that an earlier
- * e2d process started can only be observed.
+ * An etcd process. Its exit code is available only if this e2d process started it. An etcd that an
+ * earlier e2d process started can only be observed.
  */
 final class ChildProcess {
   /** How long to wait after SIGKILL. A killed process exits immediately, unless its disk hangs. */
@@ -24,7 +24,9 @@ final class ChildProcess {
   private final Optional<Process> own;
   private final String memberName;
 
-  /** Whether this JVM is etcd's parent process, as it is when the launcher has started etcd. */
+  /**
+   * Whether this JVM is etcd's parent process. This includes an etcd that e2d's launcher started.
+   */
   private final boolean child;
 
   private final CountDownLatch reaped = new CountDownLatch(1);
@@ -73,8 +75,8 @@ final class ChildProcess {
   }
 
   /**
-   * Waits for the process to exit; returns whether it has. The exit of a child of this process
-   * wakes the waiting thread; any other process is polled.
+   * Waits for etcd to exit, and returns whether it has. If etcd is a child of this JVM, its exit
+   * wakes the waiting thread. Otherwise etcd is polled.
    */
   boolean awaitEnd(Duration timeout) throws InterruptedException {
     if (own.isPresent()) {
@@ -92,8 +94,7 @@ final class ChildProcess {
   }
 
   /**
-   * Returns the exit code of a process that this e2d process started and that has exited; that of
-   * other processes is unknown.
+   * Returns the exit code; empty if etcd is still running or was not started by this e2d process.
    */
   OptionalInt exitCode() {
     return own.filter(process -> !process.isAlive())
@@ -119,24 +120,21 @@ final class ChildProcess {
   }
 
   /**
-   * Sends SIGQUIT, at which etcd prints its stacks and exits, and SIGCONT in case it is suspended.
-   * Returns whether the signals may have been sent.
+   * Sends SIGQUIT, which makes etcd print its stack traces and exit, and SIGCONT in case etcd is
+   * suspended. Returns true if the signals may have been sent.
    */
   boolean quit() throws InterruptedException {
     return signal("kill -s QUIT $0; kill -s CONT $0", KILL_TIMEOUT);
   }
 
-  /** Sends SIGSTOP, and SIGCONT after a time. Returns whether they may have been sent. */
+  /** Sends SIGSTOP, and SIGCONT after the given time. Returns true if they may have been sent. */
   boolean suspend(Duration time) throws InterruptedException {
     return signal(
         "trap '' HUP INT TERM; kill -s STOP $0; sleep " + time.toSeconds() + "; kill -s CONT $0",
         time.plus(KILL_TIMEOUT));
   }
 
-  /**
-   * Uses a shell, because Java cannot send these signals. The shell continues if this process
-   * exits.
-   */
+  /** Sends signals with a shell script, because Java cannot send them. The shell outlives e2d. */
   private boolean signal(String script, Duration timeout) throws InterruptedException {
     if (!alive()) {
       return false;

@@ -15,10 +15,12 @@ import sh.crit.e2d.etcd.internal.binary.KeptVersion;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Distinguishes data that e2d has run from foreign data, which is that of another etcd. A marker
- * file in the member directory moves with the data. Data of earlier releases has no marker, nor has
- * a member that is being created. So the node's files from previous starts also prove that the data
- * is e2d's, unless the node expects a marker.
+ * Distinguishes e2d's own data from foreign data, which comes from an etcd that e2d did not manage.
+ * Own data has a marker file in its member directory, which moves with the data.
+ *
+ * <p>The marker is missing in data of earlier e2d releases, and while a member is being created. So
+ * unmarked data also counts as e2d's if the node has files from previous starts, unless the node
+ * has recorded that it expects a marker.
  */
 record DataOrigin(NodeFiles files) {
   private static final Logger LOGGER = LoggerFactory.getLogger(DataOrigin.class);
@@ -48,9 +50,9 @@ record DataOrigin(NodeFiles files) {
   }
 
   /**
-   * Whether the data that an e2d release without markers last ran has been replaced by data of an
-   * older etcd. In a rolling upgrade the data is older than the binary too, but then etcd has
-   * written to its log file since the data was put in place.
+   * Whether unmarked data of an earlier e2d release has been replaced with data from an older etcd
+   * version. In a rolling upgrade the data is older than the binary too. The difference is that
+   * etcd.log has then been written since the data was put in place.
    */
   boolean isReplacedByOlderData() {
     try {
@@ -65,7 +67,7 @@ record DataOrigin(NodeFiles files) {
     }
   }
 
-  /** Marks the current data as e2d's. A failure to do so does not prevent a start. */
+  /** Writes the marker that identifies the data as e2d's. A failure does not prevent a start. */
   void mark() {
     if (create(marker())) {
       expectMarker();
@@ -74,7 +76,7 @@ record DataOrigin(NodeFiles files) {
     }
   }
 
-  /** From now on, data without a marker is foreign. */
+  /** Records that data without a marker is foreign from now on. */
   void expectMarker() {
     create(expectation());
   }

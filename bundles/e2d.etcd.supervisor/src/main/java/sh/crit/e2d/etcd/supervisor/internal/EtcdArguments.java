@@ -59,9 +59,9 @@ final class EtcdArguments {
   }
 
   /**
-   * A restart also passes the initial state, although etcd ignores it when it finds its log.
-   * Without this flag, an etcd whose log is lost would bootstrap a new cluster alongside its old
-   * one. With it, such an etcd refuses to start.
+   * Returns the flags for cluster membership. The initial state is also passed on a restart,
+   * although etcd ignores it if it finds its write-ahead log. If that log is lost, the flag makes
+   * etcd refuse to start, instead of bootstrapping a new cluster alongside the old one.
    */
   private static List<String> cluster(EtcdLaunch launch) {
     List<String> flags = new ArrayList<>();
@@ -87,11 +87,11 @@ final class EtcdArguments {
    * member that returns from a partition does not disturb the leader.
    *
    * <p>etcd's corruption checks stay off. The initial check asks every peer for a hash before etcd
-   * serves clients. Peers that are in the same check do not answer, and each costs seven seconds
-   * that no flag shortens: after a power failure, three members took 14 s to serve instead of 0.5
-   * s, and the check proved nothing. On 3.4 and 3.5 it also checks nothing before the first raft
-   * snapshot. The periodic checks react to a difference with an alarm that stops the whole cluster
-   * until an operator disarms it.
+   * serves clients. Peers that are running the same check do not answer, and each causes a timeout
+   * of seven seconds that no flag shortens. After a power failure, three members took 14 s to serve
+   * instead of 0.5 s, and the check proved nothing. On 3.4 and 3.5 it also checks nothing before
+   * the first Raft snapshot. If the periodic checks find a mismatch, they raise an alarm that stops
+   * the whole cluster until an operator disarms it.
    */
   private static List<String> ofVersion(EtcdVersion version) {
     return version.atLeast(3, 5) ? List.of() : List.of("--pre-vote=true");

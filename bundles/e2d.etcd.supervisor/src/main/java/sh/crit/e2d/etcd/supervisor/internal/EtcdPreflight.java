@@ -21,7 +21,7 @@ import sh.crit.e2d.etcd.internal.binary.ListenUrl;
 import sh.crit.e2d.etcd.internal.binary.PeerNames;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Checks the conditions for a start of etcd, so that error messages can state the problem. */
+/** Checks the preconditions for starting etcd, so that a problem gets a clear error message. */
 final class EtcdPreflight {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdPreflight.class);
   private static final String OPERATION = "etcd.start";
@@ -35,8 +35,9 @@ final class EtcdPreflight {
   }
 
   /**
-   * Checks data directory, free space, PEM files and addresses, and creates the data directory if
-   * missing. Removes the remains of a defragmentation, which take space and hold the database.
+   * Checks the data directory, free space, PEM files and addresses, and creates the data directory
+   * if it is missing. Also cleans up after an interrupted defragmentation: stops the tool, which
+   * would keep the database locked, and deletes its work directory.
    *
    * @throws E2dException PRECONDITION_FAILED, STORAGE_UNUSABLE, ADDRESS_IN_USE, BAD_CONFIGURATION,
    *     REFUSED_FOR_NOW
@@ -126,8 +127,8 @@ final class EtcdPreflight {
   }
 
   /**
-   * Checks that etcd can bind to the address. If another process takes the port before etcd does,
-   * etcd's exit reveals that.
+   * Checks that etcd can bind to the address. Another process may still take the port before etcd
+   * does, which is then detected when etcd exits.
    */
   private static void listenable(String key, ListenUrl url) throws E2dException {
     try (ServerSocket socket = new ServerSocket()) {

@@ -58,7 +58,7 @@ public final class EtcdProcessComponent {
     certificates.open();
     configuration.open();
     services.add(context.registerService(EtcdProcess.class, supervisor, null));
-    // The services are unregistered in the reverse order of their registration.
+    // Add this service at the front, so that the services are unregistered in reverse order.
     services.add(0, context.registerService(WarningSource.class, supervisor, null));
   }
 

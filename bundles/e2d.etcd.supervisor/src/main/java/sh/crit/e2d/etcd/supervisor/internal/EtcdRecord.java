@@ -11,9 +11,9 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
-/** The file from which the next e2d process learns which process is the node's etcd. */
+/** The PID file, from which the next e2d process learns which process is this node's etcd. */
 final class EtcdRecord {
-  /** The size of the probe file: a whole block, which is more than a record needs. */
+  /** The size of the probe file: a whole disk block, which is more than the PID file needs. */
   private static final int PROBE_BYTES = 4096;
 
   private final NodeFiles files;
@@ -23,7 +23,7 @@ final class EtcdRecord {
   }
 
   /**
-   * Checks that a record can be written, by writing and deleting a probe file next to it.
+   * Checks that the PID file can be written, by writing and deleting a probe file next to it.
    *
    * @throws E2dException STORAGE_UNUSABLE, with the file and the cause
    */
@@ -46,7 +46,7 @@ final class EtcdRecord {
   /**
    * Records a process that was just started, unless it has already exited.
    *
-   * @throws E2dException STORAGE_UNUSABLE naming file and cause
+   * @throws E2dException STORAGE_UNUSABLE, with the file and the cause
    */
   void write(long pid) throws E2dException {
     try {

@@ -14,8 +14,7 @@ import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Starts etcd as a launch request specifies, and records the process. It handles one start at a
- * time.
+ * Starts etcd as a launch request specifies, and writes its PID file. Handles one start at a time.
  */
 final class EtcdStarter {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdStarter.class);
@@ -74,7 +73,7 @@ final class EtcdStarter {
     return binary;
   }
 
-  /** Prepares the data for a recovery or for another version, and starts etcd. */
+  /** Starts etcd, after preparing the data for a recovery or a version change if necessary. */
   Started start(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
     if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
       tail.keep();
@@ -114,8 +113,8 @@ final class EtcdStarter {
   }
 
   /**
-   * Stops etcd if it cannot be recorded, because commands and the next e2d process might not find
-   * it.
+   * Writes the PID file. If that fails, etcd is stopped, because commands and the next e2d process
+   * might not find it.
    */
   private void recordOrEnd(ChildProcess child) throws E2dException {
     try {

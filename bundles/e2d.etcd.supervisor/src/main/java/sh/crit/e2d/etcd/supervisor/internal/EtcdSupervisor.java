@@ -31,8 +31,8 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
- * Keeps the state of this node's etcd, from its start or adoption to its exit. An {@link
- * EtcdStarter} starts the process, and a {@link ProcessMonitor} monitors it.
+ * Keeps the state of this node's etcd, from when it is started or found running until it exits. An
+ * {@link EtcdStarter} starts the process, and a {@link ProcessMonitor} monitors it.
  *
  * <p>A lock prevents {@link #start} and {@link #stop} from running at the same time. The state is
  * replaced as a whole, and read without the lock. Two threads replace it, never at the same time:
@@ -61,11 +61,11 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   private volatile boolean closed;
 
   /**
-   * Adopts an etcd that is already running.
+   * Creates the supervisor, which takes over an etcd that is already running.
    *
-   * @param clock monotonic, in nanoseconds
-   * @param preparation awaited before each start
-   * @param restart how the next e2d process starts etcd
+   * @param clock a monotonic clock, in nanoseconds
+   * @param preparation the work to wait for before each start
+   * @param restart the file from which the next e2d process starts etcd
    * @throws E2dException STORAGE_UNUSABLE when an etcd is running and its log cannot be read
    */
   EtcdSupervisor(
@@ -98,7 +98,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     }
   }
 
-  /** What other bundles must do before etcd can start. */
+  /** The work that other OSGi bundles must finish before etcd can start. */
   interface Preparation {
     /** Returns when the preparation is complete. */
     void await() throws E2dException;
@@ -200,8 +200,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
     if (binaryManager.difference().wanted().stream()
         .anyMatch(line -> line.matches("(with(out)? --|etcd\\.binary: |with the address ).*"))) {
-      // Do not save the old command line: the next start must use the new flags, which may fix
-      // whatever prevents etcd from restarting.
+      // etcd's flags, binary or address have changed, so do not save the old command line. The next
+      // start must use the new settings, which may fix whatever prevents etcd from restarting.
       restart.delete();
     } else if (binary.isPresent() && process.isPresent()) {
       restart.write(
@@ -247,7 +247,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     return binaryManager;
   }
 
-  /** What is wrong with etcd's flags, its ports and their clients. */
+  /** Returns the warnings about etcd's flags, insecure ports and rejected clients. */
   @Override
   public List<Notice> notices() {
     return Notice.concat(
@@ -264,8 +264,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   }
 
   /**
-   * Stops monitoring etcd, which continues to run. A start in progress is not awaited: its etcd is
-   * recorded for the next e2d process and not monitored.
+   * Stops monitoring etcd, which continues to run. Does not wait for a start that is in progress.
+   * That start writes the PID file for the next e2d process, but its etcd is not monitored.
    */
   @Override
   public void close() {
@@ -322,8 +322,8 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   }
 
   /**
-   * Only warns if the record cannot be written: the running etcd was found without one, so it need
-   * not be stopped.
+   * Writes the PID file of an etcd that was found running. A failure only causes a warning, because
+   * that etcd was found without the file and so need not be stopped.
    */
   private void renew(long pid) {
     try {
@@ -370,7 +370,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     }
     readOnly.close();
     binaryManager.ended(pid, exit);
-    // Delete the record before the state allows the next start, which writes a new one.
+    // Delete the PID file before the new state allows another start, which writes a new file.
     try {
       record.delete();
     } catch (IOException e) {

@@ -8,11 +8,12 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Remembers that the cluster was adopted, so that e2d compacts it only as {@code etcd.flags}
- * specifies. The data does not show how the old etcd compacted, and a compaction cannot be undone.
+ * Remembers that e2d has adopted the cluster from an etcd that it did not manage. Such a cluster is
+ * compacted only as {@code etcd.flags} specifies, because the data does not show the old etcd's
+ * compaction settings, and a compaction cannot be undone.
  *
- * <p>There are two marker files: the one among the node's files survives a restore of the data, and
- * the one in the member directory survives a loss of the node's files.
+ * <p>There are two marker files. The one in e2d's own directory survives a restore of the data, and
+ * the one in the member directory survives a loss of e2d's directory.
  */
 record KeptHistory(NodeFiles files) {
   private static final String NAME = "keeps-history";
@@ -25,7 +26,7 @@ record KeptHistory(NodeFiles files) {
     return markers().stream().anyMatch(Files::exists);
   }
 
-  /** Sets or clears the markers. It creates no member directory. */
+  /** Creates or deletes the marker files. A missing member directory is not created. */
   void set(boolean keep) throws IOException {
     for (Path marker : markers()) {
       if (!keep) {

@@ -19,10 +19,10 @@ final class Launcher {
   }
 
   /**
-   * Executes a command line. Returns when the process has exited or has become etcd.
+   * Executes a command line. Returns once the new process has exited, or has exec'd etcd.
    *
-   * @param commandLine the binary and its arguments, at least one
-   * @param directory its working directory
+   * @param commandLine the binary and at least one argument
+   * @param directory the working directory of the process
    * @param log the file to which its output is appended
    */
   Process execute(List<String> commandLine, Path directory, Path log) throws IOException {

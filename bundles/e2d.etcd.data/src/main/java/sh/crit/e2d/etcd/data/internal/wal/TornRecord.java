@@ -6,9 +6,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A half-written record after the last complete one of a log. etcd truncates the segment there at
- * startup. This class does so earlier, so that another record can be appended. No etcd may run on
- * the log.
+ * A half-written record after the last complete record of a write-ahead log. etcd cuts it off at
+ * startup. This class does so earlier, so that e2d can append another record. No etcd may be
+ * running on the log.
  */
 public final class TornRecord {
   private static final int WINDOW = 1 << 16;
@@ -22,9 +22,9 @@ public final class TornRecord {
   private final LogEnd end;
 
   /**
-   * Reads and writes nothing yet.
+   * Creates an instance without accessing the file.
    *
-   * @param end of a log with a half-written record
+   * @param end the end of a log that has a half-written record
    */
   public TornRecord(LogEnd end) {
     if (!end.torn()) {
@@ -34,8 +34,8 @@ public final class TornRecord {
   }
 
   /**
-   * Returns the offset after the last byte that is not zero. That can be far beyond the
-   * half-written record, because a disk may have written later sectors and not those between.
+   * Returns the offset after the segment's last nonzero byte. It can be far beyond the half-written
+   * record, because a disk may write later sectors before earlier ones.
    */
   public long used() throws IOException {
     try (FileChannel file = FileChannel.open(end.segment().file(), StandardOpenOption.READ)) {
@@ -55,13 +55,13 @@ public final class TornRecord {
   }
 
   /**
-   * Replaces everything after the last complete record by zeros, durably.
+   * Durably replaces everything after the last complete record with zeros.
    *
-   * <p>The file is truncated and extended to its previous length (to whole frames) instead of
-   * overwritten, because truncation is atomic. A crash while overwriting could leave remains that
-   * read as damage instead of as a half-written record, or that look like a record.
+   * <p>The file is truncated and then extended to its previous length, rounded down to the frame
+   * alignment, because truncation is atomic. A crash while overwriting could leave bytes that look
+   * like corruption, or like a valid record.
    *
-   * @throws IOException if that failed; the log ends at the same record as before
+   * @throws IOException on failure; the log still ends at the same record
    */
   public void cut() throws IOException {
     try (FileChannel file = FileChannel.open(end.segment().file(), StandardOpenOption.WRITE)) {

@@ -1,8 +1,8 @@
 package sh.crit.e2d.etcd.data.internal.wal;
 
-/** What a segment contains at a position. */
+/** What a segment file of the write-ahead log contains at a given position. */
 sealed interface WalFrame {
-  /** A complete record with a valid checksum; a class because records do not suit arrays. */
+  /** A complete record with a valid checksum. It is not a Java record, because it has an array. */
   final class Content implements WalFrame {
     private final long offset;
     private final long type;
@@ -24,7 +24,7 @@ sealed interface WalFrame {
       return type;
     }
 
-    /** Returns its content; not copied, because large requests pass through here. */
+    /** Returns the record's data. The array is not copied, because requests can be large. */
     byte[] data() {
       return data;
     }
@@ -38,7 +38,7 @@ sealed interface WalFrame {
   record End(long offset) implements WalFrame {}
 
   /**
-   * A half-written record. etcd cuts it off at a start if the segment is the last.
+   * A half-written record. etcd cuts it off at startup if it is in the last segment.
    *
    * @param offset where its frame begins in the file
    */

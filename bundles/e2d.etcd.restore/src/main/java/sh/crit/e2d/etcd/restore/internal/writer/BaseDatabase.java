@@ -20,8 +20,9 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 
 /**
- * The database of the backup. Any content that etcd 3.7 or earlier does not write causes a {@link
- * CorruptDataException}, because a later etcd may store something there that depends on the keys.
+ * Reads the backup's database, to which later changes are added. Any content that etcd 3.7 or
+ * earlier does not write causes a {@link CorruptDataException}, because it may come from a later
+ * etcd and depend on the keys that are about to change.
  */
 final class BaseDatabase {
   static final String KEY = "key";
@@ -49,8 +50,8 @@ final class BaseDatabase {
       Set.of(SCHEDULED, FINISHED, STORAGE_VERSION, "consistent_index", "term", "confState");
 
   /**
-   * The supported versions. Before you add one, read its etcd package "schema", and run the
-   * property test with it.
+   * The supported etcd versions. Before you add a version, read the package "schema" in its etcd
+   * sources, and run the property test against it.
    */
   private static final Pattern VERSIONS = Pattern.compile("3\\.([0-7])\\.\\d+");
 
@@ -95,8 +96,8 @@ final class BaseDatabase {
         throw unknown("bucket " + name);
       }
       if (!name.equals(KEY)) {
-        // Read the bucket now, so that content that cannot be copied fails while the caller can
-        // still fall back.
+        // Read the bucket now, so that content that cannot be copied is detected while the caller
+        // can still fall back to a temporary etcd.
         bucket(name).passTo((bytes, at, key, value) -> {});
       }
     }
@@ -125,7 +126,7 @@ final class BaseDatabase {
     return storageMinor;
   }
 
-  /** Returns the size of the keys and values in the bucket of records. */
+  /** Returns the total size of the keys and values in the bucket {@code key}. */
   long recordBytes() {
     return recordBytes;
   }
@@ -140,7 +141,7 @@ final class BaseDatabase {
         .orElseThrow(() -> new CorruptDataException(path, "has no bucket " + name));
   }
 
-  /** Writes the bucket meta as it is after a compaction. */
+  /** Writes the bucket {@code meta} as it would be after a compaction at this revision. */
   void writeCompactedMeta(long revision, BucketWriter out)
       throws IOException, CorruptDataException {
     SortedMap<String, byte[]> meta = meta();

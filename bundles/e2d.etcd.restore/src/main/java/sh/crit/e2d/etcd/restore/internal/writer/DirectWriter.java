@@ -32,12 +32,13 @@ import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
- * The writer for databases of etcd 3.4 to 3.7.
+ * Writes a new database from a backup and the changes after it, without running etcd. It supports
+ * databases of etcd 3.4 to 3.7.
  *
- * <p>The bucket {@code key} is a log that is sorted by revision, and so are the changes. The writer
- * indexes the backup's keys in a mapped file, checks each change against that index, and copies the
- * records into a new file. The choice between this writer and a temporary etcd must not depend on a
- * node's heap, because the two differ in which leases without keys they keep.
+ * <p>Both the bucket {@code key} and the changes are sorted by revision. The writer indexes the
+ * backup's keys, checks each change against that index, and copies the records into a new file. The
+ * index is a memory-mapped file, so that a small heap never forces a node to fall back to a
+ * temporary etcd, which would keep a different set of leases without keys.
  */
 public final class DirectWriter implements DatabaseWriter {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectWriter.class);
@@ -51,7 +52,7 @@ public final class DirectWriter implements DatabaseWriter {
   private final KeyIndex keys;
   private final NewRecords added;
 
-  /** The maximum size at which the database still keeps old revisions. */
+  /** Old revisions are dropped if the database would otherwise exceed this many bytes. */
   private final long space;
 
   private long revision;
@@ -70,10 +71,10 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#writer}. Also returns empty for a
-   * damaged database, which cannot be distinguished from one of a later format and is left to etcd.
+   * See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#writer}. A damaged database cannot be
+   * distinguished from a newer format, so it also yields an empty result and is left to etcd.
    *
-   * @param directory for temporary files
+   * @param directory the directory for temporary files
    */
   public static Optional<DirectWriter> open(
       Path database,
@@ -159,9 +160,9 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * Revokes the leases that have expired, in ascending order of their IDs. As in etcd, each lease
-   * that has keys takes one revision, which deletes them in order. Then the keys whose lease has a
-   * successor move to it, each in its own revision. See {@link KnownLeases#restoredTtl}.
+   * Revokes the expired leases in ascending order of their IDs. As in etcd, a lease's keys are
+   * deleted in sorted order, in one revision. Then, if a new lease replaces a revoked one, the keys
+   * are moved to the new lease, in one revision per key. See {@link KnownLeases#restoredTtl}.
    *
    * @return the number of revoked leases
    */
@@ -278,8 +279,8 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * Passes on the wanted records. Like etcd's compaction, it also keeps the deletions of the last
-   * revision: etcdutl takes the revision of a database from its last record.
+   * Forwards the wanted records to a sink. Like etcd's compaction, it also keeps the deletions of
+   * the last revision, because etcdutl takes the revision of a database from its last record.
    */
   private final class Selection implements EntrySink {
     private final LongPredicate wanted;
@@ -308,7 +309,7 @@ public final class DirectWriter implements DatabaseWriter {
     void run() throws IOException, CorruptDataException, E2dException;
   }
 
-  /** Runs work, and makes the writer unusable if it fails, because it may be half done. */
+  /** Runs the work. A failure makes the writer unusable, because the work may be half done. */
   private void run(Path subject, Work work) throws E2dException {
     if (!usable) {
       throw new IllegalStateException("the writer has failed, finished or been closed");
@@ -328,8 +329,7 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * Translates a failure. It may be an InternalError, which Java throws when the disk of a mapped
-   * file fails.
+   * Wraps a failure, including the InternalError that Java throws if a mapped file's disk fails.
    */
   private static E2dException failure(Path subject, Throwable e) {
     boolean interrupted = Thread.currentThread().isInterrupted();

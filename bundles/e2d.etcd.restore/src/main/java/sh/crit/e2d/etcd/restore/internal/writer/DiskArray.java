@@ -6,7 +6,7 @@ import sh.crit.e2d.common.files.TemporaryFile;
 
 /** An array of numbers in a mapped file, so that the kernel decides how much of it is in memory. */
 final class DiskArray implements AutoCloseable {
-  /** One mapping holds a gibibyte. */
+  /** Each mapping holds 2^27 longs, which is 1 GiB. */
   private static final int SHIFT = 27;
 
   private static final int MASK = (1 << SHIFT) - 1;
@@ -30,7 +30,10 @@ final class DiskArray implements AutoCloseable {
     }
   }
 
-  /** Writes the zeros, so that a full disk is an error here and not a fault at a later access. */
+  /**
+   * Creates a file of zeros. They are actually written, so that a full disk causes an exception
+   * here and not a memory fault at a later access.
+   */
   private static TemporaryFile zeros(WorkFiles files, long length) throws IOException {
     TemporaryFile file = files.unnamed();
     byte[] zeros = new byte[WorkFiles.BUFFER];

@@ -6,8 +6,9 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * A hash table of numbers on the disk, with linear probing. A row's key (its name) is two numbers,
- * of which the first is never 0. Adding or removing a row moves others, and their order is random.
+ * A hash table of numbers on disk, with linear probing. A row's key, called its name, is a pair of
+ * numbers, of which the first is never 0. The rows are in random order, and adding or removing a
+ * row may move other rows.
  */
 final class DiskTable {
   static final long MISSING = -1;
@@ -15,7 +16,7 @@ final class DiskTable {
   private static final int NAME = 2;
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-  /** A random salt, so that clients cannot choose names that collide. */
+  /** A random salt, so that etcd's clients cannot choose keys or lease IDs that collide. */
   private final long salt = new SplittableRandom().nextLong();
 
   private final WorkFiles files;
@@ -40,7 +41,7 @@ final class DiskTable {
     return name(row) == 0 ? MISSING : row;
   }
 
-  /** Returns the row of a name. A new one is filled with zeros. */
+  /** Returns the row of a name. If it is missing, adds a row whose columns are zero. */
   long findOrAdd(long first, long second) throws IOException {
     if (size >= rows / 4 * 3) {
       grow();
@@ -67,7 +68,7 @@ final class DiskTable {
     cells.set(row * width + NAME + column, value);
   }
 
-  /** Removes a row, and closes the gap by moving back the rows whose probing passed it. */
+  /** Removes a row, and closes the gap by moving back the later rows that were probed past it. */
   void remove(long row) {
     long gap = row;
     for (long next = wrap(row + 1); name(next) != 0; next = wrap(next + 1)) {

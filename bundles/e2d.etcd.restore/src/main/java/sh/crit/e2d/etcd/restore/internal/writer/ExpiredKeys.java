@@ -8,9 +8,9 @@ import java.util.Arrays;
 import sh.crit.e2d.common.files.TemporaryFile;
 
 /**
- * Sorts keys by lease and then by name, on the disk. An entry consists of the lease, the length of
- * the key, the length of its record, the key and the record; the last two are padded with zeros to
- * whole longs.
+ * Sorts the keys of expired leases on disk, by lease ID and then by key. Each entry consists of the
+ * lease ID, the key's length, the record's length, the key, and the record (the key's stored
+ * value). The last two are padded with zeros to whole longs.
  */
 final class ExpiredKeys {
   private static final int LENGTH = 1;
@@ -43,7 +43,7 @@ final class ExpiredKeys {
     count++;
   }
 
-  /** Passes on all keys, and frees the files. */
+  /** Passes all keys to the taker in sorted order, and deletes the temporary files. */
   void drainTo(Taker taker) throws IOException {
     out.flush();
     try (DiskArray entries = new DiskArray(file);

@@ -10,8 +10,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 
 /**
- * The latest record of each key that exists. Records are numbered in the order in which they are
- * passed in. A key is identified by 127 bits of its SHA-256.
+ * Maps each existing etcd key to its latest record, which is an entry of the bucket {@code key}.
+ * Records are numbered in the order in which they are indexed. A key is identified by 127 bits of
+ * its SHA-256.
  */
 final class KeyIndex {
   private static final int RECORD = 0;
@@ -34,8 +35,8 @@ final class KeyIndex {
   }
 
   /**
-   * Indexes a record of the backup without checking it, because the records before it may have been
-   * compacted.
+   * Indexes a record of the backup. It is not checked against the key's earlier records, because
+   * those may have been compacted.
    */
   void load(KeyRecords.Head head, boolean deletion) throws IOException {
     long row = row(head.key());
@@ -76,7 +77,10 @@ final class KeyIndex {
     return number -> (bits.get(number / Long.SIZE) & bit(number)) != 0;
   }
 
-  /** Passes on the lease of each key that has one, and {@code KnownLeases.share} of that key. */
+  /**
+   * For each key that has a lease, calls the action with the lease ID and the key's hash, as {@code
+   * KnownLeases.share} computes it.
+   */
   void forEachLease(BiConsumer<Long, Long> action) {
     table.forEach(row -> {
       if (table.get(row, LEASE) != 0) {

@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The format of the bucket {@code key}. The key of a record is its place: the revision, and the
- * number of the change within it. The value is etcd's message KeyValue.
+ * The format of the bucket {@code key}. A record's bbolt key, called its place here, consists of
+ * the revision and the change's index within that revision. Its value is etcd's KeyValue message.
  */
 final class KeyRecords {
   static final int KEY = 1;
@@ -27,7 +27,8 @@ final class KeyRecords {
   private KeyRecords() {}
 
   /**
-   * The fields of a record that the index needs. The record of a bumped revision has an empty key.
+   * The fields of a record that the key index needs. The key is empty in the placeholder record
+   * that a revision bump adds.
    */
   @SuppressWarnings("ArrayRecordComponent") // Head instances are never compared.
   record Head(byte[] key, long created, long version, long lease) {}
@@ -49,7 +50,7 @@ final class KeyRecords {
     return ByteBuffer.wrap(bytes).getLong(at);
   }
 
-  /** Parses a record as an {@link EntrySink} gets it; empty if any part of it is unknown. */
+  /** Parses a record from the arguments of an {@link EntrySink}; empty if its format is unknown. */
   static Optional<Head> parse(byte[] bytes, int at, int placeLength, int messageLength) {
     boolean fits = isDeletion(placeLength) ? bytes[at + PLACE] == 't' : placeLength == PLACE;
     if (!fits || bytes[at + Long.BYTES] != '_') {
@@ -62,7 +63,9 @@ final class KeyRecords {
     }
   }
 
-  /** Returns the put that moves the key of a parsed message to the successor of its lease. */
+  /**
+   * Returns the put that moves the key of a KeyValue message to the lease that replaces its own.
+   */
   static Put moved(byte[] message, LongUnaryOperator heirs) throws IOException {
     Head head = fields(CodedInputStream.newInstance(message)).orElseThrow();
     byte[] value = {};

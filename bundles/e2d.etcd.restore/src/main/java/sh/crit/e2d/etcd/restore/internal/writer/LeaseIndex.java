@@ -16,10 +16,11 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
- * The leases of the backup, and those that were granted for its changes.
+ * The leases of the backup, and those that were granted for the changes after the backup.
  *
  * <p>The changes do not record when a lease expires, so leases remain after their keys are deleted.
- * A replay by e2d 1.1.0 keeps them too, and all initial members of a cluster need the same leases.
+ * e2d 1.1.0 also keeps them when it replays changes, and all initial members of a cluster need the
+ * same leases.
  *
  * <p>If the changes have used more than 100,000 leases, those without keys are left out, unless
  * they are known to be alive.
@@ -35,7 +36,9 @@ final class LeaseIndex {
   private static final int STATE = 1;
   private static final int KEYS = 2;
 
-  /** The states of a lease: unchanged from the backup, and granted or changed since. */
+  /**
+   * The states of a lease: STORED if unchanged from the backup, GRANTED if added or changed since.
+   */
   private static final int STORED = 1;
 
   private static final int GRANTED = 2;
@@ -52,7 +55,7 @@ final class LeaseIndex {
   private final DiskTable table;
   private long granted;
 
-  /** The leases that take over keys, by the IDs of the leases that they replace. */
+  /** Maps the ID of a revoked lease to the ID of the new lease that takes over its keys. */
   private final Map<Long, Long> heirs = new HashMap<>();
 
   LeaseIndex(WorkFiles files) throws IOException {
@@ -87,7 +90,7 @@ final class LeaseIndex {
     }
   }
 
-  /** Like {@link #grant}, but an existing lease gets this TTL. */
+  /** Like {@link #grant}, but also sets the TTL of a lease that already exists. */
   void regrant(long id, long seconds) throws IOException {
     grant(id, seconds);
     if (is(id, row -> table.get(row, SECONDS) != seconds)) {
@@ -101,7 +104,9 @@ final class LeaseIndex {
     table.set(row, STATE, state);
   }
 
-  /** Whether a key can have this lease: it exists, or the ID is 0, for no lease. */
+  /**
+   * Whether a key may have this lease ID: the lease exists, or the ID is 0, which means no lease.
+   */
   boolean allows(long id) {
     return id == 0 || is(id, row -> true);
   }
@@ -154,7 +159,7 @@ final class LeaseIndex {
     return before - table.size();
   }
 
-  /** Computes the fingerprint of each lease's keys. */
+  /** Computes the fingerprint of each lease's keys, which is the sum of their hashes. */
   private void findUsed(KeyIndex keys) {
     table.forEach(row -> table.set(row, KEYS, 0));
     keys.forEachLease((id, share) -> {
@@ -174,7 +179,7 @@ final class LeaseIndex {
     return row != DiskTable.MISSING && test.test(row);
   }
 
-  /** Removes the granted leases without keys, if there are too many. */
+  /** Removes the granted leases that have no keys, if more than MAX_GRANTED leases were granted. */
   void thinOut(KeyIndex keys) {
     if (granted > MAX_GRANTED) {
       findUsed(keys);

@@ -19,8 +19,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease;
 
 /**
- * Builds Raft log entries that release locks again, if their original release was among the writes
- * that a recovery lost.
+ * Builds the Raft log entries that revoke the leases of locks after a recovery. They are needed if
+ * a client has released a lock, but the recovered data lacks that write.
  */
 final class LockReleases {
   /** Fields of etcd's message InternalRaftRequest. */
@@ -97,7 +97,7 @@ final class LockReleases {
     long[] number = {0};
     read((head, deletion) -> {
       if (latest.test(number[0]++) && heirs.containsKey(head.lease())) {
-        // PutRequest{1: key, 3: lease, 5: whether the value stays}
+        // PutRequest{1: key, 3: lease, 5: ignore_value, which keeps the current value}
         add(
             PUT,
             new MessageBuilder()

@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The records of the changes, in a temporary file. Each is preceded by the lengths of its two
- * parts. The bytes are the same as etcd would write, because its hash covers them: fields are in
- * order, and empty ones are omitted.
+ * Stores the changes after the backup in a temporary file, as records of the bucket {@code key}.
+ * Each record is preceded by the lengths of its key and value. The bytes must match what etcd would
+ * write, because etcd's hash covers them: fields are in order, and empty ones are omitted.
  */
 final class NewRecords {
   private static final int LENGTHS = 2 * Integer.BYTES;
@@ -100,7 +100,7 @@ final class NewRecords {
     return file.size();
   }
 
-  /** Passes on all records. */
+  /** Passes all records to the sink, in the order in which they were added. */
   void passTo(EntrySink sink) throws IOException, CorruptDataException {
     out.flush();
     byte[] buffer = {};
@@ -118,7 +118,7 @@ final class NewRecords {
         int message = lengths.getInt(at + Integer.BYTES);
         int whole = LENGTHS + place + message;
         if (at + whole > filled) {
-          // The next read begins with this record.
+          // This record is only partly in the buffer, so the next read begins with it.
           wanted = Math.max(wanted, whole);
           break;
         }

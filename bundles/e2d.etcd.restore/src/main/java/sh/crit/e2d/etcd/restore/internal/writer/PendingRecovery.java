@@ -16,13 +16,14 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * What a recovery changes in a member's data. It is kept in a file, so that it outlasts a crash.
+ * The changes that a recovery from lost quorum must make to the surviving member's data. They are
+ * saved in a file, so that they survive a crash.
  */
 public record PendingRecovery(LastSessions sessions, Optional<Bytes> login) {
   public void save(NodeFiles files) throws IOException {
     HexFormat hex = HexFormat.of();
     Files.deleteIfExists(files.recoveredRevision());
-    // The launcher must not start etcd on data that is half changed.
+    // Delete the restart file, with which e2d's launcher would start etcd on half-changed data.
     if (Files.deleteIfExists(files.etcdRestart())) {
       DurableFile.sync(files.home());
     }
@@ -53,10 +54,11 @@ public record PendingRecovery(LastSessions sessions, Optional<Bytes> login) {
   }
 
   /**
-   * Changes the data of a sole member that has applied its log. May be repeated after a crash.
+   * Applies the changes. The member must be the only one, and must have applied its whole log. May
+   * be called again after a crash.
    *
-   * @param readOnly whether to leave the revision unchanged, because a standby uses it to detect
-   *     writes by others
+   * @param readOnly whether to leave the revision unchanged, because a standby uses the revision to
+   *     detect writes by others
    */
   public void apply(NodeFiles files, RestoreTime time, boolean readOnly)
       throws IOException, CorruptDataException {

@@ -9,16 +9,16 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 
 /**
- * Raises the revision of a database as etcdutl does from 3.5.10 on, for every version of etcd: it
- * adds an empty record, and schedules a compaction, which etcd carries out when it starts.
+ * Raises the revision of a database for any etcd version, in the same way as etcdutl 3.5.10 and
+ * later. It adds an empty record, and schedules a compaction, which etcd runs when it starts.
  */
 public final class RevisionRaiser {
   private RevisionRaiser() {}
 
   /**
-   * Raises the revision in place.
+   * Raises the revision to the target, in place.
    *
-   * @param bump is added to the current revision instead if that has already reached the target
+   * @param bump the amount to add instead if the revision has already reached the target
    */
   public static void raise(Path database, long target, long bump)
       throws IOException, CorruptDataException {

@@ -35,8 +35,8 @@ public final class UserRecords {
   }
 
   /**
-   * Gives a user the password of this record and the role root, if authentication is enabled. The
-   * user keeps its other roles.
+   * Creates or updates a user from an encoded User message, if authentication is enabled. The user
+   * gets the message's password hash and the role root, and keeps any other roles.
    */
   public static void admit(Path database, Bytes user) throws IOException, CorruptDataException {
     if (value(database, "auth", "authEnabled")

@@ -11,14 +11,15 @@ import sh.crit.e2d.common.files.TemporaryFile;
 
 /** The temporary files of one writer, which are closed together. */
 final class WorkFiles implements AutoCloseable {
-  /** The maximum number of bytes per read or write. It fits into the CPU's cache. */
+  /** The maximum number of bytes per read or write, small enough to fit into the CPU's cache. */
   static final int BUFFER = 128 << 10;
 
   private final TemporaryFile.Disk disk;
   private final List<TemporaryFile> files = new ArrayList<>();
 
   WorkFiles(Path directory, FreeSpace space, boolean gentle) {
-    // Only a restore test sets the gentle flag.
+    // Only a restore test sets the gentle flag. Other writers repair a cluster, so they leave a
+    // smaller disk reserve.
     disk = new TemporaryFile.Disk(new DiskReserve(directory, space, 0, !gentle), gentle);
   }
 
