@@ -16,13 +16,15 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Sends this node's state to the group, and to addresses of nodes that may not be in the group yet.
- * One thread sends; all methods return at once.
+ * Sends this node's state to the JGroups group, and directly to nodes that may not have joined it
+ * yet. A single background thread sends, so all methods return immediately.
  */
 final class Announcer {
   private static final Logger LOG = LoggerFactory.getLogger(Announcer.class);
 
-  /** The delay of a second message to a node that has just joined, which may drop the first. */
+  /**
+   * How long after a node has joined the state is sent again, because it may drop the first copy.
+   */
   private static final Duration REPEAT = Duration.ofMillis(80);
 
   /**
@@ -56,8 +58,8 @@ final class Announcer {
   }
 
   /**
-   * @param interval at which the state is sent even if it has not changed; twice as long while the
-   *     node is a running member
+   * @param interval how often the state is sent even if it has not changed; doubled while the node
+   *     is a running etcd member
    * @param afterwards runs after each periodic send
    */
   void start(Duration interval, Runnable afterwards) {
@@ -84,7 +86,7 @@ final class Announcer {
     return self;
   }
 
-  /** Why nothing is sent, in one line; empty if there is no problem. */
+  /** Returns why the state cannot be sent, in one line; empty if there is no problem. */
   String problem() {
     return problem;
   }
@@ -200,8 +202,8 @@ final class Announcer {
     if (info.isEmpty()) {
       return Optional.empty();
     }
-    // Base the sequence on the clock, so that it also grows across restarts of this bundle, which
-    // keep the node's instance ID.
+    // Base the sequence number on the clock, so that it keeps growing if this OSGi bundle restarts.
+    // The node's instance ID stays the same then, so peers would ignore lower numbers.
     lastSequence = Math.max(lastSequence + 1, clock.getAsLong());
     byte[] message = written.encode(lastSequence, info.get());
     if (message.length > GossipMessage.MAX_BYTES) {

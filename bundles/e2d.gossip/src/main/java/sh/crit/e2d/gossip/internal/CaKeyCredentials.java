@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
 
-/** Credentials that are derived from the keys in a file. Used by one thread at a time. */
+/** Gossip credentials that are derived from the CA's private keys. Used by one thread at a time. */
 final class CaKeyCredentials implements GossipCredentials {
   private static final String PURPOSE = "gossip";
   private static final int FINGERPRINT_BYTES = 16;
@@ -22,7 +22,7 @@ final class CaKeyCredentials implements GossipCredentials {
   private Set<String> accepted = Set.of();
   private String checked = "";
 
-  /** Finds the service that derives the credentials, which may come and go. */
+  /** Looks up the OSGi service that derives the credentials, which may be temporarily missing. */
   interface Keys {
     ClusterKeys service() throws E2dException;
   }
@@ -42,7 +42,7 @@ final class CaKeyCredentials implements GossipCredentials {
   /**
    * {@inheritDoc}
    *
-   * <p>Returns false if the file has none of the previous keys, because it was then replaced too
+   * <p>Returns false if the file has none of the previous keys. The file was then replaced too
    * early: peers still use those keys, so existing connections are kept.
    */
   @Override

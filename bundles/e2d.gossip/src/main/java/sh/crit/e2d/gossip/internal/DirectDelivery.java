@@ -5,8 +5,8 @@ import org.jgroups.protocols.TP;
 import org.jgroups.util.MaxOneThreadPerSender;
 
 /**
- * Delivers the states of peers on the thread that has read them. Waking another thread would cost
- * more than processing a state, which never blocks.
+ * A JGroups policy that processes a peer's state message on the thread that has read it. Waking
+ * another thread would cost more than the processing, which never blocks.
  */
 final class DirectDelivery extends MaxOneThreadPerSender {
   private DirectDelivery() {}
@@ -23,8 +23,8 @@ final class DirectDelivery extends MaxOneThreadPerSender {
 
   @Override
   public boolean process(Message message, boolean oob) {
-    // Leave JGroups' own protocol messages to the default policy. They have a second header besides
-    // that of the transport.
+    // Leave everything but state messages to the default policy. JGroups' own protocol messages are
+    // recognized by a second header in addition to the transport's.
     if (!oob || !message.isFlagSet(Message.Flag.NO_RELIABILITY) || message.getNumHeaders() > 1) {
       return super.process(message, oob);
     }
@@ -32,7 +32,7 @@ final class DirectDelivery extends MaxOneThreadPerSender {
     return true;
   }
 
-  /** JGroups lets only subclasses create this handler. */
+  /** Exists only because JGroups restricts the handler's constructor to subclasses. */
   private final class Handler extends SingleMessageHandler {
     Handler(Message message) {
       super(message);

@@ -22,9 +22,9 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Gossip as a service. It needs {@link ClusterKeys} only if a CA key is configured, and looks that
- * service up at each attempt to join. So gossip stays available while that service is missing or
- * being replaced.
+ * Provides gossip as an OSGi service. {@link ClusterKeys} is needed only if a CA key is configured,
+ * and is looked up at each attempt to join the gossip group. So this component stays active while
+ * {@code ClusterKeys} is missing or being replaced.
  */
 @Component(
     service = {Gossip.class, Questions.class},
@@ -74,7 +74,9 @@ public final class GossipComponent implements Gossip, Questions {
     return service;
   }
 
-  /** Waits briefly, because bundles start in any order. Returns null if there is no service. */
+  /**
+   * Waits briefly for the key service, because bundles start in any order. Null if it is missing.
+   */
   private ClusterKeys await() {
     try {
       return keys.waitForService(KEYS_TIMEOUT_MILLIS);

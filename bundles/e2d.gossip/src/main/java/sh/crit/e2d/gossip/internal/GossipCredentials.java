@@ -11,16 +11,16 @@ interface GossipCredentials {
   GossipCredentials NONE = Optional::empty;
 
   /**
-   * Called before each attempt to join.
+   * Loads the TLS context. Called before each attempt to join the gossip group.
    *
    * @return empty only if gossip is configured to be unsecured
-   * @throws E2dException if it has to be secured and cannot be; then nothing is sent at all
+   * @throws E2dException if gossip must be secured and cannot be; the node then sends nothing
    */
   Optional<SSLContext> load() throws E2dException;
 
   /**
-   * Whether the last loaded context accepts a key that has since been withdrawn. Open connections
-   * and resumable sessions would outlive that key.
+   * Whether the last loaded context accepts a CA key that has since been removed. The caller must
+   * then reconnect, because open connections and resumable TLS sessions would outlive that key.
    */
   default boolean isWithdrawn() {
     return false;

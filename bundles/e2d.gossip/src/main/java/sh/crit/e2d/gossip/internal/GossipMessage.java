@@ -24,23 +24,23 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
 /**
  * The message in which a node announces its state to its peers.
  *
- * <p>Nodes of different versions share a group, so a higher schema only adds fields; a reader
- * ignores those that it does not know. A change that older readers must not see needs another group
- * name.
+ * <p>Nodes of different e2d versions share a JGroups group, so a higher schema only adds fields; a
+ * reader ignores those that it does not know. An incompatible change needs another group name.
  *
- * @param schema the version of the message, at least 1
- * @param sequence grows with every message of an instance, also across restarts of this bundle
+ * @param schema the version of the message format, at least 1
+ * @param sequence a number that grows with every message of an e2d process, even if this OSGi
+ *     bundle restarts
  * @param node the sender's state
  */
 record GossipMessage(int schema, long sequence, NodeInfo node) {
   /**
-   * The schema that this version writes. e2d 1.1.0 sends no requests to a node with a lower one.
+   * The schema that this version writes. e2d 1.1.0 sends no requests to nodes with a lower schema.
    */
   static final int SCHEMA = 2;
 
   /**
    * The size limit of a message. It is far above what a node's state needs, and bounds the memory
-   * that a peer can consume here.
+   * that a peer can make this node use.
    */
   static final int MAX_BYTES = 256 * 1024;
 
@@ -107,7 +107,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
     return (value, type, context) -> context.serialize(value.orElse(null));
   }
 
-  /** A value that only a later version knows is read as absent. */
+  /** Reads an optional field. An enum value that only a later e2d knows is read as absent. */
   private static <T> JsonDeserializer<Optional<T>> reader(Class<T> content) {
     return (json, type, context) -> Optional.ofNullable(context.deserialize(json, content));
   }
@@ -160,7 +160,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           GSON.fromJson(
               new String(bytes, offset, length, StandardCharsets.UTF_8), GossipMessage.class);
     } catch (RuntimeException e) {
-      // Besides its own exceptions the parser passes on those of the records' constructors.
+      // Gson throws its own exceptions, and also passes on those of the records' constructors.
       throw new IOException("it cannot be read: " + printable(String.valueOf(e.getMessage())), e);
     }
     if (read == null || read.schema < 1) {
@@ -174,8 +174,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
   }
 
   /**
-   * Rejects a value that contains null. The parser leaves absent and unknown values null, which no
-   * other code expects.
+   * Rejects a value that contains null at any depth. Gson returns null for missing fields and
+   * unknown enum values, and the rest of e2d does not expect null.
    */
   private static void requireComplete(String path, Object value) throws IOException {
     if (value == null) {

@@ -18,10 +18,11 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * The gossip of one node. It sends the published state at every change, at intervals, and when a
- * node joins, and keeps the states of its peers.
+ * Runs gossip for one node. It sends the node's published state at every change, at intervals, and
+ * when another node joins. It also keeps the latest state of each peer.
  *
- * <p>One thread sends, one joins, one resolves names. Messages arrive on threads of JGroups.
+ * <p>Sending, joining the group and resolving host names each have their own thread. Messages
+ * arrive on JGroups' threads.
  */
 final class GossipNode implements Gossip, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
@@ -45,7 +46,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   }
 
   /**
-   * @param interval at which the state is sent even if it has not changed
+   * @param interval how often the state is sent even if it has not changed
    */
   GossipNode(
       GossipSettings settings,
@@ -121,7 +122,7 @@ final class GossipNode implements Gossip, AutoCloseable {
     listeners.add(listener);
     AtomicBoolean open = new AtomicBoolean(true);
     return () -> {
-      // Closing it twice must not end another subscription of the same listener.
+      // Closing a subscription twice must not remove another one with the same listener.
       if (open.compareAndSet(true, false)) {
         listeners.remove(listener);
       }
@@ -167,7 +168,7 @@ final class GossipNode implements Gossip, AutoCloseable {
     }
   }
 
-  /** Uses the group that this node is in at the moment. */
+  /** Sends requests and replies through the JGroups group that this node is currently in. */
   private record GroupTransport(GroupJoiner membership) implements RequestReply.Transport {
     @Override
     public boolean reaches(Group.Peer peer) {
@@ -176,7 +177,7 @@ final class GossipNode implements Gossip, AutoCloseable {
 
     @Override
     public void send(Group.Peer peer, byte[] bytes) throws IOException {
-      // Use the group as soon as it listens: a request may arrive while this node is still joining,
+      // Use the group as soon as this node listens: a request may arrive while it is still joining,
       // and the reply must not be lost.
       Optional<Group> group = membership.listening();
       if (group.isEmpty()) {
@@ -186,7 +187,7 @@ final class GossipNode implements Gossip, AutoCloseable {
     }
   }
 
-  /** Called on threads of JGroups. */
+  /** Handles the group's messages and events. Called on JGroups' threads. */
   private final class Receiver implements Group.Listener {
     private final RepeatedStates read = new RepeatedStates();
 
@@ -212,8 +213,8 @@ final class GossipNode implements Gossip, AutoCloseable {
         requestReply.received(from, message);
       }
       if (effect == PeerSightings.Effect.NEW) {
-        // The new peer may not be in view yet, and should not have to wait for the next regular
-        // message.
+        // Send this node's state directly, because the new peer may not be in the JGroups view yet,
+        // and should not have to wait for the next periodic message.
         announcer.announceTo(from);
         membership.peersChanged();
       }

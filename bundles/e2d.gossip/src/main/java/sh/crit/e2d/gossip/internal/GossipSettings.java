@@ -14,8 +14,8 @@ import sh.crit.e2d.api.model.HostPort;
  * @param bind where to listen; {@code 0.0.0.0} and {@code ::} mean all interfaces. With NAT this
  *     differs from the advertised address
  * @param advertised the address that peers connect to
- * @param caKey the key that secures gossip; empty: it is not secured
- * @param plaintext whether nodes without a key are accepted as well
+ * @param caKey the file with the CA key that secures gossip; empty if gossip is not secured
+ * @param plaintext whether nodes without a CA key are accepted as well
  */
 record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, boolean plaintext) {
 

@@ -23,8 +23,9 @@ import sh.crit.e2d.gossip.internal.link.MismatchedPeers;
 import sh.crit.e2d.gossip.internal.link.Security;
 
 /**
- * A membership in the JGroups group of the cluster, from {@link #join} to {@link #close}. Its views
- * are used to reach peers, never to decide whether one has failed.
+ * This node's membership in the cluster's JGroups group, from {@link #join} to {@link #close}.
+ * JGroups' view, its list of the group's members, is used only to reach peers, never to decide
+ * whether a peer has failed.
  */
 final class Group implements AutoCloseable {
   /**
@@ -55,18 +56,18 @@ final class Group implements AutoCloseable {
   static final Peer ALL = new Peer(null);
 
   /**
-   * A receiver or sender of messages, in view or not.
+   * The receiver or sender of a message, which need not be in the JGroups view.
    *
-   * @param address its address within the group; null for all peers in view
+   * @param address the JGroups address; null for all peers in the view
    */
   record Peer(Address address) {}
 
-  /** Called on threads of JGroups. */
+  /** Receives the group's messages and events. Called on JGroups' threads. */
   interface Listener {
-    /** A peer's message; the bytes are valid during the call. */
+    /** Called with a peer's message. The bytes are valid only during the call. */
     void received(Peer from, byte[] bytes, int offset, int length);
 
-    /** A node has joined or left. */
+    /** Called when a node has joined or left the group. */
     void viewChanged();
 
     /** Called once this node can send to addresses, before it has joined a group. */
@@ -77,13 +78,13 @@ final class Group implements AutoCloseable {
   }
 
   /**
-   * Where and how to join.
+   * Where and how to join the group.
    *
    * @param bind where to listen
    * @param advertised the address that peers connect to
    * @param security secures the connections
-   * @param seeds where to look for peers; called for each search
-   * @param mismatches records nodes that are secured differently
+   * @param seeds supplies the addresses at which to look for peers; called for each search
+   * @param mismatches records peers whose security settings do not match this node's
    */
   record Config(
       InetSocketAddress bind,
@@ -97,9 +98,9 @@ final class Group implements AutoCloseable {
   }
 
   /**
-   * Prepares a membership; call {@link #join} next.
+   * Creates the JGroups channel without connecting it; call {@link #join} next.
    *
-   * @throws Exception what JGroups throws; nothing is left open
+   * @throws Exception if JGroups fails; nothing is left open
    */
   static Group prepare(Config config, Listener listener) throws Exception {
     SeedDiscovery discovery = new SeedDiscovery(config.seeds(), listener::listening);
@@ -116,7 +117,7 @@ final class Group implements AutoCloseable {
    * Starts listening, and joins the peers that it finds or forms a group of one. This takes well
    * below a second unless peers hang. {@link #sendTo} already works in the meantime.
    *
-   * @throws Exception what JGroups throws; nothing is left open
+   * @throws Exception if JGroups fails; nothing is left open
    */
   void join() throws Exception {
     try {
@@ -133,7 +134,7 @@ final class Group implements AutoCloseable {
     checkComplete();
   }
 
-  /** Slows down the search for other groups while all seeds are in this one. */
+  /** Slows down the search for other groups to merge with, while all seeds are in this group. */
   void checkComplete() {
     merger.rest(discovery.isComplete());
   }
@@ -146,7 +147,7 @@ final class Group implements AutoCloseable {
     discovery.send(address, bytes);
   }
 
-  /** The addresses of all nodes in view. */
+  /** Returns the addresses of all nodes in the JGroups view. */
   Set<InetSocketAddress> addressesInView() {
     View view = channel.getView();
     Set<InetSocketAddress> addresses = new HashSet<>();
@@ -173,7 +174,8 @@ final class Group implements AutoCloseable {
   }
 
   /**
-   * Sends to a peer, or to all in view. A lost message is not repeated: the next one replaces it.
+   * Sends to one peer, or to all in the view. A lost message is not retransmitted, because the next
+   * one supersedes it.
    *
    * @throws IOException if the channel is closed or broken
    */
@@ -185,14 +187,15 @@ final class Group implements AutoCloseable {
     }
   }
 
-  /** Whether a peer is in view. */
+  /** Whether a peer is in the current JGroups view. */
   boolean isInView(Peer peer) {
     View view = channel.getView();
     return view != null && view.containsMember(peer.address());
   }
 
   /**
-   * Sends to a peer in view and repeats the message until the peer has it; the peer gets it once.
+   * Sends to a peer in the view, and retransmits until the message arrives. The peer receives it
+   * only once.
    *
    * @throws IOException if the channel is closed or broken
    */
@@ -206,7 +209,7 @@ final class Group implements AutoCloseable {
     }
   }
 
-  /** A message that JGroups neither delays nor orders nor repeats. */
+  /** Returns a message that JGroups sends without delay, ordering or retransmission. */
   static Message unreliable(Address to, byte[] bytes) {
     return new BytesMessage(to, bytes)
         .setFlag(
@@ -226,8 +229,8 @@ final class Group implements AutoCloseable {
     try {
       closing.join(CLOSE_MILLIS);
       if (closing.isAlive()) {
-        // On an address that this machine has lost, writing blocks until TCP gives up, so close the
-        // connections.
+        // The channel is stuck, so close its connections. If this machine has lost its IP address,
+        // a write blocks until TCP gives up.
         links().closeConnections();
         closing.join(CLOSE_MILLIS);
       }

@@ -23,22 +23,22 @@ import sh.crit.e2d.gossip.internal.link.MismatchedPeers;
 import sh.crit.e2d.gossip.internal.link.Security;
 
 /**
- * Joins the group in the background, and again whenever this node is no longer in it. One thread
- * joins, because that may block on the network; another resolves names, because that may block on
- * the name service.
+ * Joins the JGroups group in the background, and rejoins whenever this node is no longer in it.
+ * Joining and resolving host names each have their own thread, because the first may block on the
+ * network and the second on DNS.
  */
 final class GroupJoiner {
   private static final Logger LOG = LoggerFactory.getLogger(GroupJoiner.class);
 
   /**
-   * How long a worker may take before it counts as stalled. An unresponsive name server costs many
-   * seconds per peer.
+   * How long a worker's task may take before it is considered stalled. This is long, because an
+   * unresponsive DNS server costs many seconds per peer.
    */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
   /**
-   * The delay before the first join. Seeds usually arrive immediately, and waiting for them avoids
-   * a later merge of groups.
+   * The delay before the first join. The seed addresses usually arrive within it, so this node can
+   * join its peers directly instead of forming its own group and merging later.
    */
   private static final Duration JOIN_DELAY = Duration.ofMillis(300);
 
@@ -69,8 +69,8 @@ final class GroupJoiner {
   private volatile boolean closed;
 
   /**
-   * @param knownPeers addresses of peers that this node has received messages from
-   * @param mismatches records nodes that are secured differently
+   * @param knownPeers supplies the addresses of peers that this node has received messages from
+   * @param mismatches records peers whose security settings do not match this node's
    */
   GroupJoiner(
       GossipSettings settings,
@@ -114,7 +114,7 @@ final class GroupJoiner {
     return group.filter(Group::isConnected);
   }
 
-  /** The group as soon as this node listens, which is before it has joined. */
+  /** Returns the group as soon as this node listens, even if it has not finished joining. */
   Optional<Group> listening() {
     return group.filter(Group::isListening);
   }
@@ -129,7 +129,9 @@ final class GroupJoiner {
     return Optional.ofNullable(resolved.get(of));
   }
 
-  /** Names of peers that this machine cannot resolve, in one line; empty if there are none. */
+  /**
+   * Returns a one-line warning about peer names that cannot be resolved; empty if there are none.
+   */
   String unresolved() {
     return unknown;
   }
@@ -173,7 +175,7 @@ final class GroupJoiner {
     }
   }
 
-  /** A name that cannot be resolved any more keeps its last address. */
+  /** Resolves an address, or returns the last result for it if the lookup fails. */
   private Optional<InetSocketAddress> resolveOrKeep(HostPort address) {
     try {
       return Optional.of(resolve(address));

@@ -5,17 +5,17 @@ import org.jgroups.Global;
 import org.jgroups.util.ObjectInputStreamWithClassloader;
 
 /**
- * Blocks serialized Java objects, which JGroups deserializes from every message that has one, even
- * if nobody asks for it. Unsecured gossip accepts messages from anybody, and deserializing an
- * object can run code. No message of e2d contains one.
+ * Stops JGroups from deserializing Java objects, which it would do for every message that contains
+ * one, even if nothing reads the object. Unsecured gossip accepts messages from anybody, and
+ * deserializing an object can run code. e2d never sends serialized objects.
  */
 final class JavaObjects {
   private JavaObjects() {}
 
   /**
-   * Makes JGroups refuse serialized objects. JGroups reads its filter from a system property, and
-   * does so only once. This method sets the property only for that moment, because other bundles
-   * may have their own JGroups.
+   * Makes JGroups refuse serialized objects. JGroups reads its filter from a system property once,
+   * when a class is initialized. The property is set only during that initialization, because other
+   * OSGi bundles may have their own copy of JGroups.
    */
   static void refuse() {
     String previous = System.getProperty(Global.DESERIALIZATION_FILTER);

@@ -9,8 +9,8 @@ import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.MERGE3;
 
 /**
- * Merges groups that have formed separately. Groups find each other within about three seconds, or
- * thirty times as slowly if each seems to contain all nodes.
+ * Merges JGroups groups that have formed separately. Groups find each other within about three
+ * seconds. The search runs thirty times less often while this group seems to contain all nodes.
  */
 final class Merger extends MERGE3 {
   private static final long INTERVAL_MILLIS = 1_000;
@@ -28,8 +28,8 @@ final class Merger extends MERGE3 {
   }
 
   /**
-   * Slows the search down if the group is complete, or else resumes it immediately. A new view
-   * resumes it too.
+   * Slows the search for other groups down if this group contains all nodes, or else restores its
+   * normal rate immediately. A view change also restores the normal rate.
    */
   synchronized void rest(boolean complete) {
     boolean resumes = resting && !complete;
@@ -37,7 +37,7 @@ final class Merger extends MERGE3 {
     long millis = INTERVAL_MILLIS * (complete ? SLOWER_AT_REST : 1);
     min_interval = millis / 2;
     setMaxInterval(millis);
-    // JGroups waits for the views for a tenth of this.
+    // JGroups waits for the other groups' views for a tenth of the check interval.
     setCheckInterval(10 * ANSWER_MILLIS);
     if (resumes && isInfoSenderRunning()) {
       stopInfoSender();
@@ -48,8 +48,8 @@ final class Merger extends MERGE3 {
   }
 
   /**
-   * Schedules the consistency check by the search interval, independently of the time allowed for
-   * answers.
+   * Schedules JGroups' consistency check by the search interval. JGroups would use the check
+   * interval, which this class sets only to control how long it waits for answers.
    */
   @Override
   protected synchronized void startViewConsistencyChecker() {
@@ -66,8 +66,8 @@ final class Merger extends MERGE3 {
   }
 
   /**
-   * Resumes the search when a node reports a different view, because that node needs this group to
-   * take part in the merge now.
+   * Restores the normal search rate when another node reports a different view, because that node
+   * needs this group to take part in the merge without delay.
    */
   @Override
   protected void addInfo(Address sender, ViewId theirs, String name, PhysicalAddress address) {

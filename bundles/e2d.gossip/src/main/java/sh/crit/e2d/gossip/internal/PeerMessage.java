@@ -16,13 +16,14 @@ import sh.crit.e2d.internal.gossip.Questions;
  * GossipMessage}, and is distinguished by its first byte.
  *
  * <p>Later versions only add fields; a reader ignores those that it does not know. In a binary
- * answer the bytes follow the fields, separated by a zero byte. Only a node that has requested a
- * binary answer receives this format.
+ * answer, the JSON fields are followed by a zero byte and the payload. Only a node that has
+ * requested a binary answer receives this format.
  *
- * @param kind a question, or the outcome of one
+ * @param kind whether this is a question, or else which kind of reply
  * @param id the number that the asking node gave the question
  * @param heard for a question, the sequence number of the last gossip message that the asking node
- *     has received from the peer, which gives the peer an upper bound for the question's age
+ *     has received from the recipient. The question cannot be older than that message, so the
+ *     recipient can bound its age
  * @param topic the subject of a question; otherwise empty
  * @param text the question, the answer, or why there is none
  * @param bytes the answer, if it is binary; otherwise empty
@@ -45,7 +46,7 @@ record PeerMessage(Kind kind, long id, long heard, String topic, String text, By
           .registerTypeHierarchyAdapter(ByteBuffer.class, OMITTED)
           .create();
 
-  /** The names are part of the protocol. */
+  /** The constants' names are sent to other nodes, so they must not be renamed. */
   enum Kind {
     QUESTION,
     ANSWERED,
@@ -58,7 +59,7 @@ record PeerMessage(Kind kind, long id, long heard, String topic, String text, By
     return length > 0 && bytes[offset] == MARK;
   }
 
-  /** Whether a question or an answer is short enough. */
+  /** Whether the text of a question or an answer is within the size limit. */
   static boolean fits(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length <= Questions.MAX_BYTES;
   }

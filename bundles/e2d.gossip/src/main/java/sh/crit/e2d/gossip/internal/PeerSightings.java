@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * The last message of every peer. Thread-safe.
+ * Keeps the last gossip message of every peer. Thread-safe.
  *
  * <p>An entry stays for {@link #KEPT} after the last message, so that it shows how long a peer has
  * been unreachable.
@@ -21,10 +21,10 @@ final class PeerSightings {
   /** How long the entry of an unreachable peer is kept. */
   static final Duration KEPT = Duration.ofHours(1);
 
-  /** How many entries are kept: many times the size of the largest cluster. */
+  /** The maximum number of entries, which is many times the size of the largest cluster. */
   static final int LIMIT = 128;
 
-  /** For how long late messages of a restarted node's previous instance are ignored. */
+  /** How long after a node's restart late messages from its previous e2d process are ignored. */
   private static final Duration RETIRED = Duration.ofSeconds(10);
 
   private final LongSupplier clock;
@@ -48,13 +48,13 @@ final class PeerSightings {
 
   /** What a message has changed. */
   enum Effect {
-    /** Nothing: the message is older than the last one. */
+    /** Nothing has changed, because the message is outdated. */
     STALE,
-    /** Only the time at which the peer was last seen. */
+    /** Only the time at which the peer was last seen has changed. */
     RENEWED,
-    /** The state of the peer. */
+    /** The peer's state has changed. */
     CHANGED,
-    /** It is the first message of this instance. */
+    /** This is the first message from the peer's current e2d process. */
     NEW
   }
 
@@ -101,7 +101,8 @@ final class PeerSightings {
   }
 
   /**
-   * Retires the previous instance at the same address, because an address belongs to only one node.
+   * Removes the entries of earlier e2d processes at this gossip address, and ignores their messages
+   * for a while. An address belongs to only one node.
    */
   private void retireOthersAt(NodeInfo info, long now) {
     Iterator<Map.Entry<Key, Entry>> all = entries.entrySet().iterator();

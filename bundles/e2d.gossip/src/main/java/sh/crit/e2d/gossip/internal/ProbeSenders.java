@@ -11,11 +11,11 @@ import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 
 /**
- * Sends to addresses where there may be no node. Each address has its own thread, so that one that
- * hangs delays neither the others nor the caller.
+ * Sends to addresses where there may be no node. Each address has its own thread, so that a hanging
+ * send delays neither other addresses nor the caller.
  *
- * <p>If several messages are queued for an address, only the newest is sent: the others would
- * arrive late and look new.
+ * <p>If several messages are queued for an address, only the newest is sent: the older ones would
+ * arrive late and be mistaken for current ones.
  */
 final class ProbeSenders implements AutoCloseable {
   private static final int MAX_THREADS = 32;
@@ -41,7 +41,7 @@ final class ProbeSenders implements AutoCloseable {
     senders.allowCoreThreadTimeOut(true);
   }
 
-  /** Returns at once. */
+  /** Queues a message in place of any that is waiting for this address, and returns immediately. */
   void send(PhysicalAddress to, Message message) {
     if (waiting.put(to, message) == null) {
       senders.execute(() -> drain(to));

@@ -15,9 +15,10 @@ import sh.crit.e2d.gossip.internal.link.LinkFactory;
 /**
  * The JGroups protocols that gossip needs, tuned for a handful of nodes and little memory.
  *
- * <p>One port: failures are detected by closed connections and missing heartbeats (FD_ALL3), not by
- * FD_SOCK2, which needs a second port. No flow control and no fragmentation: messages are small and
- * limited. No AUTH: it would protect joining only, while mutual TLS protects everything.
+ * <p>Failures are detected by closed connections and missing heartbeats (FD_ALL3), because FD_SOCK2
+ * would need a second port. There is no flow control or fragmentation, because messages are small
+ * and have a size limit. AUTH is omitted, because it would protect only joining, while mutual TLS
+ * protects everything.
  */
 final class ProtocolStacks {
   private static final int CONNECT_MILLIS = 1_000;
@@ -26,7 +27,7 @@ final class ProtocolStacks {
   private ProtocolStacks() {}
 
   /**
-   * @throws Exception declared by setters of the protocols; those used here throw none
+   * @throws Exception never in practice; JGroups' setters only declare it
    */
   static List<Protocol> of(Group.Config config, SeedDiscovery discovery, Merger merger)
       throws Exception {
@@ -67,7 +68,7 @@ final class ProtocolStacks {
     tcp.logAcceptError(false);
     tcp.setBundlerType("no-bundler");
     tcp.getThreadPool().setMinThreads(0).setMaxThreads(24).setKeepAliveTime(60_000);
-    // This clock is only used for the age of connections.
+    // A coarse clock suffices, because JGroups uses it only for the age of connections.
     tcp.setTimeServiceInterval(10_000);
     tcp.setDiagnosticsHandler(new DiagnosticsHandler(null, null, null).setEnabled(false));
     return tcp;

@@ -8,15 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of JGroups. Its warnings are about normal events (a peer that closes, a message from a
- * node that is not in view yet), some with stack traces, so they are logged at DEBUG. Its errors
- * become warnings of one line, once a minute per kind.
+ * Forwards JGroups' log to e2d's log. JGroups' warnings are logged at DEBUG, because they are about
+ * normal events, such as a peer that disconnects or is not in the view yet, and some have stack
+ * traces. Its errors become one-line warnings, at most once a minute per kind.
  */
 final class QuietLog implements Log {
   private static final Logger LOG = LoggerFactory.getLogger("sh.crit.e2d.gossip.jgroups");
   private static final Throttle THROTTLE = new Throttle(System::nanoTime, Duration.ofMinutes(1));
 
-  /** Makes JGroups log through this class; has no effect on classes that are loaded already. */
+  /**
+   * Returns a factory that makes JGroups log through this class. JGroups classes that are already
+   * loaded keep their loggers.
+   */
   static CustomLogFactory factory() {
     return new CustomLogFactory() {
       @Override

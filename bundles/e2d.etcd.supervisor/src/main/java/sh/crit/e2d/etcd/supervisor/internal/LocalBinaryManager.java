@@ -48,13 +48,13 @@ final class LocalBinaryManager implements BinaryManager {
   private final Adoption adoption;
   private volatile Optional<String> refusedFlags = Optional.empty();
 
-  /** The ID of the last process that has served clients and whose flags were therefore saved. */
+  /** The ID of the last etcd process whose flags were saved as working, once it served clients. */
   private volatile long served;
 
   /**
-   * Reads nothing yet.
+   * Creates the manager without reading any file.
    *
-   * @param running the process ID of the running etcd, 0 if none runs
+   * @param running supplies the process ID of the running etcd, or 0 if none runs
    */
   LocalBinaryManager(
       EtcdSettings settings, SearchPath searchPath, StartSpace space, LongSupplier running) {
@@ -105,12 +105,12 @@ final class LocalBinaryManager implements BinaryManager {
     adoption.keepHistory(keep);
   }
 
-  /** Returns the arguments for a start. */
+  /** Returns the arguments with which etcd is started. */
   List<String> arguments(EtcdBinary binary, EtcdSettings with, EtcdLaunch how) {
     return EtcdArguments.of(binary, with.readable(copies), how);
   }
 
-  /** Returns the version that runs, or else the one that would be started. */
+  /** Returns the version of the running etcd, or else of the one that would be started. */
   EtcdVersion version() throws E2dException {
     Optional<LaunchRecord> was = record();
     return (was.isPresent() ? was.get().binary() : selector.next()).version();
@@ -121,7 +121,7 @@ final class LocalBinaryManager implements BinaryManager {
     return record().map(LaunchRecord::binary);
   }
 
-  /** Returns the launch record of the running etcd; empty if none runs or there is no record. */
+  /** Returns what the running etcd was started with; empty if none runs or this is unknown. */
   private Optional<LaunchRecord> record() {
     long pid = running.getAsLong();
     return pid == 0 ? Optional.empty() : launch.of(pid);
@@ -144,8 +144,8 @@ final class LocalBinaryManager implements BinaryManager {
     try {
       LaunchRecord record = LaunchRecord.of(with, binary);
       if (!selector.wanted().path().equals(binary.path())) {
-        // The previous binary runs again. Keep the old value of etcd.binary, so that the configured
-        // binary still counts as a pending change.
+        // A previous binary was started instead of the wanted one. Record the old value of
+        // etcd.binary, so that the configured binary is still reported as a pending change.
         String before = last().map(LaunchRecord::configured).orElse("");
         record = new LaunchRecord(before, binary, record.trust(), record.flags());
       }
@@ -157,8 +157,9 @@ final class LocalBinaryManager implements BinaryManager {
   }
 
   /**
-   * Writes a launch record for a running etcd that has none, for example because a person started
-   * it. Its arguments are known; the rest is assumed to be what e2d would start now.
+   * Writes a launch record for a running etcd that has none, for example because it was started by
+   * hand. The flags come from its arguments. The binary and the CAs are assumed to be those that
+   * e2d would use now.
    */
   void adopted(long pid, List<String> arguments) {
     if (LaunchRecord.read(settings.files().etcdLaunch(), pid).isPresent()) {
@@ -178,11 +179,12 @@ final class LocalBinaryManager implements BinaryManager {
     }
   }
 
-  /** Chooses the flags for a start, before the start replaces the record of the last one. */
+  /** Chooses the flags for a start. Must be called before the start replaces the launch record. */
   void chooseFlags(EtcdBinary binary, EtcdLaunch.Mode mode) throws E2dException {
     if (mode == EtcdLaunch.Mode.BOOTSTRAP) {
-      // A new cluster requires an etcd that accepts all configured flags: nothing depends on the
-      // cluster yet, and the flags decide its version.
+      // A new cluster requires an etcd that accepts all configured flags. Failing is harmless,
+      // because nothing depends on the cluster yet, and the flags decide which etcd version it
+      // gets.
       choice.requireConfigured(binary);
     }
     WorkingFlags.of(settings.files()).ifPresent(last -> last.save(settings.files()));
@@ -218,7 +220,7 @@ final class LocalBinaryManager implements BinaryManager {
     tell(choice.verdict(selector.next()));
   }
 
-  /** Publishes the flags of a process that was started or adopted. */
+  /** Publishes the flags of an etcd that was started or found running, for other bundles. */
   void runs(long pid) {
     launch.of(pid).ifPresent(was -> choice.runs(pid, was.binary()));
     RunningFlags.begin(
@@ -226,10 +228,7 @@ final class LocalBinaryManager implements BinaryManager {
         launch.of(pid).map(LaunchRecord::additionalFlags).orElse(settings.flags()));
   }
 
-  /**
-   * Records the exit of a process, so that the next start can choose other flags if it never
-   * served.
-   */
+  /** Records etcd's exit. If that etcd never served, the next start may choose other flags. */
   void ended(long pid, EtcdExit exit) {
     RunningFlags.end(settings.files());
     if (served != pid) {
@@ -243,11 +242,11 @@ final class LocalBinaryManager implements BinaryManager {
   }
 
   /**
-   * Returns the settings for a start on existing data. The data is read only if peer TLS is
-   * configured or was used at the last start.
+   * Returns the settings for a start on existing data. The member list is read from the data only
+   * if peer TLS is configured or was used at the last start.
    *
    * @throws E2dException BAD_CONFIGURATION if the settings would make this member unreachable for
-   *     the others
+   *     the other members
    */
   EtcdSettings settingsForData(EtcdBinary binary) throws E2dException {
     boolean never =
@@ -278,8 +277,8 @@ final class LocalBinaryManager implements BinaryManager {
 
       Optional<EtcdSelector.Replacement> instead = selector.replacement();
       EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
-      // If etcd would refuse the configured flags, do not restart it for them, especially not with
-      // fewer flags.
+      // If etcd would refuse the configured flags, compare with the flags that it runs with. This
+      // avoids a restart, which might even leave it with fewer flags.
       boolean refused = choice.known(wanted).flatMap(FlagChoice.Verdict::warning).isPresent();
       List<String> flags = refused ? was.get().additionalFlags() : settings.flags();
       EtcdSettings next = withEnoughQuota(flags, was.map(LaunchRecord::flags));
@@ -300,8 +299,8 @@ final class LocalBinaryManager implements BinaryManager {
               .toList(),
           lines);
     } catch (E2dException e) {
-      // Only report the problem: the running etcd serves, but could not be started again after an
-      // exit.
+      // Report the problem without requesting a restart: the running etcd still serves, but would
+      // fail to start again.
       return new Difference(List.of(), List.of(e.getMessage()));
     } catch (IOException e) {
       LOGGER.debug("a file is being replaced; the next round reads it again", e);

@@ -10,14 +10,14 @@ import sh.crit.e2d.common.files.NumberedFiles;
 import sh.crit.e2d.etcd.internal.binary.LogTail;
 
 /**
- * etcd's current log file and the ones before it: {@code etcd.log}, {@code etcd.log.1} (the newest
- * of the old) and so on. Every start of etcd begins a new file, so the current one belongs to a
+ * etcd's current log file and the rotated ones: {@code etcd.log}, {@code etcd.log.1} (the newest
+ * rotated file) and so on. Every start of etcd begins a new file, so the current one belongs to a
  * single process.
  */
 final class LogFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(LogFiles.class);
 
-  /** The maximum number of copy rounds, because etcd may write faster than e2d copies. */
+  /** Limits the rounds in which a growing log is copied, because etcd may outpace the copy. */
   private static final int COPY_ROUNDS = 8;
 
   private final NumberedFiles files;
@@ -26,8 +26,8 @@ final class LogFiles {
   /**
    * Creates the set of log files.
    *
-   * @param directory created if missing
-   * @param limit maximum size of the current file in bytes
+   * @param directory the log directory, which is created if it is missing
+   * @param limit the maximum size of the current file in bytes
    */
   LogFiles(Path directory, long limit) {
     this.files = new NumberedFiles(directory.resolve("etcd.log"));
@@ -45,13 +45,13 @@ final class LogFiles {
   }
 
   /**
-   * Keeps the current file within its limit. etcd holds it open while it runs, so the file is
-   * copied and then truncated; etcd appends, and so continues at the new end. What etcd writes in
-   * the few microseconds between the last check and the truncation is lost.
+   * Rotates the current file if it exceeds its limit. etcd keeps the file open, so it is copied and
+   * then truncated; etcd appends, and so continues at the new end. Lines that etcd writes in the
+   * few microseconds between the copy and the truncation are lost.
    *
    * @param tail the reader of the file, which has read all of it and is rewound after the
    *     truncation
-   * @param drain makes the reader read what was added since
+   * @param drain makes {@code tail} read the lines that were added in the meantime
    */
   void bound(LogTail tail, Runnable drain) throws IOException {
     if (tail.position() <= limit) {
@@ -66,8 +66,8 @@ final class LogFiles {
   }
 
   /**
-   * Copies the log to the first old file. If that fails, as on a full disk, the log is still
-   * truncated, because it must not grow further.
+   * Copies the log to {@code etcd.log.1}. If that fails, as on a full disk, the caller still
+   * truncates the log, because it must not grow further.
    */
   private void copyAside(FileChannel from, LogTail tail, Runnable drain) {
     try {

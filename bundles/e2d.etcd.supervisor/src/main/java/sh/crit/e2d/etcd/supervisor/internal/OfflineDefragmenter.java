@@ -27,12 +27,13 @@ import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Defragments with etcd's tool, which works on a hard link to the database in a separate directory.
- * Only this class replaces the database with the result.
+ * Defragments the database of a stopped etcd with etcdutl or etcdctl. The tool works on a hard link
+ * to the database in a separate directory, and this class then replaces the database with the
+ * result.
  *
- * <p>The tool must not get the member's directory, because it releases its lock on the database
- * before it renames the new file. If it outlived e2d, the next etcd would wait for that lock, and
- * then write to a file that has been unlinked.
+ * <p>The tool must not work in the member's directory, because it releases its lock on the database
+ * before it renames the new file. If the tool outlived e2d, the next etcd would wait for that lock,
+ * and then write to a file that has been unlinked.
  */
 final class OfflineDefragmenter implements Defragmenter {
   private static final Logger LOGGER = LoggerFactory.getLogger(OfflineDefragmenter.class);
@@ -40,15 +41,15 @@ final class OfflineDefragmenter implements Defragmenter {
   private static final String DATABASE = "member/snap/db";
 
   /**
-   * How long the tool may show no progress. Syncing gigabytes to a slow disk shows none for
-   * minutes.
+   * How long the tool may show no progress. Syncing gigabytes to a slow disk can take minutes,
+   * during which no progress is visible.
    */
   private static final Duration STALL = Duration.ofMinutes(10);
 
   private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
   private static final long LOOK_MILLIS = 200;
 
-  /** The file grows in steps of this size. */
+  /** A database file grows in steps of this size. */
   private static final long STEP = 16 << 20;
 
   private final NodeFiles files;
@@ -62,7 +63,7 @@ final class OfflineDefragmenter implements Defragmenter {
     this.space = space;
   }
 
-  /** Returns a directory next to the database, because the database may be on a separate disk. */
+  /** Returns the work directory. It is next to the database, which may be on a separate disk. */
   private static Path workDirectory(NodeFiles files) {
     return files.member().resolve("snap/defrag");
   }
@@ -72,8 +73,8 @@ final class OfflineDefragmenter implements Defragmenter {
   }
 
   /**
-   * Removes the remains of a defragmentation, also those of an e2d process that was killed. A
-   * leftover tool would keep etcd waiting for the database.
+   * Cleans up after a defragmentation, even one whose e2d process was killed: stops the tool, which
+   * would keep the database locked, and deletes its work directory.
    */
   static void tidy(NodeFiles files) {
     Path work = workDirectory(files);
@@ -93,7 +94,7 @@ final class OfflineDefragmenter implements Defragmenter {
 
   @Override
   public void check(long inUse) throws E2dException {
-    // The tool fills its pages to nine tenths.
+    // Allow for overhead, because the tool fills the database pages to only 90%.
     long size = inUse + inUse / 8 + STEP;
     space.mustSufficeForCopy("a defragmented copy of the database", database().getParent(), size);
     // Throws if etcd's tool is missing.
@@ -104,7 +105,7 @@ final class OfflineDefragmenter implements Defragmenter {
     return files.dataDir().resolve(DATABASE);
   }
 
-  /** Finds etcd's tool. Any version works, because it copies entries without interpreting them. */
+  /** Finds etcdutl or etcdctl. Any version works, because it copies entries uninterpreted. */
   private Path tool() throws E2dException {
     EtcdBinary configured = selector.configured();
     return selector

@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Checks whether client certificates may be accepted on the peer port, where etcd's roles protect
- * nothing.
+ * Checks whether client certificates may be accepted on the peer port, which bypasses etcd's access
+ * control.
  *
- * <p>On that port etcd accepts every certificate of the CA, unless the certificate lists only
- * addresses other than the caller's, or a flag requires a certain name.
+ * <p>On that port etcd accepts every certificate that the CA has issued, unless the certificate
+ * lists only addresses other than the caller's, or a flag requires a certain name.
  *
- * <p>Client certificates can be accepted if the CA has name constraints, or if etcd.flags disables
- * etcd's address check. The status warns of both.
+ * <p>Client certificates can pass this check if the CA has name constraints, or if etcd.flags
+ * disables etcd's address check. The node's status shows a warning in both cases.
  */
 final class PeerPort {
   private static final Pattern ONLY_MEMBERS =
@@ -36,7 +36,7 @@ final class PeerPort {
    * Returns a warning if client certificates may be accepted on the peer port.
    *
    * @param caCert the file with the CAs; empty for none
-   * @param flags those with which etcd runs
+   * @param flags the flags with which etcd runs
    */
   static Optional<String> warning(String caCert, List<String> flags) {
     if (caCert.isEmpty() || flags.stream().anyMatch(ONLY_MEMBERS.asMatchPredicate())) {
@@ -65,7 +65,7 @@ final class PeerPort {
     try {
       return PemFile.read(Path.of(caCert)).certificates();
     } catch (IOException | GeneralSecurityException e) {
-      // The status already reports problems with that file.
+      // The node's status already reports an unreadable CA file.
       return List.of();
     }
   }

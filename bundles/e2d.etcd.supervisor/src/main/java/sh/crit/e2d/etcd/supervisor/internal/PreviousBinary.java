@@ -26,7 +26,7 @@ record PreviousBinary(
     EtcdSettings settings, StartSpace space, EtcdSelector selector, RunningLaunch launch) {
   private static final Logger LOGGER = LoggerFactory.getLogger(PreviousBinary.class);
 
-  /** See {@link BinaryManager#keep}. */
+  /** Returns a path for executing the running binary again; see {@link BinaryManager#keep}. */
   Path keep(long pid) throws E2dException {
     if (pid == 0) {
       throw new E2dException(
@@ -63,7 +63,7 @@ record PreviousBinary(
   }
 
   /**
-   * Copies the binary of a running process, whose file the kernel keeps even after its deletion.
+   * Copies the binary of a running process from /proc, which works even if the file was deleted.
    *
    * @throws E2dException STORAGE_UNUSABLE; a partial copy is deleted
    */

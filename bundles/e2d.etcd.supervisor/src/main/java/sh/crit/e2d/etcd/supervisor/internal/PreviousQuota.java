@@ -6,10 +6,9 @@ import java.util.Optional;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 
 /**
- * The quota with which an etcd starts on existing data. One member whose database is larger than
- * its own quota stops the writes of the whole cluster. So a quota that was lowered below the
- * database size takes effect only once the database has shrunk; until then the previous quota
- * stays.
+ * Chooses the quota with which etcd starts on existing data. A single member whose database exceeds
+ * its quota blocks writes in the whole cluster. So if the quota was lowered below the database
+ * size, the previous quota is kept until the database has shrunk.
  */
 final class PreviousQuota {
   private static final String FLAG = "--" + EtcdQuota.FLAG + "=";
@@ -17,7 +16,7 @@ final class PreviousQuota {
   private PreviousQuota() {}
 
   /**
-   * Returns the flags for the start.
+   * Returns the configured flags, with the previous quota if the new one is too low.
    *
    * @param configured the flags as configured
    * @param previous the flags of the last start; empty if unknown

@@ -20,9 +20,9 @@ import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Monitors one etcd process. One thread detects its exit and diagnoses the reason. Another forwards
- * its log and limits the size of the log file, so that a hanging disk cannot hide an exit. The
- * process does not depend on the monitor.
+ * Monitors one etcd process. One thread detects the exit and diagnoses its reason. A separate
+ * thread forwards etcd's log and limits the size of the log file, so that a hanging disk cannot
+ * delay the detection. etcd keeps running without the monitor.
  */
 final class ProcessMonitor {
   private static final Logger LOGGER = LoggerFactory.getLogger(ProcessMonitor.class);
@@ -31,14 +31,14 @@ final class ProcessMonitor {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /**
-   * After an exit, how long to wait for each further log line before the exit is reported without
-   * the rest.
+   * After etcd's exit, how long to wait for the next log line to be read. When this time is up, the
+   * exit is reported without the remaining lines.
    */
   private static final Duration LAST_LINES = Duration.ofSeconds(5);
 
   /**
-   * The logger has a short name, so that the level of etcd's log can be set separately from that of
-   * this bundle.
+   * The logger for etcd's own lines. It has a separate, short name, so that its level can be set
+   * independently of e2d's loggers.
    */
   private static final Logger ETCD = LoggerFactory.getLogger("etcd");
 
@@ -71,23 +71,23 @@ final class ProcessMonitor {
   private boolean replaying;
 
   /**
-   * Whether etcd is starting. It logs about 60 routine lines before it serves, which stay in its
-   * own log file.
+   * Whether etcd is starting. The 60 or so routine lines that it logs before it serves are
+   * forwarded only at DEBUG.
    */
   private boolean starting;
 
   private boolean serving;
 
   /**
-   * Starts monitoring.
+   * Prepares the monitoring threads, which {@code start} then starts.
    *
-   * @param process the process
-   * @param logged gets each new line of the log, on the thread that reads it
+   * @param process the etcd process
+   * @param logged receives each new line of the log, on the thread that reads the log
    * @param fullDisk returns a message if no space is left on the disk
    * @param begin called once, when the monitoring thread starts
    * @param runs called each second while the process runs, on the thread that reads the log
    * @param end called on the monitoring thread when the process has exited, and again if the call
-   *     fails; not after {@link #abandon}
+   *     fails; never called after {@link #abandon}
    */
   ProcessMonitor(
       ChildProcess process,
@@ -121,14 +121,14 @@ final class ProcessMonitor {
     return process;
   }
 
-  /** Marks a later exit of the process as requested. */
+  /** Records that e2d is stopping etcd, so that the exit is not reported as a failure. */
   void markStopping() {
     stopping = true;
   }
 
   /**
-   * Marks a later exit as requested, and leaves the stack dump that follows in the log file,
-   * without forwarding it.
+   * Records that e2d is aborting etcd, so that the exit is not reported as a failure. The resulting
+   * stack dump stays in etcd's log file and is not forwarded.
    */
   void markAborting() {
     stopping = true;
@@ -140,7 +140,7 @@ final class ProcessMonitor {
     return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Stops monitoring within a tick, and leaves the process running. */
+  /** Stops monitoring within about a second, and leaves the process running. */
   void abandon() throws InterruptedException {
     // Do not interrupt the reader, because that would close the log file in the middle of a read.
     abandoned = true;
@@ -161,7 +161,7 @@ final class ProcessMonitor {
     }
   }
 
-  /** Reports the exit of the process, or returns after a tick if it is still running. */
+  /** Waits up to a second for the process to exit, and reports the exit if it does. */
   private void reportEnd(Consumer<EtcdExit> end) {
     try {
       if (!process.awaitEnd(TICK)) {
@@ -203,15 +203,16 @@ final class ProcessMonitor {
             }
           };
       if (replaying) {
-        // An earlier e2d process has forwarded these lines; they are only read to diagnose an exit.
+        // An earlier e2d process has already forwarded the existing lines. Read them only to
+        // diagnose an exit.
         reading.turn(this::drain);
         replaying = false;
       }
       for (pause(); !exited && !abandoned; pause()) {
         reading.turn(turn);
       }
-      // Read the rest, because the file is complete only after the exit. Once the exit has been
-      // reported, the file belongs to the next etcd.
+      // Read the last lines, because the file is complete only after the exit. Skip this if the
+      // exit has already been reported, because the file may then belong to the next etcd.
       if (exited && ended.getCount() > 0) {
         reading.turn(turn);
         reading.turn(() -> tail.finish(this::take));
@@ -243,8 +244,8 @@ final class ProcessMonitor {
   private void drain() {
     try {
       tail.drain(this::take);
-      // End the startup phase only after the batch, because its last lines are written together
-      // with the line that says that etcd serves.
+      // End the startup phase only after the whole batch of lines, because etcd writes its last
+      // routine lines together with "serving client traffic".
       starting = starting && !serving;
     } catch (IOException e) {
       LOGGER

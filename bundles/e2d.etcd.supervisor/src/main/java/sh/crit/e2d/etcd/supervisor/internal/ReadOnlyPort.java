@@ -22,7 +22,10 @@ import sh.crit.e2d.etcd.proxy.internal.PrivatePort;
 import sh.crit.e2d.etcd.proxy.internal.ReadOnlyProxy;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Serves the client port while the node's etcd is read-only. Thread-safe. */
+/**
+ * Runs a proxy on the client port while the node's etcd is read-only for clients. etcd itself then
+ * listens on a private port that only this node can use. Thread-safe.
+ */
 final class ReadOnlyPort {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(ReadOnlyPort.class);
@@ -41,7 +44,7 @@ final class ReadOnlyPort {
     this.keys = new PrivatePortKeys(settings.files().readOnly());
   }
 
-  /** The command line for a start. */
+  /** Returns etcd's command line, rewritten for a private port if the start is read-only. */
   List<String> arguments(List<String> usual, EtcdLaunch launch) throws IOException {
     return launch.readOnly() ? PrivatePort.arguments(usual, keys) : usual;
   }
@@ -53,7 +56,7 @@ final class ReadOnlyPort {
     isNeeded();
   }
 
-  /** See {@link EtcdSupervisor#admitClients}. */
+  /** Sets the condition for serving clients; see {@link EtcdSupervisor#admitClients}. */
   void admit(BooleanSupplier condition) {
     admitted = condition;
     proxy.ifPresent(ReadOnlyProxy::disconnectRefused);
@@ -92,7 +95,7 @@ final class ReadOnlyPort {
     }
   }
 
-  /** Frees the port. */
+  /** Stops the proxy, which frees the client port. */
   synchronized void close() {
     proxy.ifPresent(ReadOnlyProxy::close);
     proxy = Optional.empty();

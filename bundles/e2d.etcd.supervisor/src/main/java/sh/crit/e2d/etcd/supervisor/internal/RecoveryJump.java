@@ -26,21 +26,23 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * Carries out a {@link PendingRecovery} before etcd starts. The last log entries must be applied
- * with their original revisions, so etcd first runs alone on a port that no client knows.
+ * Applies a {@link PendingRecovery} before etcd starts. This bumps the revision of a member that
+ * continues alone, so that it exceeds any revision that clients have seen. The last Raft log
+ * entries must be applied with their original revisions before that, so etcd first runs alone on a
+ * private port.
  */
 record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   private static final Logger LOGGER = LoggerFactory.getLogger(RecoveryJump.class);
 
   /**
-   * The number of attempts, because an etcd that is stopped right after its start may not have
-   * recorded its snapshot in the log.
+   * How often etcd is run to get a snapshot. One run may not suffice: an etcd that is stopped right
+   * after its start may not have recorded its snapshot in the WAL.
    */
   private static final int ATTEMPTS = 3;
 
   /**
-   * Applies the pending recovery, if any. A plain restart also finishes a recovery that a crash
-   * interrupted, if the other members are already removed.
+   * Applies the pending recovery, if any. If a crash has interrupted a recovery after the other
+   * members were removed, an ordinary restart finishes it too.
    */
   void before(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
     if (!Files.exists(files.pendingRecovery())) {
@@ -67,8 +69,9 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   }
 
   /**
-   * Stops an etcd that a killed e2d process has left on the private port, and returns whether it
-   * did. If that etcd were adopted, other members could join it before the revision is raised.
+   * Stops this etcd if it is left over from a recovery whose e2d process was killed, and returns
+   * whether it was stopped. If it kept running, other members could join it before the revision is
+   * bumped.
    */
   static boolean endsLeftover(NodeFiles files, ProcessHandle etcd) {
     if (!Files.exists(files.pendingRecovery())
@@ -94,8 +97,9 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   }
 
   /**
-   * Runs etcd until it has written a snapshot in a new term, which therefore covers its whole log.
-   * If that fails, the start that follows reports why.
+   * Runs etcd until it has written a snapshot in a later term than {@code term}, which therefore
+   * covers the whole Raft log. Returns false if that fails; the regular start that follows then
+   * reports the cause.
    */
   private boolean settle(EtcdBinary binary, EtcdLaunch launch, long term)
       throws E2dException, CorruptDataException, InterruptedException {

@@ -23,15 +23,15 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** The file that lets the next e2d process start etcd before it does anything else. */
+/**
+ * Maintains the restart file, which holds etcd's command line and the conditions for reusing it.
+ * With it, the next e2d process can start etcd before it does anything else.
+ */
 final class RestartFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestartFile.class);
   private static final String STATE = "--initial-cluster-state=";
 
-  /**
-   * Flags that apply only to the first start of an initial member, a joining member, or a member
-   * that continues alone.
-   */
+  /** Flags that a restart omits, because they only bootstrap, join or force a new cluster. */
   private static final Set<String> OF_FIRST_START =
       Set.of("--initial-cluster", "--initial-cluster-token", "--force-new-cluster");
 
@@ -42,8 +42,9 @@ final class RestartFile {
   private final Supplier<Optional<byte[]>> configuration;
 
   /**
-   * @param home the directory of e2d
-   * @param configuration the content of the configuration file, if all of it is in force
+   * @param home the installation directory of e2d
+   * @param configuration supplies the content of the configuration file; empty unless all of it has
+   *     been applied
    */
   RestartFile(NodeFiles files, Path home, Supplier<Optional<byte[]>> configuration) {
     this.files = files;
@@ -52,20 +53,20 @@ final class RestartFile {
   }
 
   /**
-   * Returns a stamp of the configuration. It also differs between instances, because a change of
-   * etcd's settings replaces this object.
+   * Returns a number that changes with the configuration. It includes this object's identity,
+   * because a change of etcd's settings replaces this object.
    */
   int stamp() {
     return System.identityHashCode(this) ^ configuration.get().map(Arrays::hashCode).orElse(0);
   }
 
   /**
-   * Writes the file, or deletes it if the next start needs preparation. Also records that the data
-   * belongs to this machine.
+   * Writes the restart file, or deletes it if the next start cannot simply repeat this command
+   * line. Also records that the data belongs to this machine.
    *
-   * @param binary the running binary
-   * @param running its command line
-   * @param host the address at which other machines reach it
+   * @param binary the binary of the running etcd
+   * @param running the command line of the running etcd
+   * @param host the address at which other machines reach this one
    */
   void write(RestartPermit permit, EtcdBinary binary, List<String> running, String host)
       throws E2dException {
@@ -110,8 +111,8 @@ final class RestartFile {
   }
 
   /**
-   * Updates the file's modification time, if it exists, to show that etcd is running. The log of an
-   * idle etcd does not show that.
+   * Updates the modification time of the restart file, if it exists, to record that etcd is still
+   * running. etcd's log cannot show that, because an idle etcd logs nothing.
    */
   void touch() {
     File file = files.etcdRestart().toFile();

@@ -10,8 +10,8 @@ import java.util.Optional;
 import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 
 /**
- * Caches the {@link LaunchRecord} of the running etcd. It is requested every few seconds, and read
- * again only if the process or the file has changed. Thread-safe.
+ * Caches the {@link LaunchRecord} of the running etcd, because callers request it every few
+ * seconds. The file is read again only if it or the process has changed. Thread-safe.
  */
 final class RunningLaunch {
   private final Path file;

@@ -21,15 +21,15 @@ final class StackDump {
   private static final Logger LOGGER = LoggerFactory.getLogger(StackDump.class);
 
   /**
-   * The size limit of a dump, which has one stack per waiting request. The stacks of etcd's own
-   * work are older and mostly come first, so they are usually kept.
+   * The size limit of a dump, which has one stack per waiting request. etcd's own goroutines are
+   * older and mostly come first, so their stacks usually survive the truncation.
    */
   private static final long MAX_BYTES = 16L << 20;
 
   private final Path log;
   private final long start;
 
-  /** Records where the log ends before the dump. */
+  /** Records the current end of the log, which is where the dump will begin. */
   StackDump(Path log) {
     this.log = log;
     this.start = log.toFile().length();

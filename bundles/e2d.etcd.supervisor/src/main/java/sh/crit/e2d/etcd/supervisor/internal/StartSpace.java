@@ -15,7 +15,8 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Checks whether etcd has space to write. If the free space is unknown, etcd is started anyway.
+ * Checks whether there is enough free disk space for etcd. If the free space is unknown, etcd is
+ * started anyway.
  *
  * <p>e2d checks this because on a full disk etcd cannot even log why it exits.
  *
@@ -23,7 +24,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
  */
 final class StartSpace {
 
-  /** With less space than this, a write of etcd's usual size fails. */
+  /** With fewer free bytes than this, a disk is considered full: etcd's usual writes fail. */
   private static final long FULL = 1024 * 1024;
 
   private final NodeFiles files;
@@ -34,7 +35,7 @@ final class StartSpace {
     this.space = space;
   }
 
-  /** The place with the least space. */
+  /** The directory with the least free space, and that space in bytes. */
   private record LeastSpace(Path directory, long bytes) {}
 
   /**
@@ -52,8 +53,8 @@ final class StartSpace {
   }
 
   /**
-   * As in {@link sh.crit.e2d.etcd.data.internal.CopySpace}; etcd still needs space to run in
-   * addition to the copy.
+   * Refuses a copy that would leave too little space for etcd to run, as {@link
+   * sh.crit.e2d.etcd.data.internal.CopySpace} specifies.
    */
   void mustSufficeForCopy(String what, Path directory, long size) throws E2dException {
     long bytes = space.at(directory);
@@ -91,7 +92,7 @@ final class StartSpace {
   }
 
   /**
-   * Returns the directory with the least free space. The log and the database may be on separate
+   * Returns the directory with the least free space. The WAL and the database may be on separate
    * disks, through a link or a mount.
    */
   private Optional<LeastSpace> tightest() {

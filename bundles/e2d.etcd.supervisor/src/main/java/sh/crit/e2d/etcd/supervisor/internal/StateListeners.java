@@ -18,7 +18,7 @@ final class StateListeners {
     return () -> listeners.remove(entry);
   }
 
-  /** A class, not a record: the same task may be registered twice, and is removed by identity. */
+  /** Not a record, because a task may be registered twice and each entry needs its own identity. */
   private static final class Listener {
     private final Runnable task;
 
@@ -27,7 +27,7 @@ final class StateListeners {
     }
   }
 
-  /** A failure of one listener does not prevent the calls of the others. */
+  /** Calls all listeners, even if one of them fails. */
   void notifyListeners() {
     for (Listener listener : listeners) {
       try {

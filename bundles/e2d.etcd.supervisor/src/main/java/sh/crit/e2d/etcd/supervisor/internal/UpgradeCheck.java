@@ -17,13 +17,17 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * Finds obstacles to a change to another minor version of etcd, while the current one still runs.
+ * Checks whether this node can change to another minor version of etcd. The check runs before the
+ * current etcd is stopped.
  */
 record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeCheck.class);
   private static final String IGNORES_V2 = "--v2-deprecation=write-only-skip-check";
 
-  /** See {@link sh.crit.e2d.internal.etcd.process.BinaryManager#checkUpgrade}. */
+  /**
+   * Runs the checks, and returns what the operator has to do after the upgrade. See {@link
+   * sh.crit.e2d.internal.etcd.process.BinaryManager#checkUpgrade}.
+   */
   List<String> of(EtcdVersion now, EtcdBinary next) throws E2dException {
     if (now.isSameLine(next.version())) {
       return List.of();
@@ -59,8 +63,8 @@ record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
                 .formatted(next.version(), KeyNames.quote(key.get())));
       }
     } catch (IOException | CorruptDataException e) {
-      // Only warn, because the running etcd changes these files. It is started again if the new
-      // version refuses them.
+      // Only warn, because the read may have failed while the running etcd changed its files. If
+      // the new version refuses the data, the current version is started again.
       LOGGER.warn("it is unknown whether etcd has v2 API data: {}", e.getMessage());
     }
   }

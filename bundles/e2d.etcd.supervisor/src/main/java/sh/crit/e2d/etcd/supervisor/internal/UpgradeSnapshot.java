@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
  * Makes the previous etcd version write a Raft snapshot, so that the new version need not read the
- * older log entries. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that
- * e2d builds before 1.0.0 left in the log.
+ * older Raft log entries. From 3.6 on, etcd refuses to start if it reads {@linkplain V2Requests
+ * certain v2 requests}, which e2d versions before 1.0.0 left in that log.
  */
 final class UpgradeSnapshot {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeSnapshot.class);
@@ -58,8 +58,8 @@ final class UpgradeSnapshot {
   }
 
   /**
-   * Writes a snapshot only if one is needed. If that fails, the new version reports why it does not
-   * start.
+   * Has the previous etcd write a snapshot, if {@code next} could not start without one. A failure
+   * is only logged; the new version then reports why it does not start.
    */
   void makeFor(EtcdBinary next, EtcdLaunch launch) throws E2dException {
     Optional<EtcdBinary> last =
@@ -84,16 +84,16 @@ final class UpgradeSnapshot {
   }
 
   /**
-   * Runs this etcd as the existing member until it has written a snapshot. The process is recorded
-   * with its temporary flags, so that after a crash the next e2d process recognizes it and restarts
-   * it without them.
+   * Runs the binary on the member's data until it has written a snapshot. The process is recorded
+   * with its temporary flags, so that after a crash the next e2d process recognizes this etcd and
+   * restarts it without those flags.
    */
   void make(EtcdBinary binary, EtcdLaunch launch)
       throws IOException, E2dException, InterruptedException {
     make(binary, launch, line -> line, file -> true);
   }
 
-  /** Changes a command line. */
+  /** Rewrites etcd's usual command line. */
   interface Flags {
     List<String> of(List<String> usual) throws IOException;
   }
@@ -127,12 +127,12 @@ final class UpgradeSnapshot {
             "etcd wrote no snapshot, and made no progress for " + STALL.toSeconds() + " s");
       }
     } finally {
-      // etcd completes a snapshot that it has begun before it exits.
+      // Stop etcd gracefully, so that it completes the snapshot that it has begun.
       ChildProcess.started(process, launch.name()).end(END_TIMEOUT, END_TIMEOUT);
     }
   }
 
-  /** The same settings, with a snapshot after each entry. */
+  /** Returns these settings, changed so that etcd writes a snapshot after each Raft entry. */
   private static EtcdSettings withEagerSnapshots(EtcdSettings usual) {
     List<String> flags = new ArrayList<>(usual.flags());
     flags.removeIf(flag -> flag.startsWith(COUNT));

@@ -38,12 +38,12 @@ public final class BinaryLocator {
   private final Map<Path, EtcdBinary> known = new HashMap<>();
 
   /**
-   * Runs no binary yet.
+   * Creates the locator without running any binary.
    *
    * @param configured the configured binary, empty to search for one
-   * @param home the directory of e2d, empty if unknown
-   * @param launchRecord has the version of the etcd that ran last, so that a restart is not delayed
-   *     by querying it again
+   * @param home the installation directory of e2d, empty if unknown
+   * @param launchRecord the file that records the last binary and its version, which saves querying
+   *     the version again at a restart
    */
   public BinaryLocator(
       Optional<Path> configured, Optional<Path> home, SearchPath searchPath, Path launchRecord) {
@@ -82,10 +82,11 @@ public final class BinaryLocator {
   }
 
   /**
-   * Returns the configured etcd, or else the oldest available one that is not older than a minor
-   * version. If all are older, it returns the newest, which the caller may have to refuse.
+   * Returns the configured etcd, or else the oldest available one whose minor version is at least
+   * that of {@code needed}. If all are older, returns the newest, which the caller may have to
+   * refuse.
    *
-   * @param needed the version of data or of a cluster; empty if it is unknown
+   * @param needed the etcd version of the data or of the cluster; empty if it is unknown
    * @throws E2dException ETCD_MISSING
    */
   public EtcdBinary locate(String needed) throws E2dException {
@@ -100,8 +101,8 @@ public final class BinaryLocator {
   }
 
   /**
-   * Returns the configured etcd, or else the default one, or an older one if only that accepts
-   * these flags.
+   * Returns the configured etcd, or else the default version for new clusters. If the default
+   * version refuses these flags, falls back to an older one.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -122,7 +123,7 @@ public final class BinaryLocator {
   }
 
   /**
-   * Returns the etcd that comes with e2d in a version like {@code 3.6} or {@code 3.6.17}.
+   * Returns the bundled etcd that matches a version such as {@code 3.6} or {@code 3.6.17}.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -154,7 +155,7 @@ public final class BinaryLocator {
   }
 
   /**
-   * Returns an etcd that starts on data of a version.
+   * Returns an etcd that can start on data that the given etcd version has written.
    *
    * @param what describes the data, for error messages
    * @throws E2dException ETCD_MISSING
@@ -226,8 +227,8 @@ public final class BinaryLocator {
             .filter(last -> last.identity().equals(identity))
             .map(EtcdBinary::version)
             .filter(BinaryLocator::isNewEnough);
-    // Always query a script, because the binary that it executes may change while the script does
-    // not.
+    // Never use the recorded version for a wrapper script, because the binary that it executes may
+    // change while the script does not.
     return recorded.isPresent() && !isScript(path) ? recorded.get() : ask(path);
   }
 
@@ -267,7 +268,7 @@ public final class BinaryLocator {
     return version;
   }
 
-  /** Describes the file, and the setting that it comes from if the user specified it. */
+  /** Describes a binary for an error message, with the setting that specifies it, if any. */
   private String named(Path path) {
     return configured.isPresent() ? origin + path : "the etcd that was found, " + path + ",";
   }

@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 /**
  * An executable etcd.
  *
- * @param path absolute
- * @param identity what {@link FileIdentity} returned before the file was asked for its version
- * @param version the version that it reports
+ * @param path the absolute path
+ * @param identity the file's {@link FileIdentity}, taken before its version was queried
+ * @param version the version that the binary reports
  */
 public record EtcdBinary(Path path, String identity, EtcdVersion version) {
   /** Whether the file still exists, is executable and has not changed. */
@@ -33,11 +33,11 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
   }
 
   /**
-   * Returns this binary, unless it is too old for the data.
+   * Returns this binary, or throws if it is too old for the data.
    *
    * @param what describes the data, for the error message
-   * @throws E2dException ETCD_MISSING, which never causes data to be discarded or an older backup
-   *     to be restored
+   * @throws E2dException ETCD_MISSING, an error code that never makes e2d discard data or restore
+   *     an older backup
    */
   public EtcdBinary mustRun(String what, String dataVersion) throws E2dException {
     if (Lineage.isLaterLine(dataVersion, version.text())) {
@@ -54,8 +54,7 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
   }
 
   /**
-   * Returns the tool for data directories that is installed next to this binary: etcdutl, or
-   * etcdctl before 3.6.
+   * Returns the etcdutl that is installed next to this binary. Before 3.6, falls back to etcdctl.
    */
   public Optional<Path> tool() {
     return (version.atLeast(3, 6) ? Stream.of("etcdutl") : Stream.of("etcdutl", "etcdctl"))
@@ -73,7 +72,7 @@ public record EtcdBinary(Path path, String identity, EtcdVersion version) {
     try {
       return Stream.of(beside, path.toRealPath().getParent()).distinct().toList();
     } catch (IOException e) {
-      // The file existed a moment ago; the unresolved path still works.
+      // The link cannot be resolved, although the file existed a moment ago. Use the path as it is.
       return List.of(beside);
     }
   }

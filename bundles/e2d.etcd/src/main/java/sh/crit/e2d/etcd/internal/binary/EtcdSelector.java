@@ -19,10 +19,10 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Selects the etcd to start next: the configured one, or a replacement that an operation such as an
- * upgrade has chosen. If the data is from another minor version, the binary that ran last is kept
- * until an operation replaces it. If no binary is configured, the version of the data or of the
- * cluster selects one of the bundled binaries.
+ * Selects the etcd binary to start next: the configured one, or a replacement that an operation
+ * such as an upgrade has chosen. If the configured binary has another minor version than the one
+ * that ran last on the data, the last one stays in use until an operation replaces it. If no binary
+ * is configured, a bundled one is selected by the version of the data or of the cluster.
  *
  * <p>The replacement is stored in its own file next to the {@link LaunchRecord}: it must survive
  * when that record is deleted together with the data, and older e2d versions look for it there.
@@ -43,14 +43,14 @@ public final class EtcdSelector {
   /**
    * A binary that is started instead of the configured one.
    *
-   * @param binary its absolute path
-   * @param identity the identity of the binary when the replacement was requested
+   * @param binary the absolute path of the binary
+   * @param identity the binary's file identity when it was chosen, to detect a later change
    * @param why the reason, in one line
    */
   public record Replacement(Path binary, String identity, String why) {}
 
   /**
-   * Returns the configured etcd, or else the available one that fits the data.
+   * Returns the configured etcd, or else the available one whose version fits the data.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -63,7 +63,8 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the configured etcd or its replacement, regardless of the data's version.
+   * Returns the replacement, or else the configured etcd. Unlike {@code next}, it never falls back
+   * to the binary that ran last.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -108,7 +109,8 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the binary that ran last, if it has kept its minor version and is not the wanted one.
+   * Returns the binary that ran last; empty if it is the wanted one, cannot be executed, or has
+   * since been overwritten with another minor version.
    */
   private Optional<EtcdBinary> last(EtcdBinary wanted) {
     Optional<EtcdBinary> was =
@@ -132,9 +134,9 @@ public final class EtcdSelector {
   }
 
   /**
-   * Selects the etcd to start on existing data, and refuses a version that may not follow the one
-   * that wrote the data. This case arises if the last binary was replaced while no e2d process was
-   * running to keep a copy.
+   * Selects the etcd to start on existing data, and refuses a version that etcd's upgrade rules do
+   * not allow on that data. This can happen if the last binary was overwritten while no e2d process
+   * was running to keep a copy of it.
    *
    * @throws E2dException ETCD_MISSING, PRECONDITION_FAILED
    */
@@ -142,8 +144,8 @@ public final class EtcdSelector {
     EtcdBinary next = next();
     String data = ClusterVersion.of(files.database());
     if (Lineage.isLaterLine(data, next.version().text())) {
-      // Select by the data's own version, because the record of the last start may belong to other
-      // data.
+      // The selected etcd is too old, so select again by the version in the database. The record of
+      // the last start may belong to other data.
       return configured.forData("the data in " + files.member(), data);
     }
     return afterLast(next);
@@ -196,9 +198,9 @@ public final class EtcdSelector {
 
   /**
    * Returns the binary that an operation has chosen instead of the configured one; the two may be
-   * the same. The replacement expires when another file is configured, or the configured file
-   * changes. A replacement by an upgrade survives such a change while the configured file still has
-   * an earlier minor version.
+   * the same. The replacement expires when etcd.binary is set to another path, or when the
+   * configured file changes. As an exception, it survives a change of that file if the file still
+   * has an earlier minor version than the replacement, as after an upgrade.
    */
   public Optional<Replacement> replacement() throws E2dException {
     Path file = files.etcdInstead();
@@ -232,8 +234,9 @@ public final class EtcdSelector {
   }
 
   /**
-   * Deletes the replacement if its binary would be selected anyway. Otherwise it would outlast the
-   * data, and this node would differ from the others after a restore.
+   * Deletes the record of the replacement if its binary would be selected anyway. Otherwise the
+   * record would outlast the data, and after a restore this node would run another etcd version
+   * than the other nodes.
    */
   public void dropRedundantReplacement(EtcdBinary started) throws E2dException, IOException {
     if (!configured.isConfigured()

@@ -20,15 +20,15 @@ import sh.crit.e2d.internal.files.NodeFiles;
  *
  * @param files the node's files
  * @param binary the configured binary, empty to search for one
- * @param home the directory of e2d, empty if unknown
+ * @param home the installation directory of e2d, empty if unknown
  * @param listenClient where etcd listens for clients
  * @param listenPeer where it listens for peers
  * @param advertiseClient the advertised client URL
  * @param advertisePeer the advertised peer URL
- * @param server PEM files of the client side
- * @param peer PEM files of the peer side
- * @param flags further flags, {@code --name=value}; never those that e2d sets, which the
- *     configuration rejects
+ * @param server the PEM files for the client port
+ * @param peer the PEM files for the peer port
+ * @param flags additional flags as {@code --name=value}; the configuration rejects flags that e2d
+ *     sets itself
  */
 public record EtcdSettings(
     NodeFiles files,
@@ -51,8 +51,8 @@ public record EtcdSettings(
   /**
    * Validates a configuration.
    *
-   * @param home the directory of e2d, null if unknown
-   * @throws E2dException BAD_CONFIGURATION naming key and value
+   * @param home the installation directory of e2d, null if unknown
+   * @throws E2dException BAD_CONFIGURATION with the invalid setting and its value
    */
   public static EtcdSettings of(EtcdConfig config, String home) throws E2dException {
     ListenUrl listenClient = ListenUrl.parse("listenClientUrl", text(config.listenClientUrl()));
@@ -79,11 +79,11 @@ public record EtcdSettings(
   }
 
   /**
-   * Returns the settings for a start on existing data. The member list decides whether the other
-   * members reach this one with TLS, so a changed configuration takes effect only once that list
-   * has changed.
+   * Returns the settings for a start on existing data. This member's peer URL in the stored member
+   * list decides whether peers use TLS, so a configured change takes effect only once that URL has
+   * changed.
    *
-   * @throws E2dException BAD_CONFIGURATION when they use TLS and this member has no certificate
+   * @throws E2dException BAD_CONFIGURATION if that URL uses TLS and this member has no certificate
    */
   public EtcdSettings asListed(DataDescriptor data) throws E2dException {
     Optional<String> listed =
@@ -104,8 +104,8 @@ public record EtcdSettings(
   }
 
   /**
-   * Returns these settings with or without TLS for peers. Without it, clients are served without
-   * TLS as well, among them the other nodes.
+   * Returns these settings with peer TLS on or off. Turning it off also turns off TLS for clients,
+   * which include the other e2d nodes.
    */
   private EtcdSettings withPeers(boolean tls) {
     return new EtcdSettings(
@@ -161,8 +161,8 @@ public record EtcdSettings(
   }
 
   /**
-   * Returns the flags with which an etcd that has certificates also serves without TLS. They are
-   * recorded with its other flags, because turning this off takes a restart.
+   * Returns the flags that make etcd serve without TLS although it has certificates. They are
+   * recorded with etcd's other flags at a start, because removing them requires a restart.
    */
   List<String> plaintextFlags() {
     List<String> found = new ArrayList<>();
@@ -175,7 +175,7 @@ public record EtcdSettings(
     return found;
   }
 
-  /** Warns of ports on which other machines need no certificate. */
+  /** Returns a warning if other machines can connect to one of etcd's ports without TLS. */
   public List<String> openPorts() {
     String open =
         Stream.of(listenClient, listenPeer)

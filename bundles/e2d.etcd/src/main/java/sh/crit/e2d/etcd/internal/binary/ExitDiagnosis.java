@@ -15,15 +15,15 @@ import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 /**
  * Finds the reason for the exit of one etcd process in its log. Not thread-safe.
  *
- * <p>Only entries that accompany an exit count: fatal entries, panics, refused flags. Warnings and
- * errors are normal, and a client may put any word into a message.
+ * <p>Only lines that accompany an exit are evaluated: fatal entries, panics and refused flags.
+ * Other warnings and errors occur in normal operation, and may quote arbitrary text from a client.
  */
 public final class ExitDiagnosis {
   /**
-   * A rule.
+   * Maps log messages to an exit reason.
    *
    * @param reason why etcd has exited
-   * @param words a pattern for the message and the error of a line
+   * @param words the pattern to find in a line's message and error field
    */
   private record Rule(Reason reason, Pattern words) {
     static Rule of(Reason reason, String words) {
@@ -32,10 +32,10 @@ public final class ExitDiagnosis {
   }
 
   /**
-   * Earlier rules take precedence: a full disk also damages files, and a file without permission
-   * also looks damaged.
+   * Earlier rules take precedence over CORRUPT and other later ones, because a full disk also
+   * damages files, and an inaccessible file also looks damaged.
    *
-   * <p>CORRUPT leads to the replacement of the member, so it matches only messages about the data
+   * <p>CORRUPT makes e2d replace the member, so its rule matches only messages about the data
    * itself. It does not match an input/output error, because the disk may recover.
    */
   private static final List<Rule> RULES =
@@ -60,7 +60,8 @@ public final class ExitDiagnosis {
                   + "|failed to recover from snapshot|failed to recover KV store"
                   + "|failed to get all reachable pages|multiple references"
                   + "|unexpected (?:branch|leaf) flags|invalid page type|page already freed"
-                  // Go's protobuf library may put a no-break space after its name.
+                  // \h also matches the no-break space that Go's protobuf library may put after
+                  // "proto:".
                   + "|: unexpected EOF|: proto:\\h|unmarshal should never fail"
                   + "|signal SIGBUS|failed to restore .*snapshot|unknown bucket"),
           Rule.of(
@@ -73,7 +74,7 @@ public final class ExitDiagnosis {
 
   private static final String REMOVED = "the member has been permanently removed from the cluster";
 
-  /** Messages below the fatal level after which etcd still exits. */
+  /** Messages that precede an exit, although etcd logs them below the fatal level. */
   private static final Set<String> FATAL_WARNINGS =
       Set.of(
           "failed to verify flags",
@@ -94,7 +95,7 @@ public final class ExitDiagnosis {
   /**
    * Explains the exit of an etcd that was not monitored.
    *
-   * @param log everything that this process has written
+   * @param log the file with the complete output of that etcd
    * @throws IOException if the log exists and cannot be read
    */
   public static EtcdExit explain(Path log, int exitCode) throws IOException {
@@ -106,7 +107,7 @@ public final class ExitDiagnosis {
     return clues.conclude(OptionalInt.of(exitCode), false, Optional::empty);
   }
 
-  /** Evaluates a line. */
+  /** Examines the next log line for clues to the reason for an exit. */
   public void accept(LogLine line) {
     // Ignore the stack dump that follows SIGQUIT, whatever words it contains.
     quit |= line.level() == LogLine.Level.RAW && line.message().startsWith("SIGQUIT: ");
@@ -146,8 +147,8 @@ public final class ExitDiagnosis {
   }
 
   /**
-   * Whether a line is of a kind that accompanies an exit. A JSON entry that a full disk has
-   * truncated is not, because its level is unknown.
+   * Whether a line is of a kind that accompanies an exit. False for a JSON entry that a full disk
+   * has truncated, because its level is unknown.
    */
   private static boolean belongsToAnEnd(LogLine line) {
     return line.level() == LogLine.Level.FATAL
@@ -164,10 +165,10 @@ public final class ExitDiagnosis {
   /**
    * Returns why etcd has exited.
    *
-   * @param exitCode empty for an adopted process
-   * @param stopped whether we stopped it
-   * @param fullDisk returns a message if no space is left; called when the log gives no reason,
-   *     because nothing can be logged on a full disk
+   * @param exitCode the exit code; empty if this e2d process did not start that etcd
+   * @param stopped whether e2d has stopped etcd
+   * @param fullDisk returns a message if no space is left; needed because etcd cannot log its
+   *     reason on a full disk
    */
   public EtcdExit conclude(
       OptionalInt exitCode, boolean stopped, Supplier<Optional<String>> fullDisk) {
@@ -175,8 +176,8 @@ public final class ExitDiagnosis {
     if (stopped) {
       return new EtcdExit(Reason.STOPPED, code, "");
     }
-    // A removed member usually exits with code 0, but ignore the code: serving may fail during the
-    // shutdown.
+    // A removed member usually exits with code 0, but do not rely on that: etcd may also fail to
+    // serve while it shuts down.
     if (!removedLine.isEmpty()) {
       return new EtcdExit(Reason.REMOVED, code, removedLine);
     }
@@ -186,7 +187,8 @@ public final class ExitDiagnosis {
     if (quit) {
       return new EtcdExit(Reason.KILLED, code, "received signal quit");
     }
-    // When etcd exits on its own, it logs a panic or a fatal entry.
+    // When etcd exits on its own, it logs a panic or a fatal entry. Without either, it was probably
+    // killed.
     boolean unresponsive = lastFatal.isEmpty() && (code > SIGNALLED || code == -1);
     if (unresponsive && (code > SIGNALLED || !lastSignal.isEmpty())) {
       return new EtcdExit(Reason.KILLED, code, lastSignal);
@@ -202,8 +204,8 @@ public final class ExitDiagnosis {
   }
 
   /**
-   * Returns the exit that the best rule gives. Corruption on a full disk is reported as a full
-   * disk, so that the data is kept: etcd needs free space to repair a half-written log.
+   * Returns the exit reason of the first matching rule. Corruption on a full disk is reported as a
+   * full disk, so that the data is kept: etcd needs free space to repair a half-written WAL.
    */
   private EtcdExit explained(int code, Supplier<Optional<String>> fullDisk) {
     Reason reason = RULES.get(bestRule).reason();

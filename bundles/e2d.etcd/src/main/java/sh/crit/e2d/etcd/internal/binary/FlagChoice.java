@@ -24,12 +24,13 @@ import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Chooses the flags for an etcd: the configured ones if it accepts them, or else the last ones that
- * worked. If it refuses those too, as another version may, or if there are none, it gets the subset
- * that it accepts. Thread-safe.
+ * Chooses the flags for an etcd binary: the configured flags if it accepts them in a trial run, or
+ * else the last flags that worked. If it refuses those too, as another version may, it gets the
+ * subset that it accepts. If no flags have worked yet, that subset is taken from the configured
+ * flags. Thread-safe.
  *
- * <p>Refusing a changed configuration file would not be enough, because a reboot, a join or a
- * restore uses that file anyway.
+ * <p>Rejecting bad flags when the configuration file changes would not be enough, because a reboot,
+ * a join or a restore uses that file anyway.
  */
 public final class FlagChoice {
   private static final Logger LOGGER = LoggerFactory.getLogger(FlagChoice.class);
@@ -42,7 +43,7 @@ public final class FlagChoice {
   private final Map<EtcdBinary, Verdict> verdicts = new ConcurrentHashMap<>();
 
   /**
-   * By binary, why a real start with the configured flags failed although its trial run had
+   * For each binary, why a real start with the configured flags failed although the trial run had
    * succeeded.
    */
   private final Map<EtcdBinary, String> failures = new ConcurrentHashMap<>();
@@ -55,10 +56,11 @@ public final class FlagChoice {
   }
 
   /**
-   * Checks that the etcd that is started after a restore will accept its flags, while the current
-   * one still runs.
+   * Checks, before the current etcd is stopped for a restore, that there are flags with which the
+   * etcd for the restored data can start.
    *
-   * @param storageVersion of the backup, which may need a later etcd; empty if it has none
+   * @param storageVersion the backup's storage version, which may require a later etcd; empty if
+   *     the backup has none
    * @throws E2dException BAD_CONFIGURATION
    */
   public static void requireForRestore(
@@ -76,18 +78,18 @@ public final class FlagChoice {
   /**
    * The flags that were chosen for an etcd.
    *
-   * @param flags empty if it cannot be started
-   * @param warning present unless these are the configured flags
+   * @param flags the chosen flags; empty if etcd cannot be started with any
+   * @param warning why the configured flags are not used; empty if they are
    */
   public record Verdict(Optional<List<String>> flags, Optional<String> warning) {}
 
   /**
    * Returns the flags for a start of this etcd.
    *
-   * @throws E2dException BAD_CONFIGURATION if there are none with which it may start
+   * @throws E2dException BAD_CONFIGURATION if there are no flags with which it may start
    */
   public List<String> require(EtcdBinary binary) throws E2dException {
-    // Forget a verdict that etcd cannot start, because the cause may be gone by now.
+    // If the cached verdict is that etcd cannot start, try again: the cause may be gone by now.
     known(binary).filter(last -> last.flags().isEmpty()).ifPresent(last -> verdicts.remove(binary));
     Verdict verdict = verdict(binary);
     return verdict.flags().orElseThrow(() -> error(verdict.warning().orElseThrow()));
@@ -109,7 +111,7 @@ public final class FlagChoice {
   }
 
   /**
-   * Returns the verdict for a binary, from a cached trial run. A binary that has already served
+   * Returns the cached verdict for a binary, or else runs a trial. A binary that has already served
    * with the configured flags needs no trial.
    */
   public Verdict verdict(EtcdBinary binary) throws E2dException {
@@ -175,9 +177,9 @@ public final class FlagChoice {
   }
 
   /**
-   * Records that a real etcd exited before it served. A trial may miss the cause, because it has
-   * neither the data nor the ports. New flags are assumed to be the cause, until the previous ones
-   * fail too.
+   * Records that the member's etcd exited before it served. A trial run may miss the cause, because
+   * it uses neither the member's data nor its ports. Changed flags are assumed to be the cause,
+   * unless the previous flags then fail too.
    */
   public void endedEarly(EtcdExit exit) {
     if (SUSPICIOUS.contains(exit.reason())) {
@@ -186,8 +188,9 @@ public final class FlagChoice {
   }
 
   /**
-   * Persists a failure of the configured flags for as long as the etcd that was started without
-   * them runs. Otherwise each update of e2d would restart that etcd to try them again.
+   * Saves a failure of the configured flags to a file, or loads the failure that an earlier e2d
+   * process saved for this etcd process and the same flags. Otherwise each update of e2d would
+   * restart etcd to try those flags again.
    */
   public void runs(long pid, EtcdBinary binary) {
     Path file = settings.files().home().resolve("etcd.refused");
@@ -213,8 +216,8 @@ public final class FlagChoice {
   }
 
   private void blame(LaunchRecord was, EtcdExit exit) {
-    // Do not blame flags that have worked, nor those of a member without a log: a joining member
-    // can fail because of the others.
+    // Do not blame flags that have worked before. Nor blame them if the member has no WAL yet,
+    // because a join can fail because of the other members.
     if (was.additionalFlags().equals(lastWorking())
         || !Files.exists(settings.files().member().resolve("wal"))) {
       failures.remove(was.binary());

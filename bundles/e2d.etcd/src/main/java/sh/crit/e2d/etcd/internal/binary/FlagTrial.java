@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.etcd.EtcdTrial;
 
-/** Tries flags with one etcd on this node, while another etcd may serve. */
+/** Tests whether an etcd binary accepts flags, without disturbing the node's running etcd. */
 public final class FlagTrial {
   private static final Pattern ADDRESS = Pattern.compile("https?://([^,/]*):(\\d{1,5})");
 
@@ -65,8 +65,8 @@ public final class FlagTrial {
   }
 
   /**
-   * Tries to bind the listen addresses. For a port that the running etcd holds and will release,
-   * only the host is checked.
+   * Returns why a listen address in the flags cannot be bound; empty if all can. For a port that
+   * the running etcd holds and will release, only the host is checked.
    */
   private Optional<String> unusableAddress(List<String> flags) {
     List<String> held =
@@ -93,8 +93,8 @@ public final class FlagTrial {
   }
 
   /**
-   * Returns these flags without those that etcd refuses; empty if that would require dropping an
-   * essential flag, or dropping one flag does not help.
+   * Returns these flags without those that etcd refuses. Empty if an essential flag would have to
+   * be dropped, or if etcd's error specifies no flag and dropping any single one does not help.
    */
   Optional<List<String>> acceptedPart(List<String> flags) throws E2dException {
     Optional<String> refusal = refusal(flags);

@@ -14,10 +14,10 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The etcd version that restored data starts with, if its cluster was upgraded after the backup.
- * The version is stored in a separate file next to the database, so to etcd that start is an
- * ordinary upgrade. If initial members choose different versions, they simply form a mixed-version
- * cluster.
+ * Records which etcd version is to start on restored data, so that a cluster that was upgraded
+ * after the backup keeps its later version. The version is stored in a separate file in the member
+ * directory, so to etcd that start is an ordinary upgrade. If the initial members choose different
+ * versions, they simply form a mixed-version cluster.
  */
 public final class KeptVersion {
 
@@ -27,7 +27,7 @@ public final class KeptVersion {
     return data.member().resolve("etcd.version");
   }
 
-  /** Returns the version that was started last, on whichever data; empty if it is unknown. */
+  /** Returns the etcd version that this node started last, on any data; empty if unknown. */
   public static String ofLastStart(NodeFiles files) {
     return LaunchRecord.last(files.etcdLaunch())
         .map(last -> last.binary().version().text())
@@ -35,8 +35,8 @@ public final class KeptVersion {
   }
 
   /**
-   * Records a version next to data that no etcd has started on, unless the data already has that
-   * version or a later one.
+   * Records the version for restored data on which no etcd has started yet. Does nothing if the
+   * data already has that minor version or a later one.
    */
   public static void write(NodeFiles data, String version) throws E2dException {
     String own = ClusterVersion.of(data.database());
@@ -44,8 +44,8 @@ public final class KeptVersion {
       return;
     }
     try {
-      // For a step of more than one minor version, erase the cluster version: etcd raises it by
-      // only one step, but determines a missing one again.
+      // Erase the cluster version in the database if the upgrade skips a minor version. etcd raises
+      // a stored version by only one minor version, but recomputes a missing one.
       if (!Lineage.isDowngrade(own, List.of(version))) {
         BucketEraser.empty(data.database(), "cluster");
         DurableFile.sync(data.database());
@@ -61,7 +61,7 @@ public final class KeptVersion {
     }
   }
 
-  /** Returns the version of the data, or the recorded one if that is later. */
+  /** Returns the recorded version, or the database's own if that is later or none is recorded. */
   static String orOwn(NodeFiles data) {
     String own = ClusterVersion.of(data.database());
     try {

@@ -19,17 +19,17 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * The binary and settings with which an etcd was started, as far as a restart can change them. The
- * record is kept in one file, for later e2d processes that find the process running, and for the
- * next start on the same data. Older and newer e2d versions share the file. Its lines are process,
- * {@code configured}, path, identity and version of the binary, {@code trust}, and one for each
- * flag.
+ * The binary and settings with which an etcd was started, limited to those that a restart can
+ * change. The record is kept in one file, for later e2d processes that find that etcd running, and
+ * for the next start on the same data. Older and newer e2d versions share the file. It has one line
+ * each for the process, {@code configured}, the binary's path, identity and version, and {@code
+ * trust}, and then one line per flag.
  *
- * @param configured the value of {@code etcd.binary}, empty when the binary was searched for
+ * @param configured the value of {@code etcd.binary}; empty if it is not set
  * @param binary the executed binary
- * @param trust SHA-256 of the CA file, then of each certificate in it; empty without certificates.
- *     etcd reads this file only when it starts, and its own certificates at each handshake
- * @param flags those for certificates, those for serving without TLS, and {@code etcd.flags}
+ * @param trust the SHA-256 of the CA file, then of each certificate in it; empty without
+ *     certificates. etcd reads the CA file only at startup, unlike its own certificates
+ * @param flags the flags for certificates and for serving without TLS, and {@code etcd.flags}
  */
 public record LaunchRecord(
     String configured, EtcdBinary binary, List<String> trust, List<String> flags) {
@@ -42,9 +42,9 @@ public record LaunchRecord(
   }
 
   /**
-   * Returns the record that a start of etcd would have now.
+   * Returns the record that would be written if etcd were started now.
    *
-   * @throws IOException when the CA file cannot be read, so that this is unknown
+   * @throws IOException if the CA file cannot be read
    */
   public static LaunchRecord of(EtcdSettings settings, EtcdBinary binary) throws IOException {
     return new LaunchRecord(
@@ -60,7 +60,7 @@ public record LaunchRecord(
             .toList());
   }
 
-  /** Returns the record of a process; empty if unknown. */
+  /** Returns the stored record; empty if there is none, or if it belongs to another process. */
   public static Optional<LaunchRecord> read(Path file, long pid) {
     return lines(file)
         .filter(lines -> lines.get(0).equals(process(pid)))
@@ -128,7 +128,8 @@ public record LaunchRecord(
     List<String> found = new ArrayList<>();
     Path next = now.binary.path();
     if (!binary.identity().equals(now.binary.identity())) {
-      // Removing etcd.binary asks for no particular version, so it must not cause an upgrade.
+      // If etcd.binary was removed, the user has requested no particular version, so a change of
+      // the minor version must not be treated as wanted.
       boolean unasked =
           now.configured.isEmpty() && !binary.version().isSameLine(now.binary.version());
       if (!configured.equals(now.configured) && !unasked) {
@@ -167,15 +168,15 @@ public record LaunchRecord(
         && flags.stream().noneMatch(flag -> flag.startsWith(EtcdSettings.LISTEN_PEER));
   }
 
-  /** Whether a flag is no longer set. One with a changed value is reported as a new flag. */
+  /** Whether a flag was removed. A flag with a changed value is reported as added instead. */
   private static boolean isGone(String flag, LaunchRecord now) {
     String name = flag.substring(0, flag.indexOf('=') + 1);
     return now.flags.stream().noneMatch(other -> other.startsWith(name));
   }
 
   /**
-   * Whether this etcd trusts certificates of a CA. True if it runs without certificates, because it
-   * then requests none.
+   * Whether the recorded etcd trusts the certificates that a CA has issued. True if that etcd runs
+   * without TLS, because it then requests no certificates.
    *
    * @param ca one of the CAs that are configured now
    * @param settings the current settings
@@ -192,7 +193,8 @@ public record LaunchRecord(
   }
 
   /**
-   * Compares only the digest of the whole file, because early e2d versions recorded nothing else.
+   * Whether the CA file is unchanged. Compares only the digest of the whole file, because early e2d
+   * versions recorded nothing else.
    */
   private boolean trustsSameFile(LaunchRecord now) {
     return trust.stream().findFirst().equals(now.trust.stream().findFirst());
@@ -211,7 +213,7 @@ public record LaunchRecord(
       }
       return List.copyOf(digests);
     } catch (GeneralSecurityException e) {
-      // The code that uses the file reports what is wrong with it.
+      // Keep only the digest of the whole file. The code that uses the CA file reports the error.
       return List.copyOf(digests.subList(0, 1));
     }
   }

@@ -10,14 +10,14 @@ import sh.crit.e2d.api.error.ErrorCode;
  *
  * @param https whether the scheme is https, else http
  * @param host a name or an address, IPv6 without brackets
- * @param port 1 to 65535
- * @param text as configured
+ * @param port the port, 1 to 65535
+ * @param text the URL as it was configured
  */
 public record ListenUrl(boolean https, String host, int port, String text) {
   /**
    * Parses a URL.
    *
-   * @param key the configuration's key, for the message
+   * @param key the name of the setting, for the error message
    * @throws E2dException BAD_CONFIGURATION
    */
   public static ListenUrl parse(String key, String text) throws E2dException {
@@ -46,7 +46,10 @@ public record ListenUrl(boolean https, String host, int port, String text) {
     return https ? new ListenUrl(false, host, port, text.replaceFirst("^https:", "http:")) : this;
   }
 
-  /** Whether other machines can connect without TLS. etcd listens on addresses, not on names. */
+  /**
+   * Whether other machines can connect without TLS. Host names need not be resolved, because etcd
+   * listens only on IP addresses and localhost.
+   */
   boolean isOpen() {
     return !https && !host.matches("127\\..*|::1|localhost");
   }

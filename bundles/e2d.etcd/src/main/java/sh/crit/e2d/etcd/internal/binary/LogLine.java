@@ -33,7 +33,7 @@ public record LogLine(Level level, String message, Map<String, String> fields) {
     RAW
   }
 
-  /** etcd 3.4 writes these lines about its data directory whichever logger is selected. */
+  /** The plain-text format in which etcd 3.4 logs about its data directory, with any logger. */
   private static final Pattern OLD_FORM =
       Pattern.compile("\\d{4}-\\d{2}-\\d{2} [0-9:.]+ ([DINWEC]) \\| (.*)");
 
@@ -41,7 +41,7 @@ public record LogLine(Level level, String message, Map<String, String> fields) {
     fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
   }
 
-  /** Parses a line; every line can be parsed. */
+  /** Parses a line. Never fails: a line in an unknown format gets the level RAW. */
   public static LogLine parse(String text) {
     String line = ConsoleLog.asJson(text);
     if (line.startsWith("{")) {

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 
 /** Reads the lines that were added to a file since the last call. Not thread-safe. */
 public final class LogTail {
-  /** A longer line is cut: after a large transaction etcd writes lines of megabytes. */
+  /** Lines of this length or more are truncated: a large transaction makes etcd log megabytes. */
   private static final int MAX_LINE_LENGTH = 64 * 1024;
 
-  /** How much of such a line is passed on. */
+  /** How many characters of a truncated line are passed on. */
   private static final int BEGINNING = 2 * 1024;
 
   private static final long LAST_PART = 1024L * 1024;
@@ -27,15 +27,15 @@ public final class LogTail {
   private long position;
 
   /**
-   * Whether the rest of a partial line is being skipped. It could be mistaken for a panic, and may
-   * contain text from a client.
+   * Whether reading began in the middle of a line. The rest of that line is skipped, because it
+   * could be mistaken for a panic, and may contain text from a client.
    */
   private boolean inMidLine;
 
   /**
-   * Starts at the beginning, or with the first line that begins after a position.
+   * Creates a reader that starts at the first line after a position.
    *
-   * @param position in bytes
+   * @param position the offset in bytes; 0 to read the whole file
    */
   public LogTail(Path file, long position) {
     this.file = file;
@@ -43,10 +43,7 @@ public final class LogTail {
     this.inMidLine = position > 0;
   }
 
-  /**
-   * Starts close enough to the end of the file to find the reason for an exit, however large the
-   * file is.
-   */
+  /** Returns a reader for the last megabyte of the file, which is enough to diagnose an exit. */
   public static LogTail ofLastPart(Path file) throws IOException {
     long size = Files.exists(file) ? Files.size(file) : 0;
     return new LogTail(file, Math.max(0, size - LAST_PART));
@@ -86,7 +83,7 @@ public final class LogTail {
     }
   }
 
-  /** Passes on a last line without a line end. */
+  /** Passes on the file's last line if it has no line terminator. */
   public void finish(Consumer<String> sink) {
     if (line.size() > 0) {
       handOver(sink);

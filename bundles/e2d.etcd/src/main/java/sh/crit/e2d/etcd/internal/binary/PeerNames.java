@@ -8,7 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 
-/** The names by which the initial members of a cluster know each other. */
+/** Checks the host names by which the initial members of a cluster reach each other. */
 public final class PeerNames {
   private PeerNames() {}
 

@@ -13,8 +13,8 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Converted copies of the PEM files that etcd could not read, because Go accepts fewer formats than
- * e2d. Files that etcd can read have no copy. etcd reads certificates and keys again for each
+ * Keeps converted copies of the PEM files that etcd cannot parse, because Go accepts fewer formats
+ * than e2d. Files that etcd can parse have no copy. etcd reads certificates and keys again for each
  * connection, so the copies are kept up to date.
  */
 public final class PemCopies {
@@ -23,24 +23,24 @@ public final class PemCopies {
   private final Path directory;
 
   /**
-   * @param directory where the copies are stored; created with the first one
+   * @param directory where the copies are stored; it is created with the first copy
    */
   public PemCopies(Path directory) {
     this.directory = directory;
   }
 
-  /** The part of a PEM file that etcd reads: CAs, certificate chain or key. */
+  /** Converts the part of a PEM file that etcd reads: the CAs, the certificate chain or the key. */
   private interface Part {
     /** Returns the text in a form that Go can read; empty if the file needs no conversion. */
     Optional<String> of(PemFile file) throws GeneralSecurityException;
   }
 
-  /** Returns the files for an etcd that is about to start. */
+  /** Returns the files to start etcd with: a copy where one is needed, or else the original. */
   TlsFiles forStart(TlsFiles side) {
     return side.present() ? each(side, true) : side;
   }
 
-  /** Renews the copies that a running etcd reads. */
+  /** Updates the copies that a running etcd reads from their originals. */
   public void refresh(TlsFiles side) {
     if (side.present() && Files.isDirectory(directory)) {
       each(side, false);
@@ -69,7 +69,8 @@ public final class PemCopies {
         Files.deleteIfExists(copy);
         return original;
       }
-      // A running etcd keeps using its copy, even if the original no longer needs one.
+      // A running etcd keeps reading the copy, so update it even if the original no longer needs
+      // conversion.
       String content = text.isPresent() ? text.get() : Files.readString(source, ISO_8859_1);
       if (!Files.exists(copy) || !Files.readString(copy).equals(content)) {
         DurableFile.replace(copy, content);

@@ -11,11 +11,11 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
- * Finds the etcd that already runs on our data directory.
+ * Finds the etcd that already runs on this node's data directory.
  *
- * <p>Usually the record of its start identifies it. But an e2d process may die after it has
- * executed etcd and before it has written the record, and a person may have started etcd by hand.
- * So all processes of the machine are searched before etcd counts as not running.
+ * <p>Usually e2d's PID file identifies the process. But e2d may die between starting etcd and
+ * writing that file, and etcd may have been started by hand. So all processes of the machine are
+ * searched before etcd is considered stopped.
  */
 public final class ProcessFinder {
   private static final Logger LOGGER = LoggerFactory.getLogger(ProcessFinder.class);

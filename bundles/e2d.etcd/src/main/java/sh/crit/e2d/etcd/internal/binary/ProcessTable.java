@@ -34,10 +34,10 @@ public final class ProcessTable {
   }
 
   /**
-   * Returns every process that has exactly this argument, and for which the path is the same file
-   * as for this process.
+   * Returns every process that has exactly this argument, and that sees the same file at {@code
+   * path} as e2d does.
    *
-   * @param path the path that the argument names
+   * @param path the path that the argument contains
    */
   public static List<ProcessHandle> withArgument(String argument, Path path) {
     return ProcessHandle.allProcesses()
@@ -83,7 +83,7 @@ public final class ProcessTable {
     return argument.endsWith("etcdutl") || argument.endsWith("etcdctl");
   }
 
-  /** Whether a path refers to the same file for a process as for us; true if that is unknown. */
+  /** Whether a process sees the same file at a path as e2d does; true if that is unknown. */
   public static boolean sees(ProcessHandle handle, Path path) {
     return SharedFiles.same(handle, path).orElse(true);
   }

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Shares with the other etcd bundles which {@code etcd.flags} are in force, because these may not
- * be the configured ones. It does not read the disk, which could hang.
+ * Tells the other OSGi bundles which {@code etcd.flags} the running etcd has, because they may
+ * differ from the configured ones. They are kept in memory, because reading the disk could hang.
  */
 public final class RunningFlags {
   private static final Map<NodeFiles, List<String>> OF_NODE = new ConcurrentHashMap<>();

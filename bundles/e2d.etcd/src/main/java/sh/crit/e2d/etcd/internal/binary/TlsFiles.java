@@ -9,12 +9,12 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 
 /**
- * The PEM files for clients or for peers.
+ * The PEM files for etcd's client port or for its peer port.
  *
- * @param side the configuration's prefix, {@code server} or {@code peer}
- * @param caCert the CA of the other end's certificate, empty for none
- * @param cert empty when this side does not use TLS
- * @param key empty exactly when {@code cert} is
+ * @param side the prefix of the settings: {@code server} for the client port, or {@code peer}
+ * @param caCert the CA that verifies the other end's certificate, empty for none
+ * @param cert the certificate; empty if this port does not use TLS
+ * @param key the private key; empty exactly when {@code cert} is
  */
 public record TlsFiles(String side, String caCert, String cert, String key) {
   /** Whether a certificate is configured. */
@@ -43,8 +43,8 @@ public record TlsFiles(String side, String caCert, String cert, String key) {
   }
 
   /**
-   * Checks that the files can be read, because etcd's own message names neither the configuration's
-   * key nor the purpose of the file.
+   * Checks that the files can be read, because etcd's own error mentions neither e2d's setting nor
+   * the purpose of the file.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
@@ -78,10 +78,11 @@ public record TlsFiles(String side, String caCert, String cert, String key) {
   }
 
   /**
-   * Returns the flags for this side. With a CA, the other end must present a certificate of it;
-   * without one, the connection is encrypted and no certificate is requested.
+   * Returns etcd's TLS flags for this port. With a CA, the other end must present a certificate
+   * that the CA has issued; without one, the connection is encrypted and no certificate is
+   * requested.
    *
-   * @param prefix of etcd's flags for this side: empty or {@code peer-}
+   * @param prefix the prefix of etcd's flags for this port: empty or {@code peer-}
    */
   public List<String> flags(String prefix) {
     List<String> flags = new ArrayList<>();

@@ -29,7 +29,7 @@ public final class VersionQuery {
    * @param exitCode its exit code, meaningless unless it exited
    */
   record Answer(String text, boolean ended, int exitCode) {
-    /** Returns the first line for a message, short and in plain characters. */
+    /** Describes the first output line and the exit for an error message, briefly and in ASCII. */
     String quoted() {
       String line = text.lines().filter(l -> !l.isBlank()).findFirst().orElse("").strip();
       String plain = line.replaceAll("[^\\x20-\\x7e]", "?");
@@ -43,7 +43,7 @@ public final class VersionQuery {
     }
   }
 
-  /** Runs the query. The started process never outlives this call. */
+  /** Runs the binary with {@code --version}. The process never outlives this call. */
   static Answer ask(Path binary, Duration timeout) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(binary.toString(), "--version");
     builder.redirectErrorStream(true);

@@ -10,18 +10,18 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The last {@code etcd.flags} that worked on this node. Their file outlasts the data. Its lines are
- * {@code servedBy}, and one for each flag.
+ * The last {@code etcd.flags} that worked on this node. They are stored in a file that is kept when
+ * etcd's data is deleted. It has one line for {@code servedBy}, and then one per flag.
  *
- * @param servedBy the identity of the binary that has served with them; empty if it is only known
- *     that an etcd was started with them
+ * @param servedBy the file identity of the binary that has served clients with these flags; empty
+ *     if it is only known that an etcd was started with them
  */
 public record WorkingFlags(String servedBy, List<String> flags) {
   private static final Logger LOGGER = LoggerFactory.getLogger(WorkingFlags.class);
 
   /**
-   * Reads the flags. Without the file, which builds before 1.0.0 did not write, those of the last
-   * start are used.
+   * Reads the saved flags. If the file is missing, as after e2d versions before 1.0.0, returns the
+   * flags of the last start.
    */
   public static Optional<WorkingFlags> of(NodeFiles files) {
     return read(files)
@@ -41,9 +41,7 @@ public record WorkingFlags(String servedBy, List<String> flags) {
     }
   }
 
-  /**
-   * Saves the flags, and returns whether the file holds them. A failure does not prevent a start.
-   */
+  /** Saves the flags, and returns whether that succeeded. A failure does not prevent a start. */
   public boolean save(NodeFiles files) {
     try {
       if (!read(files).equals(Optional.of(this))) {

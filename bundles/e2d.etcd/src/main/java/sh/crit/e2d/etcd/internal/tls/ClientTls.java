@@ -21,13 +21,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * TLS for clients, with the checks that etcd would make.
+ * Accepts TLS connections from clients in place of etcd, with the checks that etcd would make.
  *
  * <p>Clients need at least TLS 1.2. A node whose clock is behind accepts certificates that have
  * expired.
  *
- * @param pem the CA of the clients, and the certificate of the port
- * @param flags etcd's further flags, {@code --name=value}
+ * @param pem the CA of the clients, and the server certificate and key
+ * @param flags etcd's additional flags, as {@code --name=value}
  */
 public record ClientTls(PemFiles pem, List<String> flags) {
 
@@ -38,7 +38,7 @@ public record ClientTls(PemFiles pem, List<String> flags) {
     flags = List.copyOf(flags);
   }
 
-  /** Completes the handshake. */
+  /** Wraps an accepted connection in TLS, and completes the handshake. */
   public SSLSocket accept(Socket plain, SSLContext context) throws IOException {
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
     SSLParameters parameters = socket.getSSLParameters();
@@ -74,8 +74,9 @@ public record ClientTls(PemFiles pem, List<String> flags) {
   }
 
   /**
-   * Returns a test of whether the caller is a node, which presents a server certificate. Without
-   * client certificates, the user agent decides.
+   * Returns a predicate on the user agent that says whether the caller is an e2d node. A node is
+   * recognized by presenting a certificate that is valid for servers. Only if client certificates
+   * are not required does the user agent decide, through {@code byAgent}.
    */
   public Predicate<String> nodeCheck(SSLSocket socket, Predicate<String> byAgent)
       throws IOException, GeneralSecurityException {
@@ -91,8 +92,8 @@ public record ClientTls(PemFiles pem, List<String> flags) {
   }
 
   /**
-   * Whether a certificate contains a host. Client certificates from Helm are always valid for
-   * servers too, but contain no host.
+   * Whether a certificate contains a host name or address. Client certificates from Helm are always
+   * valid for servers too, so only the missing host distinguishes them from a node's.
    */
   private static boolean namesAHost(X509Certificate client) throws GeneralSecurityException {
     var names = client.getSubjectAlternativeNames();
@@ -107,7 +108,7 @@ public record ClientTls(PemFiles pem, List<String> flags) {
   }
 
   /**
-   * Returns the user that etcd takes from a verified certificate.
+   * Returns the etcd user for a verified certificate, which is its common name.
    *
    * @throws IOException if etcd's flags reject the certificate
    */

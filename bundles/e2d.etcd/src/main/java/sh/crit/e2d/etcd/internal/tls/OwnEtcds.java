@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The certificates that give only this process access to the private etcd instances that it runs
- * for itself.
+ * A registry, by URL, of the certificates for e2d's private etcd instances, such as the temporary
+ * etcd of a restore. Only this process has access to those instances.
  *
- * <p>Static, because the framework creates the component that starts such an etcd separately from
- * the one that calls it, and only a URL is passed between them.
+ * <p>The registry is static, because OSGi creates the component that starts such an etcd separately
+ * from the one that calls it, and only a URL is passed between them.
  */
 public final class OwnEtcds {
   private static final Map<String, PemFiles> BY_URL = new ConcurrentHashMap<>();
@@ -21,17 +21,17 @@ public final class OwnEtcds {
   private OwnEtcds() {}
 
   /**
-   * Writes the files with which such an etcd and this process authenticate each other.
+   * Writes the PEM files with which a private etcd and this process authenticate each other.
    *
-   * @param directory readable for the owner alone
+   * @param directory a directory that only its owner can read
    */
   public static PemFiles files(Path directory) throws IOException {
     return pair().write(directory);
   }
 
   /**
-   * All these etcds share one certificate, because a client may still have a connection to an
-   * earlier etcd at the same port.
+   * Returns the certificate and key that all private etcds share. They share them because a client
+   * may still have a connection to an earlier etcd at the same port.
    */
   private static synchronized OwnPair pair() throws IOException {
     if (pair == null) {
@@ -44,18 +44,18 @@ public final class OwnEtcds {
     return pair;
   }
 
-  /** Makes clients use the files for a URL. */
+  /** Makes e2d's clients use these PEM files when they connect to the URL. */
   public static void add(String url, PemFiles files) {
     BY_URL.put(url, files);
   }
 
-  /** Makes clients call the node's member at its private URL instead of the advertised one. */
+  /** Makes e2d's clients call the local member at its private URL instead of the advertised one. */
   public static void redirect(String url, String privateUrl, PemFiles files) {
     PRIVATE_URLS.put(url, privateUrl);
     add(url, files);
   }
 
-  /** Where to connect for a URL. */
+  /** Returns the private URL to which a URL is redirected, or else the URL itself. */
   public static String target(String url) {
     return PRIVATE_URLS.getOrDefault(url, url);
   }
@@ -66,15 +66,15 @@ public final class OwnEtcds {
     PRIVATE_URLS.remove(url);
   }
 
-  /** Whether one of these etcds is at a URL. */
+  /** Whether a private etcd is registered for the URL. */
   public static boolean isAt(String url) {
     return BY_URL.containsKey(url);
   }
 
   /**
-   * Returns the files for a URL.
+   * Returns the PEM files with which to connect to a URL.
    *
-   * @param otherwise for all other etcds
+   * @param otherwise the files to use if no private etcd is registered for the URL
    */
   public static PemFiles at(String url, PemFiles otherwise) {
     return BY_URL.getOrDefault(url, otherwise);

@@ -14,15 +14,16 @@ import sh.crit.e2d.transport.tls.Der;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * A certificate with its key for connections from this process to etcds that it runs for itself on
- * 127.0.0.1. Both ends present it and trust nothing else. It is for the user {@code root}, who may
- * do everything in an etcd with authentication.
+ * A certificate with its key, for connections from this process to the private etcd instances that
+ * it runs on 127.0.0.1. Both ends present the certificate and trust nothing else. It is for the
+ * user {@code root}, who may do everything in an etcd with authentication.
  *
- * <p>The certificate is encoded here because a standby and a restore need it before etcd starts.
- * BouncyCastle is not installed by then unless there is a CA key, and would load over 400 classes.
+ * <p>This class encodes the certificate by hand, because a standby and a restore need it before
+ * etcd starts. BouncyCastle is not installed by then unless there is a CA key, and would load over
+ * 400 classes.
  *
- * @param certificate in PEM
- * @param key in PEM
+ * @param certificate the certificate in PEM format
+ * @param key the private key in PEM format
  */
 record OwnPair(String certificate, String key) {
   static final String ROOT = "root";
@@ -55,8 +56,8 @@ record OwnPair(String certificate, String key) {
   }
 
   /**
-   * Returns a certificate for the same key and the given user, issued by the certificate of {@code
-   * root}.
+   * Returns a certificate for a user, with {@code root} as its issuer. The key pair is both the
+   * subject's and the issuer's.
    */
   static String certify(String user, KeyPair pair) throws GeneralSecurityException {
     byte[] algorithm = Der.element(Der.SEQUENCE, ECDSA_WITH_SHA256);
@@ -98,7 +99,7 @@ record OwnPair(String certificate, String key) {
     return Der.element(tag, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Writes the files for etcd to a directory, readable for the owner alone. */
+  /** Writes the certificate and the key to files that only their owner can read. */
   PemFiles write(Path directory) throws IOException {
     Path certificateFile = write(directory.resolve(CERTIFICATE_FILE), certificate);
     Path keyFile = write(directory.resolve(KEY_FILE), key);
@@ -109,7 +110,7 @@ record OwnPair(String certificate, String key) {
     return Files.writeString(Files.createFile(file, Permissions.OWNER_FILE), pem);
   }
 
-  /** Omits the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "OwnPair";

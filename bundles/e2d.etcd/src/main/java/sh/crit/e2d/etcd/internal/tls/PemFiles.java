@@ -32,7 +32,7 @@ public record PemFiles(String caCert, String cert, String key) {
   private static final String OPERATION = "etcd.tls";
 
   /**
-   * Returns the trusted CAs, null for those of Java.
+   * Returns the trusted CAs, or null to use Java's default CAs.
    *
    * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE, naming the file
    */
@@ -64,10 +64,10 @@ public record PemFiles(String caCert, String cert, String key) {
   }
 
   /**
-   * Creates the TLS context for connections without gRPC.
+   * Creates the TLS context for connections that do not use gRPC.
    *
    * @throws E2dException as {@link #trust} and {@link #identity}
-   * @throws GeneralSecurityException if Java cannot use them
+   * @throws GeneralSecurityException if Java cannot use the certificates or the key
    */
   public SSLContext context() throws E2dException, GeneralSecurityException {
     return TlsClient.context(identity(), trust());
@@ -103,7 +103,7 @@ public record PemFiles(String caCert, String cert, String key) {
     }
   }
 
-  /** Whether there is a certificate that etcd would not accept from a client. */
+  /** Whether the configured certificate is valid only for servers; false if there is none. */
   public boolean isForServersOnly() {
     return !cert.isEmpty() && TlsClient.isForServersOnly(Path.of(cert));
   }

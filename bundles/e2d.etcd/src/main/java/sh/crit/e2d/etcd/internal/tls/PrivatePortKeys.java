@@ -30,16 +30,17 @@ public record PrivatePortKeys(Path directory) {
     }
   }
 
-  /** Returns the files that both etcd and this node use. They are for the user {@code root}. */
+  /** Returns the PEM files that both etcd and e2d present. They identify the user {@code root}. */
   public PemFiles own() {
     String certificate = directory.resolve(OwnPair.CERTIFICATE_FILE).toString();
     return new PemFiles(certificate, certificate, directory.resolve(OwnPair.KEY_FILE).toString());
   }
 
   /**
-   * The files for calls on behalf of a client, so that etcd grants what it would grant that client.
+   * Returns the PEM files for calls on behalf of a client, so that etcd applies that client's
+   * permissions.
    *
-   * @param user the common name in the client's certificate; empty without one
+   * @param user the common name in the client's certificate; empty if the client has none
    */
   public PemFiles of(String user) throws IOException {
     PemFiles own = own();

@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Warns of the clients whose certificates were rejected recently, with one line for each reason.
+ * Warns about clients whose certificates were rejected recently, with one line for each reason.
  * Anybody who reaches the port can cause a rejection, so only a few addresses are kept, and a
  * warning quotes nothing but addresses and dates. Thread-safe.
  *
- * <p>The warnings fail no health check and send no alert. A probe that only opens the port causes
- * none. A standby gives the same warnings, without the dates.
+ * <p>The warnings do not fail a health check or trigger an alert. A probe that only opens the port
+ * causes no warning. A standby, where e2d serves the client port in place of etcd, gives the same
+ * warnings without the certificates' dates.
  */
 public final class RejectedClients implements WarningSource {
   /** How long a rejection is reported: well above gRPC's maximum backoff of two minutes. */
@@ -41,7 +42,8 @@ public final class RejectedClients implements WarningSource {
   /**
    * The last rejection of a client.
    *
-   * @param client its address, with the date of its certificate if that is the reason
+   * @param client the client's address, with the certificate's validity date if that caused the
+   *     rejection
    */
   private record Rejection(String client, boolean mayBeMember, long nanos) {}
 
@@ -55,9 +57,9 @@ public final class RejectedClients implements WarningSource {
       new EnumMap<>(RejectionReason.class);
 
   /**
-   * Begins without rejections.
+   * Creates an instance that has recorded no rejections.
    *
-   * @param clock monotonic, in nanoseconds
+   * @param clock a monotonic clock, in nanoseconds
    */
   public RejectedClients(LongSupplier clock) {
     this.clock = clock;
@@ -78,8 +80,8 @@ public final class RejectedClients implements WarningSource {
   }
 
   /**
-   * Returns the certificate's date from an error. It helps to identify the certificate, whose name
-   * etcd does not log.
+   * Extracts the certificate's validity date from an error. The date helps to identify the
+   * certificate, whose name etcd does not log.
    */
   private static String date(RejectionReason reason, String error) {
     Matcher date = DATE.matcher(error);

@@ -76,7 +76,7 @@ enum RejectionReason {
 
   /**
    * Returns the reason in an etcd error, if it concerns the client's certificate. Only the start of
-   * the error is matched, because the rest may quote the client.
+   * the error is matched, because the rest may contain text from the client.
    */
   static Optional<RejectionReason> ofEtcd(String error) {
     return Stream.of(values())
@@ -84,7 +84,9 @@ enum RejectionReason {
         .findFirst();
   }
 
-  /** The reason why Java has aborted a handshake, if that is the client's certificate. */
+  /**
+   * Returns why Java has aborted a handshake; empty if the client's certificate is not the cause.
+   */
   static Optional<RejectionReason> ofJava(Exception failure) {
     if (failure instanceof SSLPeerUnverifiedException) {
       return Optional.of(BARRED);
