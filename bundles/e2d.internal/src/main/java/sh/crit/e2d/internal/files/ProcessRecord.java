@@ -13,11 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Identifies a process by more than its id, which another process may have after a reboot or later.
+ * Identifies a process by its ID, start time and executable, because the system may reuse the ID
+ * alone.
  *
- * @param pid the process id
- * @param started its start, in a format that is unique for this boot of this machine
- * @param command the executable it runs
+ * @param pid the process ID
+ * @param started the start time, in a format that is unique for this boot of this machine
+ * @param command the executable that the process runs
  */
 public record ProcessRecord(long pid, String started, String command) {
   /**
@@ -39,7 +40,8 @@ public record ProcessRecord(long pid, String started, String command) {
   }
 
   /**
-   * Reads a record; empty if there is none or it is invalid, for example after a power failure.
+   * Reads a record from a file. Returns empty if the file is missing or invalid, for example after
+   * a power failure.
    *
    * @throws IOException if the file exists and cannot be read
    */
@@ -95,8 +97,7 @@ public record ProcessRecord(long pid, String started, String command) {
   }
 
   /**
-   * The running process that this record describes; empty if it has ended or another process has
-   * its id.
+   * Returns the process that this record describes; empty if it has exited or its ID was reused.
    */
   public Optional<ProcessHandle> find() {
     return ProcessHandle.of(pid)
@@ -106,8 +107,8 @@ public record ProcessRecord(long pid, String started, String command) {
   }
 
   /**
-   * Compares only file names. After an upgrade the executable of a running process is deleted, and
-   * may have been moved first; the kernel shows its last path.
+   * Compares only the file names of the executables. An upgrade deletes the executable of a running
+   * process and may move it first, in which case the kernel shows its last path.
    */
   private boolean sameCommand(String now) {
     return name(now).equals(name(command));
@@ -122,8 +123,8 @@ public record ProcessRecord(long pid, String started, String command) {
   }
 
   /**
-   * Linux provides the start in ticks since boot, which do not depend on the wall clock; with the
-   * boot id this is unique. On other systems the start time is used.
+   * Returns the start time of a process. On Linux, this is the boot ID plus the ticks since boot,
+   * which is unique and independent of the wall clock. On other systems, it is the wall-clock time.
    */
   private static Optional<String> startOf(ProcessHandle handle) {
     Path stat = Path.of("/proc", Long.toString(handle.pid()), "stat");

@@ -8,29 +8,31 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /**
- * Opens recovery bundles without a running node. Found by {@link java.util.ServiceLoader}.
+ * Opens recovery bundles (encrypted files with a backup, the configuration and the certificates)
+ * without a running node. Found by {@link java.util.ServiceLoader}.
  *
- * <p><b>Threading.</b> Any thread; blocks. <b>Errors.</b> {@link E2dException}: WRONG_KEY for the
- * passphrase, SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED for other files and newer formats,
- * STORAGE_UNUSABLE for the disk.
+ * <p><b>Threading.</b> May be called from any thread; calls block. <b>Errors.</b> {@link
+ * E2dException}: WRONG_KEY for a wrong passphrase, SNAPSHOT_DAMAGED for a damaged bundle,
+ * SNAPSHOT_UNSUPPORTED for other files and newer formats, STORAGE_UNUSABLE for disk errors.
  */
 public interface RecoveryFiles {
-  /** The name of the store's published object in the directory of {@link #unpack}. */
+  /** The file name that completes the URL of the backup store that {@link #unpack} writes. */
   String STORE_NAME = "etcd.snapshot";
 
   /**
-   * The description of a bundle. Times are ISO-8601 in UTC.
+   * The description of a recovery bundle. Times are ISO-8601 in UTC.
    *
    * @param format the version of the format
    * @param time when the bundle was made
-   * @param node which node made it
-   * @param clusterId hexadecimal
-   * @param backup the id of its backup
-   * @param backupTime when that was made
-   * @param revision what it reaches at least, with the changes; 0 if it is not known
-   * @param databaseSize bytes of the backup's database
-   * @param versions of {@code e2d}, {@code etcd} and {@code java}
-   * @param plugins the versions of the files in {@code plugins/}, by their names
+   * @param node the node that made the bundle
+   * @param clusterId the cluster ID in hexadecimal
+   * @param backup the ID of the backup in the bundle
+   * @param backupTime when the backup was made
+   * @param revision the minimum revision that the backup and its incremental backups reach; 0 if
+   *     unknown
+   * @param databaseSize the size of the backup's database in bytes
+   * @param versions the versions of {@code e2d}, {@code etcd} and {@code java}
+   * @param plugins the versions of the files in {@code plugins/}, by file name
    */
   record Description(
       int format,
@@ -52,8 +54,8 @@ public interface RecoveryFiles {
   /**
    * Everything in a recovery bundle except its backup.
    *
-   * @param configuration as {@link EffectiveConfiguration.Export#document}
-   * @param files certificates and keys, by name
+   * @param configuration the YAML from {@link EffectiveConfiguration.Export#document}
+   * @param files certificates and private keys, by name
    * @param backupBytes the number of bytes that {@link #unpack} writes
    */
   record Contents(
@@ -62,7 +64,7 @@ public interface RecoveryFiles {
       files = Map.copyOf(files);
     }
 
-    /** Omits the configuration and the keys. */
+    /** Omits the configuration and the files, which contain secrets. */
     @Override
     public String toString() {
       return description.toString();
@@ -70,7 +72,7 @@ public interface RecoveryFiles {
   }
 
   /**
-   * The passphrase in a file: its only line, without byte order mark and line end.
+   * Reads a passphrase from a file with one line, and strips the byte order mark and line ending.
    *
    * @throws E2dException BAD_USAGE if the file cannot be read, or has no line or several
    */
@@ -80,10 +82,10 @@ public interface RecoveryFiles {
   Contents read(Path bundle, String passphrase) throws E2dException;
 
   /**
-   * Reads and authenticates the bundle, and writes the backup and its changes as a store for a
-   * {@code file} URL.
+   * Reads and authenticates the bundle, and writes its full and incremental backups to a directory.
+   * The directory can then be used as a backup store with a {@code file} URL.
    *
-   * @param directory exists and is empty; after a failure the caller deletes it
+   * @param directory an existing, empty directory, which the caller must delete after a failure
    */
   Contents unpack(Path bundle, String passphrase, Path directory) throws E2dException;
 }

@@ -6,9 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Checks whether another process sees the same files at a path as this one. A process in a
- * container sees other files, so an etcd there has a different data directory. A process in the
- * mount namespace that a service manager creates for each start of a service sees the same files.
+ * Checks whether another process sees the same files at a path as this process does. A process in a
+ * container sees other files, so an etcd there has a different data directory. But a different
+ * mount namespace alone proves nothing: a service manager may create one with the same files for
+ * each start of a service.
  *
  * <p>Safe for use by any thread.
  */
@@ -20,10 +21,10 @@ public final class SharedFiles {
   /**
    * Compares the path as both processes see it.
    *
-   * @param process any process
-   * @param path absolute; if it does not exist, its nearest existing parent is compared
-   * @return whether it is the same file; empty if this is not known, for example for processes of
-   *     other users, processes that have ended, and on systems without {@code /proc}
+   * @param process the other process
+   * @param path an absolute path; if it does not exist, its nearest existing parent is compared
+   * @return whether both see the same file; empty if this is unknown, for example for processes of
+   *     other users, processes that have exited, and on systems without {@code /proc}
    */
   public static Optional<Boolean> same(ProcessHandle process, Path path) {
     Path directory = PROC.resolve(Long.toString(process.pid()));

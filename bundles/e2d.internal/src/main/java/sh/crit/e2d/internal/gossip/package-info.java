@@ -1,2 +1,2 @@
-/** Membership, state and questions that nodes exchange. */
+/** Gossip between nodes: membership, published state, and requests to peers. */
 package sh.crit.e2d.internal.gossip;

@@ -9,13 +9,13 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * Quotes key names in a sentence, so that they can be redacted wherever the sentence is sent.
+ * Quotes the names of etcd keys in messages, so that they can be redacted later.
  *
  * <p>Code that builds a warning, an alert, an event, an operation or an error passes each key,
  * prefix, namespace and resource through {@link #quote}. A command that contains such a name is
- * quoted as a whole, so that it can be copied. The sentence stays a plain string, which people,
- * files and nodes of earlier versions take unchanged. Code that must not show names passes it
- * through {@link #hide}.
+ * quoted as a whole, so that it can be copied. The message stays a plain string, so it can be
+ * shown, stored or sent to older nodes unchanged. Code that must not reveal names passes the
+ * message through {@link #hide}.
  */
 public final class KeyNames {
   /** The placeholder for a redacted name. */
@@ -23,7 +23,7 @@ public final class KeyNames {
 
   private static final Pattern QUOTED = Pattern.compile("«[^»]*»?");
 
-  /** Matches control and text direction characters, spaces, quotes, and invisible characters. */
+  /** Matches control, text direction and invisible characters, spaces, quotes and backslashes. */
   private static final Pattern UNPRINTABLE =
       Pattern.compile(
           "[\\p{C}\\p{Z}\\\\'«»\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u180b-\\u180f\\u2800\\u3164"
@@ -35,9 +35,9 @@ public final class KeyNames {
   private KeyNames() {}
 
   /**
-   * Writes any key as one word. Printable UTF-8 stays as it is. Every other byte becomes {@code
-   * \xNN}, and so do the space, the backslash and the quotes. Such a word cannot control a
-   * terminal, and can be typed between apostrophes in any shell.
+   * Formats any key as one word. Printable UTF-8 stays as it is. Every other byte becomes {@code
+   * \xNN}, and so do spaces, backslashes, single quotes, « and ». The result cannot control a
+   * terminal, and can be typed in single quotes in any shell.
    */
   public static String text(byte[] key) {
     StringBuilder text = new StringBuilder(key.length);
@@ -75,7 +75,9 @@ public final class KeyNames {
     }
   }
 
-  /** The {@link #text} of a key in quotes, cut off with three dots after {@code mostBytes}. */
+  /**
+   * Quotes the {@link #text} of a key. A key longer than {@code mostBytes} is truncated with "...".
+   */
   public static String quote(byte[] key, int mostBytes) {
     if (key.length <= mostBytes) {
       return quote(text(key));

@@ -2,18 +2,18 @@ package sh.crit.e2d.internal.keyspace;
 
 /**
  * Many keys that were deleted together. Only {@code name}, {@code summary} and {@code command} can
- * hold names of keys.
+ * contain names of keys.
  *
  * @param scope what the keys have in common: one of the constants, which are also the flags of
  *     {@code e2d undelete}
- * @param name the namespace, resource or prefix as it is typed; empty for {@link #ALL}
- * @param keys how many were deleted, without those that had a lease
+ * @param name the namespace, resource or prefix, as typed in a command; empty for {@link #ALL}
+ * @param keys the number of deleted keys, excluding keys with a lease
  * @param from a time shortly before the deletion began, ISO-8601 in UTC
- * @param to when its last key was seen to be gone
- * @param revisionBefore the last revision before it began, from which the keys can be restored
- * @param lastRevision the revision that deleted its last key
+ * @param to when the deletion of the last key was observed
+ * @param revisionBefore the last revision before the deletion, from which the keys can be restored
+ * @param lastRevision the revision that deleted the last key
  * @param ended false while more keys may follow
- * @param summary one sentence
+ * @param summary a description in one sentence
  * @param command the shell command that restores the keys; empty if the cluster has been restored
  *     since
  */

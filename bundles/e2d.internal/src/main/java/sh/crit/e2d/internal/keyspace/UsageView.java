@@ -5,17 +5,17 @@ import java.util.List;
 /**
  * How much of the database the keys with one prefix use. Sizes are the bytes of keys and values.
  *
- * @param revision the revision that was counted
- * @param time when it was counted, ISO-8601 in UTC
+ * @param revision the revision at which the keys were counted
+ * @param time when they were counted, ISO-8601 in UTC
  * @param watchedSeconds the recent period over which growth and writes were measured; 0 if they are
  *     unknown
  * @param total all keys with the requested prefix
  * @param parts the largest parts of the total, largest first; they do not overlap
  * @param rest the total minus the parts; it has no prefix
- * @param namespaces the largest Kubernetes namespaces over all resources, without prefixes; empty
- *     unless all of Kubernetes' keys were requested
+ * @param namespaces the largest Kubernetes namespaces, summed over all resources, with empty
+ *     prefixes; empty unless all of Kubernetes' keys were requested
  * @param busiestParts the parts with the most writes, whatever their size
- * @param leases the leases of the whole database
+ * @param leases the number of leases in the whole database
  * @param notes remarks for the reader, such as the age of the answer
  */
 public record UsageView(
@@ -44,15 +44,15 @@ public record UsageView(
   /**
    * A group of keys.
    *
-   * @param prefix what they begin with; a part that does not end with a slash is a single key
-   * @param resource their resource of Kubernetes, or empty
-   * @param namespace their namespace of Kubernetes, or empty
-   * @param keys those that exist
-   * @param leasedKeys those of them that have a lease
-   * @param liveBytes their size
+   * @param prefix the common prefix; for a part, one without a trailing slash is a single key
+   * @param resource the Kubernetes resource of the keys, or empty
+   * @param namespace the Kubernetes namespace of the keys, or empty
+   * @param keys the number of existing keys
+   * @param leasedKeys how many of the existing keys have a lease
+   * @param liveBytes the size of the existing keys
    * @param oldBytes the size of replaced and deleted revisions, which a compaction frees
-   * @param growthBytesPerSecond what writes add to live and old bytes together
-   * @param growthKeysPerSecond creations less deletions
+   * @param growthBytesPerSecond how fast writes increase the sum of live and old bytes
+   * @param growthKeysPerSecond creations minus deletions
    * @param writesPerSecond puts and deletions of single keys
    */
   public record Share(

@@ -1,2 +1,2 @@
-/** The usage of keys, and mass deletions. */
+/** Reports on which etcd keys use the database's space, and on mass deletions of keys. */
 package sh.crit.e2d.internal.keyspace;

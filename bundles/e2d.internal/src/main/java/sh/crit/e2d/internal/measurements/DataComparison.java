@@ -7,24 +7,28 @@ import java.util.concurrent.Future;
 /**
  * Compares the data of this node's member with that of the other voters.
  *
- * <p><b>Lifecycle.</b> Optional: without it, nothing is compared. <b>Threading.</b> Any thread; all
- * methods return at once, and so must listeners. <b>Errors.</b> None; data that cannot be compared
- * counts as neither equal nor different. <b>Cancellation.</b> A comparison continues even if nobody
- * waits for it.
+ * <p><b>Lifecycle.</b> The service is optional; without it, nothing is compared. <b>Threading.</b>
+ * May be called from any thread. All methods return at once, and so must listeners. <b>Errors.</b>
+ * None; data that cannot be compared counts as neither equal nor different. <b>Cancellation.</b> A
+ * comparison continues even if nobody waits for it.
  */
 public interface DataComparison {
   /**
-   * Asks for a comparison that begins after this call.
+   * Requests a comparison that begins after this call.
    *
-   * @return the IDs of the members that have the same data as this one, including itself; empty
-   *     unless they are a majority of the voters
+   * @return the IDs of the local member and of all members with the same data; empty unless they
+   *     are a majority of the voters
    */
   CompletableFuture<Set<Long>> compare();
 
-  /** Whether a majority of the voters has other data than this node's member, as last seen. */
+  /**
+   * Whether the last comparison found that a majority of the voters differs from the local member.
+   */
   boolean isContradicted();
 
-  /** Whether any voters have different data, with or without a majority, as last seen. */
+  /**
+   * Whether the last comparison found any voters with different data, even if none has a majority.
+   */
   boolean differs();
 
   /** Adds a listener, which is also notified of a contradiction that is still unresolved. */
@@ -33,8 +37,8 @@ public interface DataComparison {
   void removeListener(Listener listener);
 
   /**
-   * A member whose data differs from that of a majority of the voters, or was given up in a
-   * dispute.
+   * A member whose data is considered wrong: it differs from that of a majority of the voters, or
+   * there was no majority and no voter has kept this member's version.
    */
   record Contradiction(long clusterId, long memberId, String name) {}
 
@@ -48,8 +52,8 @@ public interface DataComparison {
     Future<?> confirmed(Contradiction contradiction);
 
     /**
-     * Called when another node reports a difference, which need not be true, or when a difference
-     * has ended.
+     * Called when another node reports a difference, which is unconfirmed, or when a difference is
+     * resolved.
      */
     void reported();
   }

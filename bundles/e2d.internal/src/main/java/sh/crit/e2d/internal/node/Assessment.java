@@ -10,6 +10,6 @@ package sh.crit.e2d.internal.node;
  * @param action what to do first
  */
 public record Assessment(String condition, String writes, String data, String action) {
-  /** For a node that has not answered. */
+  /** The empty assessment, for a node that has not answered. */
   public static final Assessment NONE = new Assessment("", "", "", "");
 }

@@ -5,12 +5,12 @@ import java.util.List;
 /**
  * The result of discovery, for operators.
  *
- * @param type {@code discovery.type}
- * @param matches {@code discovery.matches}, each as {@code name=value}
+ * @param type the value of {@code discovery.type}
+ * @param matches the entries of {@code discovery.matches}, each as {@code name=value}
  * @param peers the gossip addresses, {@code host:port}, with resolved names if possible
- * @param leftOut what was found and is no peer, one line each with the reason
- * @param problem why there is no answer, in one line; empty if there is one
- * @param tookMillis how long it took, in milliseconds
+ * @param leftOut the results that were rejected as peers, one line each with the reason
+ * @param problem why discovery failed, in one line; empty if it succeeded
+ * @param tookMillis how long discovery took, in milliseconds
  */
 public record DiscoveryView(
     String type,

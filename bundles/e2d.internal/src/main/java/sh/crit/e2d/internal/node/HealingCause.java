@@ -27,9 +27,9 @@ public enum HealingCause {
   }
 
   /**
-   * The last step of this healing that succeeded.
+   * Returns the most recent decision for this cause whose step succeeded.
    *
-   * @param decisions the newest first
+   * @param decisions past decisions, newest first
    */
   public Optional<ExplanationView> lastIn(List<ExplanationView> decisions) {
     return decisions.stream()

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param healthy whether every check passed
  * @param checks the checks in the order in which they were made
- * @param sickness the health problem that impairs its member, in one sentence; empty for none. A
- *     member that is merely slow passes the checks
+ * @param sickness the health problem of this node's member, in one sentence; empty for none. A
+ *     member that is merely slow still passes the checks
  * @param assessment what the status of the node means for an operator
  */
 public record HealthChecksView(
@@ -22,7 +22,7 @@ public record HealthChecksView(
    */
   public record Check(String name, boolean passed, String detail) {}
 
-  /** Fills in the health problem and the assessment, which answers of 1.0.0 and older lack. */
+  /** Defaults the health problem and the assessment, which e2d 1.0.0 and older do not send. */
   public HealthChecksView {
     sickness = sickness == null ? "" : sickness;
     assessment = assessment == null ? Assessment.NONE : assessment;

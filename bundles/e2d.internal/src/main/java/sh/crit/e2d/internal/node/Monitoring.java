@@ -10,9 +10,9 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface Monitoring {
   /**
-   * Where the status page is served.
+   * Returns the addresses of the status page.
    *
-   * @throws E2dException PRECONDITION_FAILED if it is served nowhere
+   * @throws E2dException PRECONDITION_FAILED if the page is not served
    */
   PageView page() throws E2dException;
 

@@ -13,21 +13,25 @@ import sh.crit.e2d.api.model.HostPort;
  * ends the wait, but not a change of the address.
  */
 public interface NodeAddress {
-  /** Whether the address is a guess among several, which discovery has never confirmed. */
+  /**
+   * Whether the address was guessed from several candidates, and discovery has never confirmed it.
+   */
   boolean isProvisional();
 
   /**
    * Selects this node's address from the discovered peers. Returns normally if the current address
-   * remains in force. Otherwise changes the address, which restarts the components that use it.
+   * remains in force. Otherwise it changes the address, which restarts the components that use it,
+   * and throws.
    *
    * @param peers gossip addresses, which may include this node's
-   * @throws E2dException if the address has changed or is changing, so the caller must not use it
+   * @throws E2dException if the address has changed or is changing, so the caller must not use the
+   *     old one
    */
   void follow(List<HostPort> peers) throws E2dException;
 
   /**
-   * Returns a mismatch if these gossip addresses include an address of this machine that the node
-   * does not use.
+   * Returns a mismatch if the peers include an address of this machine other than the advertised
+   * one.
    */
   Optional<Mismatch> mismatch(List<HostPort> peers);
 

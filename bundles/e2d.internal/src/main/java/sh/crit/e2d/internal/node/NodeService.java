@@ -15,8 +15,9 @@ import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /**
- * The running node or companion, for e2d's own commands and monitoring. Core registers it as an
- * OSGi service. Code that needs a node which manages its cluster asks for {@link ClusterManager}.
+ * The running node or companion, for e2d's own commands and monitoring. The core bundle registers
+ * it as an OSGi service. A companion only observes an externally managed etcd, so code that needs
+ * to manage the cluster asks for {@link ClusterManager}.
  *
  * <p>Threading: every method may be called from any thread; those that use etcd block for up to a
  * few seconds. Errors: if etcd cannot be reached, the result shows that; there is no exception,
@@ -41,8 +42,8 @@ public interface NodeService extends Appliance {
   }
 
   /**
-   * The state of this node for probes, which must not wait for any etcd. It may lack the members,
-   * the alarms, the standby and some warnings.
+   * Returns the state of this node without waiting for any etcd, as health probes require. The
+   * result may lack the members, the alarms, the standby role and some warnings.
    */
   NodeStatusView localStatus();
 
@@ -53,8 +54,8 @@ public interface NodeService extends Appliance {
   DiscoveryView discover();
 
   /**
-   * Returns what the node would do next, without doing it. Only a {@link ClusterManager} has any
-   * steps.
+   * Returns what the node would do next, without doing it. Only a {@link ClusterManager} plans any
+   * actions.
    */
   PlanView plan();
 
@@ -74,18 +75,21 @@ public interface NodeService extends Appliance {
     return new HealthView(healthChecks().healthy());
   }
 
-  /** The health problems as in {@link #nodeStatus}, from what is known already. Never blocks. */
+  /**
+   * Returns the health problems as in {@link #nodeStatus}, using only cached data. Never blocks.
+   */
   List<HealthProblem> healthProblems();
 
-  /** The restores in progress on this node, the cluster's own restore first. Never blocks. */
+  /**
+   * The restores in progress on this node, starting with the restore of its cluster. Never blocks.
+   */
   List<RestoreView> restores();
 
   /** What this node has last measured. Never blocks. */
   Measurements measurements();
 
   /**
-   * The space in the database of this node's etcd, as of the last check some seconds ago; empty if
-   * it is not known.
+   * The space usage of the local etcd's database, as checked a few seconds ago; empty if unknown.
    */
   Optional<SpaceView> space();
 
@@ -95,23 +99,23 @@ public interface NodeService extends Appliance {
   }
 
   /**
-   * Executes an operation, or returns its plan: an operation that needs a confirmation changes
-   * nothing unless the current plan was confirmed. Blocks until it is done, including any preceding
-   * backup; returns soon if its thread is interrupted.
+   * Executes an operation. If it needs a confirmation and the current plan was not confirmed, this
+   * only returns the plan. Blocks until the operation and any preceding backup are done; returns
+   * soon if the thread is interrupted.
    *
    * @param progress receives the progress of the backup, one line at a time, on the calling thread
    * @throws E2dException PRECONDITION_FAILED if the operation would cause damage or the
-   *     confirmation is not that of the current plan, NOT_FOUND if there is no such subject, or a
-   *     failure of the operation or the backup before it
+   *     confirmation does not match the current plan, NOT_FOUND if the operation's subject does not
+   *     exist, or the error of the operation or its backup
    */
   OperationView operation(Operation operation, Consumer<String> progress) throws E2dException;
 
-  /** The last operations that this node began to carry out since its core started, newest first. */
+  /** The latest operations that this node has begun since its core bundle started, newest first. */
   List<PastOperationView> pastOperations();
 
   /**
-   * Lists the other nodes that have backups newer than this one in stores that this node does not
-   * see, one line each. Leaves out nodes that do not answer.
+   * Lists the other nodes that see a backup newer than the given one, in a store that this node
+   * does not see. Returns one line per node, and omits nodes that do not answer.
    *
    * @param backup the ID of a backup
    * @throws E2dException NOT_FOUND if there is no such backup

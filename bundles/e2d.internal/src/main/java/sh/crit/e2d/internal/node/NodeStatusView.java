@@ -12,18 +12,18 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.standby.StandbyView;
 
 /**
- * The state of this node in one screen.
+ * An overview of the state of this node.
  *
  * @param node this node's name
  * @param state what the node is doing
- * @param reason why, one line
- * @param clusterId hexadecimal, empty if there is no cluster yet
+ * @param reason the reason for the state, in one line
+ * @param clusterId the cluster ID in hexadecimal, empty if there is no cluster yet
  * @param requiredClusterSize the configured size
  * @param members the members that the cluster lists, empty if no quorum answers
  * @param leader the leader's name, empty if unknown
  * @param etcdVersion the version of the etcd binary in use
  * @param etcdPid the process id of the local etcd, 0 if it is not running
- * @param etcdAdopted whether an earlier e2d process started that process
+ * @param etcdAdopted whether an earlier e2d process started the local etcd
  * @param peerUrl this node's advertised peer URL
  * @param clientUrl this node's advertised client URL
  * @param gossip this node's gossip address
@@ -34,13 +34,14 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * @param certificates the certificates that this node uses, empty if none are configured
  * @param waitingFor what must happen before this node can continue; empty if it waits for nothing
  * @param warnings problems that an operator should solve although the node works
- * @param alarms the warnings that make etcd refuse writes
+ * @param alarms the warnings about alarms that make etcd refuse writes
  * @param standby the cluster's role in a standby setup; empty if it neither has nor is a standby
  * @param ailments the health problems of members that are alive, the most urgent first
  * @param restores the restores in progress on this node
- * @param companion empty unless the cluster is managed externally. The URLs are then those of the
- *     member that this node reads, and the client URL is empty while there is none
- * @param codedWaits {@code waitingFor} with codes; on a companion, its wait for the cluster
+ * @param companion empty unless the cluster is managed externally. In that case the URLs belong to
+ *     the member that this node reads from, and the client URL is empty while there is no such
+ *     member
+ * @param codedWaits {@code waitingFor} with codes; on a companion, why it waits for the cluster
  * @param codedWarnings {@code warnings} with codes
  * @param backups whether the cluster is backed up
  */
@@ -86,10 +87,10 @@ public record NodeStatusView(
   /**
    * The newest backup.
    *
-   * @param revision the store's revision in it
+   * @param revision the etcd revision of the backup
    * @param time when it was made, ISO-8601 in UTC
    * @param verified whether it was read back and verified
-   * @param changesRevision a later revision that this node knows the stored changes to reach; 0 for
+   * @param changesRevision a later revision that the incremental backups are known to reach; 0 for
    *     none
    */
   public record SnapshotView(long revision, String time, boolean verified, long changesRevision) {}
@@ -161,7 +162,7 @@ public record NodeStatusView(
     return with(standby, ailments, running, codedWaits, codedWarnings, backups);
   }
 
-  /** Returns a copy with these coded waits and warnings. */
+  /** Returns a copy with these values of {@code codedWaits} and {@code codedWarnings}. */
   public NodeStatusView withCodes(List<Notice> waits, List<Notice> warned) {
     return with(standby, ailments, restores, waits, warned, backups);
   }
@@ -171,7 +172,7 @@ public record NodeStatusView(
     return with(standby, ailments, restores, codedWaits, codedWarnings, health);
   }
 
-  /** Whether a wait or a warning has this code. */
+  /** Whether {@code codedWaits} or {@code codedWarnings} contains this code. */
   public boolean has(String code) {
     return Stream.concat(codedWaits.stream(), codedWarnings.stream())
         .anyMatch(each -> each.code().equals(code));

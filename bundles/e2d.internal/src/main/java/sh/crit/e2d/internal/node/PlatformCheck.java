@@ -5,12 +5,15 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Provides {@code e2d doctor} with the advice of the configured {@link DiscoveryProvider}, or with
- * advice about the store. An OSGi service of e2d, which plugins do not implement.
+ * Provides {@code e2d doctor} with findings from the configured {@link DiscoveryProvider}, or about
+ * the backup store. An OSGi service of e2d, which plugins do not implement.
  *
- * <p><b>Threading.</b> Any thread; blocks for seconds. <b>Errors.</b> None: a failure is a finding.
+ * <p><b>Threading.</b> May be called from any thread; blocks for seconds. <b>Errors.</b> None: a
+ * failure is returned as a finding.
  */
 public interface PlatformCheck {
-  /** Returns the findings under the name of this node; none if the provider checks nothing. */
+  /**
+   * Returns the findings, labelled with the given node name; empty if there is nothing to check.
+   */
   List<Finding> findings(String node);
 }

@@ -1,10 +1,10 @@
 package sh.crit.e2d.internal.node;
 
 /**
- * The space in the database of this node's etcd, in bytes.
+ * The space usage of the local etcd's database, in bytes.
  *
  * @param size the size of the database file
- * @param inUse its size after a defragmentation
+ * @param inUse the size that the file would have after a defragmentation
  * @param quota the size at which etcd accepts no more writes; 0 for none
  * @param fullTime when the quota will be reached at the growth rate of the last hours, ISO-8601 in
  *     UTC; empty if that is not foreseeable

@@ -3,13 +3,13 @@ package sh.crit.e2d.internal.notice;
 import java.util.List;
 
 /**
- * A source whose warnings have codes. A plugin should begin its codes with its own name.
+ * A warning source whose warnings have codes. A plugin should begin its codes with its own name.
  *
  * <p><b>Lifecycle.</b> Register it as a {@link WarningSource}.
  *
  * <p><b>Threading.</b> Called from any thread; must return at once.
  *
- * <p><b>Errors.</b> None: a source that cannot find out reports that as a warning.
+ * <p><b>Errors.</b> None: if its own check fails, a source reports that as a warning.
  */
 public interface CodedWarnings extends WarningSource {
   @Override
@@ -20,7 +20,7 @@ public interface CodedWarnings extends WarningSource {
     return Notice.messages(notices());
   }
 
-  /** A source whose warnings all have the same code. */
+  /** Wraps a source so that all its warnings get the given code. */
   static CodedWarnings of(WarningCode code, WarningSource source) {
     return () -> code.all(source.warnings());
   }

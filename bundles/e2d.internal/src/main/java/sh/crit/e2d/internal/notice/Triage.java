@@ -20,8 +20,8 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * The commands, the status page and the alerts all use this pure function.
  *
  * <p>A node without a quorum may be cut off from a working majority, so its assessment applies only
- * to itself. Warnings are referred to by their codes, because their messages may contain names of
- * keys, which {@code /health} must not reveal.
+ * to that node. An assessment refers to warnings by their codes, because their messages may contain
+ * names of etcd keys, which {@code /health} must not reveal.
  */
 public final class Triage {
   /** Clients can write, and nothing urgent is known. */
@@ -49,11 +49,15 @@ public final class Triage {
 
   private Triage(NodeStatusView status, boolean quorum) {
     this.status = status;
-    // The quorum may have been observed before a later step stopped the local etcd.
+    // Distrust the quorum if it may be stale: the local etcd may have been stopped since it was
+    // observed.
     this.quorum = quorum && !(isLocalMemberStopped() && isMajorityUnreachable());
   }
 
-  /** Assesses a status, which lists members only if a quorum has answered. */
+  /**
+   * Assesses a status. A quorum is assumed if the status lists members, because only a quorum can
+   * list them.
+   */
   public static Assessment assess(NodeStatusView status) {
     return assess(status, !status.members().isEmpty());
   }
@@ -78,8 +82,8 @@ public final class Triage {
   }
 
   /**
-   * Whether backups go to a store that is missing from the configuration file, which a restore
-   * uses.
+   * Whether the backup store's settings are not saved in the configuration file, which a restore
+   * would read.
    */
   public static boolean isStoreUnsaved(NodeStatusView status) {
     return status.warnings().stream()
@@ -272,7 +276,10 @@ public final class Triage {
     return "[" + wait.code() + "] the node waits for " + wait.message();
   }
 
-  /** The wait for a planned restart, if that explains all members that are missing. */
+  /**
+   * Returns the notice that the node waits for a planned restart, if the restart explains all
+   * missing members.
+   */
   private Optional<Notice> plannedRestart() {
     return status.codedWaits().stream()
         .filter(each -> each.code().equals(WaitingState.RESTART.code()) && !isWorseThanRestart())
@@ -280,8 +287,8 @@ public final class Triage {
   }
 
   /**
-   * Whether more is wrong than a planned restart explains. It explains one missing member, and an
-   * outage only in a single-member cluster.
+   * Whether a planned restart is under way, but more is wrong than it explains. A restart explains
+   * one missing member, and an outage only in a single-member cluster.
    */
   private boolean isWorseThanRestart() {
     boolean outage = !quorum || isMajorityUnreachable();
@@ -331,7 +338,10 @@ public final class Triage {
     return status.backups() == BackupHealth.NOT_CONFIGURED ? ENABLE_BACKUPS : "none";
   }
 
-  /** Returns conditional advice, because this node may not know of a planned restart yet. */
+  /**
+   * Returns advice for missing members. It says "if members stay missing", because they may be in a
+   * planned restart that this node does not know of yet.
+   */
   private String forMissingMembers() {
     List<MemberView> unresponsive = unreachableMembers();
     if (unresponsive.size() == 1
@@ -376,7 +386,10 @@ public final class Triage {
     return status.etcdPid() != 0 && unchecked && !waits(WaitingState.QUORUM);
   }
 
-  /** Whether the local etcd serves. A conflict or a lost member does not stop a running etcd. */
+  /**
+   * Whether the local etcd serves clients. It keeps running while the node waits because of a
+   * conflict or a lost member.
+   */
   private boolean servesLocally() {
     return status.state() == NodeStatus.RUNNING
         || (status.state() == NodeStatus.DEGRADED
@@ -424,8 +437,8 @@ public final class Triage {
   }
 
   /**
-   * Whether there is a split brain. A store conflict does not prove one, because the other cluster
-   * may be unrelated or gone.
+   * Whether there is a split brain. Another cluster in the same backup store (STORE_CONFLICT) does
+   * not prove one, because that cluster may be unrelated or gone.
    */
   private boolean isSplit() {
     return warns(WarningCode.SPLIT_BRAIN);
@@ -455,14 +468,17 @@ public final class Triage {
   }
 
   /**
-   * Whether another node's member leads. A follower's node reads the backup store only every few
+   * Whether the leader is on another node. A follower's node reads the backup store only every few
    * minutes, so it may not know the latest backup.
    */
   private boolean isFollower() {
     return status.companion().isEmpty() && !List.of("", status.node()).contains(status.leader());
   }
 
-  /** Whether the leader's node is unreachable, in which case no mode is known for its member. */
+  /**
+   * Whether the leader's e2d process is unreachable. This shows as a missing mode ({@code stance})
+   * of the leader's member.
+   */
   private boolean isLeaderUnreachable() {
     return warns(WarningCode.NODE_SILENT)
         && status.members().stream()

@@ -3,15 +3,15 @@ package sh.crit.e2d.internal.notice;
 import java.util.List;
 
 /**
- * Reports problems that an operator should solve although the node works. Any bundle can register
- * such a service; e2d shows all warnings in its status.
+ * Reports problems that an operator should solve although the node works. Any OSGi bundle can
+ * register such a service; e2d shows all warnings in its status.
  *
- * <p><b>Lifecycle.</b> Called for each status while the service is registered; its warnings end
- * with it.
+ * <p><b>Lifecycle.</b> Called for each status request. Its warnings disappear when the service is
+ * unregistered.
  *
  * <p><b>Threading.</b> Called from any thread; must return at once.
  *
- * <p><b>Errors.</b> None: a source that cannot find out reports that as a warning.
+ * <p><b>Errors.</b> None: if its own check fails, a source reports that as a warning.
  */
 public interface WarningSource {
   /**

@@ -1,2 +1,2 @@
-/** Warnings from any bundle to the operator, and their assessment. */
+/** Warnings for the operator from any OSGi bundle, and the assessment of a node's status. */
 package sh.crit.e2d.internal.notice;

@@ -12,19 +12,21 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * An operator's request, in the words of a command line. Code creates one from an {@link Intent},
- * for example {@code new Operation.Defrag(true).operation()}, and reads it with {@link #intent}.
+ * An operator's request, with its argument as command-line text. Code creates an operation from its
+ * typed form, an {@link Intent}, for example {@code new Operation.Defrag(true).operation()}, and
+ * parses it with {@link #intent}.
  *
  * @param kind the kind of operation
  * @param subject the argument as text, which {@link Kind} describes; empty for none
- * @param confirmation the id of the plan that the operator has confirmed; empty to get a plan
+ * @param confirmation the ID of the plan (the preview of the effects) that the operator has
+ *     confirmed; empty to request a plan
  * @param withoutBackup whether to skip the backup before the operation
  */
 public record Operation(Kind kind, String subject, String confirmation, boolean withoutBackup) {
   private static final String ALL = "all";
   private static final String FORCE = "force";
 
-  /** An operation with a backup before it, if backups are configured. */
+  /** Creates an operation that does not skip the backup before it. */
   public static Operation of(Kind kind, String subject, String confirmation) {
     return new Operation(kind, subject, confirmation, false);
   }
@@ -89,32 +91,33 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
 
   /** The kinds of operations. */
   public enum Kind {
-    /** This node only observes until RESUME, also after restarts. */
+    /** This node only observes until RESUME, even across restarts. */
     PAUSE(false, false),
     /**
-     * Ends PAUSE and LEAVE. Otherwise, if this node waits for a RESTORE whose initiating node is
-     * unreachable, it ends the wait; that needs a confirmation.
+     * Undoes PAUSE or LEAVE. If neither applies and this node waits for a RESTORE whose initiating
+     * node is unreachable, the node stops waiting, which needs a confirmation.
      */
     RESUME(false, false),
     /** This node leaves its cluster and does not join again until RESUME. */
     LEAVE(true, true),
-    /** The subject is removed from the cluster. */
+    /** The member given as the subject is removed from the cluster. */
     REMOVE(true, true),
-    /** The subject becomes the leader; without a subject, any other healthy voter. */
+    /** The member given as the subject becomes the leader; by default, any other healthy voter. */
     MOVE_LEADER(false, false),
     /**
-     * Restarts the local etcd with the current configuration, and waits until it serves; the
-     * subject may be this node.
+     * Restarts the local etcd with the current configuration, and waits until it serves. The
+     * subject must be empty or this node.
      */
     RESTART(false, false),
     /**
-     * Like {@link #RESTART}, with another version of etcd: the subject is the absolute path of the
-     * binary, or empty for the configured one. Another minor version needs a confirmation.
+     * Like {@link #RESTART}, with another version of etcd. The subject is the absolute path of the
+     * binary, a version that comes with e2d, or empty for the configured binary. Changing the minor
+     * version needs a confirmation.
      */
     UPGRADE(false, true),
     /**
-     * Releases free space in the local etcd's database; with the subject {@code all}, in all etcds,
-     * one after the other.
+     * Defragments the local etcd's database, or with the subject {@code all}, every member's
+     * database, one at a time.
      */
     DEFRAG(false, true),
     /** A node that waits because its data is lost bootstraps a new, empty cluster. */
@@ -124,23 +127,25 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     /** The whole running cluster is restored from a backup, whose id is the subject. */
     RESTORE(true, true),
     /**
-     * A standby, or a cluster that was fenced for a failover, becomes the primary. With the subject
-     * {@code force} it does not wait for the other cluster or its store.
+     * A standby, or a cluster whose writes were blocked for a failover, becomes the primary. With
+     * the subject {@code force}, it does not wait for the other cluster or that cluster's backup
+     * store.
      */
     TAKEOVER(true, false),
     /**
-     * The whole cluster moves its data aside and becomes a standby of the store whose URL is the
-     * subject. Without a subject, it follows its successor or its primary.
+     * The whole cluster moves its data aside and becomes a standby that replicates the backup store
+     * whose URL is the subject. Without a subject, it follows its primary, or the cluster that has
+     * taken over from it.
      */
     FOLLOW(true, true),
     /**
-     * Restores deleted keys while the cluster serves. The subject has the flags of the command,
-     * with percent escapes in their values.
+     * Restores deleted keys while the cluster serves. The subject holds the command's flags, with
+     * percent-encoded values.
      */
     UNDELETE(true, false),
     /**
-     * Gives up the unreachable nodes and stopped machines that hold up a restore. The subject may
-     * list the IDs of machines, separated by spaces.
+     * Stops waiting for the unreachable nodes and stopped machines that block a restore. The
+     * subject may list the IDs of machines, separated by spaces.
      */
     FORGET(true, false);
 
@@ -152,17 +157,17 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
       this.backedUp = backedUp;
     }
 
-    /** Whether it is only executed after its plan was confirmed. */
+    /** Whether the operation is executed only after its plan was confirmed. */
     public boolean needsConfirmation() {
       return confirmed;
     }
 
-    /** Whether it may need a confirmation. */
+    /** Whether the operation needs a confirmation in at least some cases. */
     public boolean mayNeedConfirmation() {
       return confirmed || this == RESUME || this == UPGRADE || this == DEFRAG;
     }
 
-    /** Whether a backup is made before it, if backups are configured. */
+    /** Whether a backup is made before the operation, if backups are configured. */
     public boolean backedUp() {
       return backedUp;
     }
@@ -206,7 +211,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** Makes a member the leader; without one, any other healthy voter. */
+  /** Makes the given member the leader; by default, any other healthy voter. */
   public record MoveLeader(Optional<String> to) implements Intent {
     @Override
     public Operation operation() {
@@ -223,8 +228,8 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
   }
 
   /**
-   * Changes to the etcd at an absolute path, or to a version that comes with e2d. Without either,
-   * it changes to the configured etcd.
+   * Switches to the etcd binary at an absolute path, or to a version that comes with e2d. If both
+   * are empty, it switches to the configured binary.
    */
   public record Upgrade(Optional<Path> binary, Optional<String> version) implements Intent {
 
@@ -264,7 +269,10 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** Gives up the machines with these IDs, or without IDs everything that holds up a restore. */
+  /**
+   * Stops waiting for the machines with these IDs, or without IDs, for everything that blocks a
+   * restore.
+   */
   public record Forget(List<String> machines) implements Intent {
     public Forget {
       machines = List.copyOf(machines);
@@ -276,7 +284,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** Restores the running cluster from the backup with an ID. */
+  /** Restores the running cluster from the backup with the given ID. */
   public record Restore(String backup) implements Intent {
     @Override
     public Operation operation() {
@@ -284,7 +292,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** Makes this cluster the primary; with force, without waiting for the other one. */
+  /** Makes this cluster the primary. With {@code force}, it does not wait for the other cluster. */
   public record Failover(boolean force) implements Intent {
     @Override
     public Operation operation() {
@@ -292,7 +300,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
     }
   }
 
-  /** Makes this cluster a standby of a store; without a URL, of its successor or primary. */
+  /** Makes this cluster a standby of the backup store at the URL; see {@code Kind.FOLLOW}. */
   public record Follow(Optional<String> url) implements Intent {
     @Override
     public Operation operation() {
@@ -301,10 +309,11 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
   }
 
   /**
-   * Restores deleted keys. The texts are as the operator has typed them, and empty if they were not
-   * given.
+   * Restores deleted keys. The strings are the flag values as the operator typed them, and empty
+   * for absent flags.
    *
-   * @param file the absolute path of a snapshot file to read the keys from, instead of the history
+   * @param file the absolute path of a snapshot file to read the keys from, instead of the
+   *     cluster's history
    */
   public record Undelete(
       String key,

@@ -18,11 +18,11 @@ import sh.crit.e2d.spi.command.TextStyle;
  */
 public final class Operations {
 
-  /** For {@link CommandSpec#flags}. */
+  /** The declaration of the flag {@code --confirm}, for {@link CommandSpec#flags}. */
   public static final String CONFIRM =
       "--confirm PLAN: carries out the plan with this ID; without it, shows the plan";
 
-  /** For {@link CommandSpec#flags}. */
+  /** The declaration of the flag {@code --without-backup}, for {@link CommandSpec#flags}. */
   public static final String WITHOUT_BACKUP =
       "--without-backup: skips the backup that is made first";
 
@@ -31,8 +31,8 @@ public final class Operations {
   private Operations() {}
 
   /**
-   * Submits the operation. A plan is a normal result, but it is an error if a confirmed operation
-   * was not carried out.
+   * Submits the operation, and returns its result or its plan. Throws if the call has {@code
+   * --confirm} but the operation was not carried out.
    */
   public static CommandResult<OperationView> give(
       NodeService nodeService, Operation.Kind kind, String subject, Call call) throws E2dException {
@@ -52,7 +52,9 @@ public final class Operations {
         answer -> answer.done() || kind.mayNeedConfirmation());
   }
 
-  /** The line that an operator repeats to confirm a plan. */
+  /**
+   * Returns the command line that an operator repeats, with {@code --confirm}, to confirm a plan.
+   */
   public static String typed(Call call) {
     StringBuilder typed = new StringBuilder(call.name());
     call.arguments().forEach(word -> typed.append(' ').append(ShellQuoting.word(word)));
@@ -66,7 +68,7 @@ public final class Operations {
     return typed.toString();
   }
 
-  /** The result of an operation, or its plan with the command that confirms it. */
+  /** Formats the result of an operation, or its plan with the command that confirms it. */
   public static String text(OperationView view, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     if (view.done()) {

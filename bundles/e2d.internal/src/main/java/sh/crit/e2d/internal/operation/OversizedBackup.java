@@ -4,9 +4,9 @@ import java.util.Optional;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * What a plan says about a backup whose file does not fit this node's quota.
+ * The warning in a restore plan about a backup whose database exceeds this node's etcd quota.
  *
- * <p>The changes after the backup are not counted, because what they add is known only once they
+ * <p>Incremental backups are not counted, because the size that they add is known only once they
  * are applied.
  */
 public final class OversizedBackup {
@@ -14,10 +14,10 @@ public final class OversizedBackup {
   private OversizedBackup() {}
 
   /**
-   * Returns one line; empty if the backup fits.
+   * Returns the one-line warning; empty if the backup fits.
    *
-   * @param bytes the size of its database; 0 if that is not known
-   * @param quota 0 for none
+   * @param bytes the size of the backup's database; 0 if unknown
+   * @param quota etcd's quota in bytes; 0 for none
    */
   public static Optional<String> warning(long bytes, long quota) {
     if (quota <= 0 || bytes < quota) {

@@ -6,9 +6,10 @@ import sh.crit.e2d.api.error.E2dException;
 /**
  * An operation that was checked and may be carried out.
  *
- * @param basis all facts that the plan depends on; if they change, it is a different plan
+ * @param basis all facts that the operation's plan depends on; if they change, it is a different
+ *     plan
  * @param effects what the operation does, the most serious first
- * @param action carries it out
+ * @param action the code that carries out the operation
  * @param grave whether it needs the operator's confirmation although operations of its kind do not
  */
 public record PreparedOperation(String basis, List<String> effects, Action action, boolean grave) {

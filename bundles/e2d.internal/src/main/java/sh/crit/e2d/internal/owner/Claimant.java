@@ -6,23 +6,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A node that wants to know which cluster owns its backup store.
+ * The local node, as an input to the protocol that decides which cluster owns the backup store. The
+ * store holds a record of its owner, through which nodes also ask the owner whether it is alive.
  *
- * @param party its cluster, or the nodes with which it would restore one
+ * @param party the node's cluster, or the nodes with which it would restore a cluster
  */
 public record Claimant(Party party, Role role, Intent intent, Place place, Past past) {
   /** Whether the node has data and a quorum. */
   public enum Role {
-    /** No data, and it sees no cluster. */
+    /** The node has no data, and sees no cluster. */
     EMPTY,
-    /** Data, but no quorum. */
+    /** The node has data, but no quorum. */
     DOWN,
     /** A member of a cluster with a quorum. */
     SERVING
   }
 
   /**
-   * What the node may do about the store's ownership. An owner answers questions with any intent.
+   * What the node may do about the store's ownership. A node of the owning cluster answers
+   * questions regardless of its intent.
    */
   public enum Intent {
     /** The node only reads the owner's record. */
@@ -35,8 +37,8 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     ORDER,
     /**
      * The node only asks whether its own cluster has a quorum elsewhere. The verdict is TAKEN after
-     * an answer, FREE after a timeout or once the other machines are known to be gone or empty,
-     * ASKING until then, and VACANT if there is no cluster to ask.
+     * an answer, and FREE after a timeout or once the other machines are known to be gone or
+     * without data. It is ASKING until then, and VACANT if there is no cluster to ask.
      */
     PROBE
   }
@@ -44,18 +46,22 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
   /** Facts that a node has saved, or has learned from the other members. */
   public enum Mark {
     /**
-     * The node's data was moved from another address or machine, and has not owned the store since.
+     * The node's data was moved from another address or machine, and its cluster has not owned the
+     * store since.
      */
     MOVED,
-    /** Another member knows that the cluster runs on a copy of the owner's data. */
+    /** Another member knows that the cluster runs on a clone of the owner's data. */
     COPY,
-    /** The node started etcd based only on the owner's record, before the backups were listed. */
+    /**
+     * The node started etcd based only on the owner's record, before it had listed the store's
+     * backups.
+     */
     UNLISTED,
-    /** The node has saved that another cluster has replaced its own. */
+    /** The node has recorded locally that another cluster has replaced its cluster. */
     REPLACED,
     /**
-     * A check of a directory has allowed the node's start, but the real store may have been mounted
-     * there since.
+     * The node checked the store before it started etcd. If the store is a directory, the real
+     * store may have been mounted there only after that check.
      */
     CHECKED
   }
@@ -63,16 +69,17 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
   /**
    * What the node knows about machines.
    *
-   * @param address its own, as in {@link Party#machines}
-   * @param fingerprint distinguishes its machine from one at the same address in another network;
-   *     may be empty
-   * @param present the cluster whose data each present node has, by address; empty for no data
+   * @param address the node's own address, as in {@link Party#machines}
+   * @param fingerprint distinguishes the node's machine from one at the same address in another
+   *     network; may be empty
+   * @param present for each reachable node's address, the ID of the cluster whose data it has; an
+   *     empty string for no data
    * @param gone the IDs of machines that will never return
    * @param patience how long an owner that has answered before must be unresponsive before its
    *     cluster is restored from a backup
-   * @param boot identifies the running kernel; may be empty
-   * @param members the fingerprints of its cluster's members by address, including its own; an
-   *     empty text where the fingerprint is not known
+   * @param boot the boot ID of the running kernel; may be empty
+   * @param members the fingerprints of all members of the node's cluster, by address; an empty
+   *     string where the fingerprint is unknown
    */
   public record Place(
       String address,
@@ -82,21 +89,22 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
       Duration patience,
       String boot,
       Map<String, String> members) {
-    /** For a node that knows no machines, such as a companion. */
+    /** The value for a node that knows no machines, such as a companion. */
     public static final Place UNKNOWN =
         new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of());
   }
 
   /**
-   * Where the cluster comes from.
+   * How the node's cluster was restored, replaced or started.
    *
-   * @param restored whether it was restored, and has stored no backup in this store since
-   * @param fromHere whether it was restored from the history of this store
+   * @param restored whether the cluster was restored, and has stored no backup in this store since
+   * @param fromHere whether it was restored from the backups in this store
    * @param instead the cluster that it has replaced on an operator's command; or empty
-   * @param servedMillis {@link Long#MAX_VALUE} if it was replaced while it served. Other values
-   *     mean nothing, because the clocks of two sites cannot be compared
-   * @param startedMillis when it started without an answer from the store, if it has not owned the
-   *     store since; or 0. With {@link Mark#CHECKED}, when it last started
+   * @param servedMillis {@link Long#MAX_VALUE} if the cluster was replaced while it served. Other
+   *     values mean nothing, because the clocks of two sites cannot be compared
+   * @param startedMillis when etcd was started without an answer from the store, if the cluster has
+   *     not owned the store since; otherwise 0. With {@link Mark#CHECKED}, when etcd was last
+   *     started
    */
   public record Past(
       boolean restored,
@@ -105,7 +113,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
       long servedMillis,
       long startedMillis,
       Set<Mark> marks) {
-    /** For a cluster without a relevant past. */
+    /** The value for a cluster without a relevant past. */
     public static final Past NONE = new Past(false, false, "", 0, 0, Set.of());
 
     /** Returns a copy with other facts about a restore. */
@@ -145,19 +153,24 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     return past.marks().contains(mark);
   }
 
-  /** False for a companion, which is identified only by its etcd's cluster ID and history. */
+  /**
+   * Whether the node knows its machines. A companion does not, so it is identified only by its
+   * etcd's cluster ID and history.
+   */
   boolean knowsMachines() {
     return !place.address().isEmpty();
   }
 
-  /** Whether this node has saved that its cluster runs on a copy of the owner's data. */
+  /**
+   * Whether this node has recorded locally that its cluster runs on a clone of the owner's data.
+   */
   boolean isKnownCopy() {
     return knowsMachines() && party.leftTimeline() != 0;
   }
 
   /**
-   * Returns the cluster as the owner's record will show it after it takes the store, when it stops
-   * counting as a copy.
+   * Returns this node's cluster as the owner's record would show it. A clone that takes the store
+   * stops counting as a clone.
    */
   Party asOwner() {
     return isKnownCopy() ? party.leaving(0) : party;

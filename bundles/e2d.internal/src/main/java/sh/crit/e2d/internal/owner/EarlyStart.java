@@ -10,47 +10,53 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit.Answer;
 
 /**
  * The launcher's decision whether a member with a {@link RestartPermit} starts before the OSGi
- * framework.
+ * framework. The risk is that another cluster has replaced the member's cluster during its outage.
  */
 public enum EarlyStart {
 
-  /** It starts, because a running quorum lists it. */
+  /** The member starts, because a running quorum lists it. */
   REJOINS,
 
-  /** It starts without a quorum, because there is no sign that its cluster was replaced. */
+  /** The member starts without a quorum, because there is no sign that its cluster was replaced. */
   RESUMES,
 
-  /** It waits, because a member objects, or too few can be reached. */
+  /** The member waits, because another member objects, or too few can be reached. */
   MEMBERS_IN_DOUBT,
 
-  /** It waits, because the backup store does not confirm its cluster as the owner. */
+  /** The member waits, because the backup store does not confirm its cluster as the owner. */
   OWNER_IN_DOUBT,
 
-  /** It waits, because after so long an outage only a shared store could show what has happened. */
+  /**
+   * The member waits, because after such a long outage only a shared backup store could rule out a
+   * replacement.
+   */
   OFF_TOO_LONG,
 
-  /** It waits, because discovery lists other nodes, on which a replacement cluster may run. */
+  /** The member waits, because discovery lists other nodes, where a replacement may run. */
   OTHER_NODES;
 
-  /** After a longer outage, another cluster may have replaced the member's. */
+  /** After an outage longer than this, another cluster may have replaced the member's cluster. */
   private static final Duration MAX_OUTAGE = Duration.ofMinutes(5);
 
-  /** Where the record of the backup store's owner was found unchanged. */
+  /** Whether the backup store's record of its owner is unchanged, and in which kind of store. */
   public enum Evidence {
     NO_STORE,
 
     /** The record has changed, or cannot be compared. */
     NONE,
 
-    /** In a directory that may be local to this node, which proves nothing. */
+    /** The record is unchanged, which proves nothing because its directory may be local. */
     DIRECTORY,
 
-    /** In a directory that the members share. A successor may use a replica of it. */
+    /**
+     * The record is unchanged in a directory that the members share. A replacement cluster may
+     * still use a replica of that directory.
+     */
     SHARED_DIRECTORY,
 
     REMOTE_STORE;
 
-    /** For a record that has not changed. */
+    /** Returns the evidence for an unchanged record in this kind of store. */
     public static Evidence of(boolean directory, boolean shared) {
       if (!directory) {
         return REMOTE_STORE;
@@ -63,9 +69,9 @@ public enum EarlyStart {
    * Decides whether the member starts early. A pure function, which calls the two slow suppliers
    * only if their results matter.
    *
-   * @param answers of all other members
-   * @param outage negative if the clock is wrong
-   * @param onlyMembers whether discovery lists no other nodes
+   * @param answers the answers of all other members
+   * @param outage how long the member was down; negative if the clock is wrong
+   * @param onlyMembers whether discovery lists only the cluster's members
    */
   public static EarlyStart decide(
       List<Answer> answers,

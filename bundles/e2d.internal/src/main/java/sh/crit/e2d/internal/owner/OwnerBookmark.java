@@ -9,18 +9,18 @@ import sh.crit.e2d.internal.owner.Claimant.Role;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
- * The record of the backup store's owner as a node last read it. The launcher can compare it with
- * the current one without an encryption key or a storage plugin.
+ * A local copy of the record of which cluster owns the backup store, as a node last read it. The
+ * launcher can compare it with the current record without an encryption key or a storage plugin.
  *
- * @param cluster the owner's ID
- * @param content the stored bytes, {@linkplain #encode encoded}
+ * @param cluster the owner's cluster ID
+ * @param content the record's bytes in the store, {@linkplain #encode encoded}
  * @param shared whether another member has written to this store
  */
 public record OwnerBookmark(String cluster, ObjectLink link, String content, boolean shared) {
 
   /**
-   * Whether a node that owns the store may bookmark this record. The bookmark detects a new owner,
-   * because any cluster that wants the store has to change the record.
+   * Whether a node of the owning cluster may save this record as a bookmark. The bookmark detects a
+   * new owner, because any cluster that wants the store has to change the record.
    */
   public static boolean fits(OwnerRecord record, Claimant me) {
     return me.role() == Role.SERVING
@@ -31,8 +31,8 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
   }
 
   /**
-   * Whether another member has written the record. This shows in the boot IDs, because each node
-   * adds only its own.
+   * Whether another member has written the record. Each writer adds only its own boot ID, so
+   * another node's boot ID proves this.
    */
   public static boolean isShared(OwnerRecord record, Claimant me) {
     return record.boots().keySet().stream().anyMatch(at -> !at.equals(me.place().address()));
@@ -42,7 +42,7 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
     return Base64.getEncoder().encodeToString(stored);
   }
 
-  /** Returns the content of the file, which is a secret. */
+  /** Serializes the bookmark for its file. The result must be kept secret. */
   public String text() {
     return String.join(
         "\n",
@@ -54,7 +54,7 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
         "");
   }
 
-  /** Parses the content of the file; empty if it is damaged. */
+  /** Parses the content of a bookmark file; empty if it is damaged. */
   public static Optional<OwnerBookmark> parse(String text) {
     List<String> lines = text.lines().toList();
     try {

@@ -6,22 +6,23 @@ import java.util.OptionalLong;
 import sh.crit.e2d.internal.owner.OwnerRule.Answer;
 
 /**
- * Tracks one node's questions whether the cluster that owns the backup store is alive, and the
- * answers. Both are written to the store. One thread at a time.
+ * Tracks one node's attempts to find out whether the cluster that owns the backup store is alive.
+ * The node writes a question into the store's owner record, and the owner writes its answer there.
+ * Not thread-safe.
  */
 final class OwnerInquiry {
   /** The interval at which an owner that has answered is asked again. */
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
   /**
-   * The longest pause between two reads that keeps a question valid. During a longer pause, the
-   * store may have been down for the owner too.
+   * If two reads of the store are further apart than this, the wait for an answer restarts, because
+   * the store may have been down for the owner too.
    */
   private static final Duration UNWATCHED = Duration.ofSeconds(20);
 
   /**
-   * How often the question must be overwritten before the owner counts as alive. A single loss may
-   * be an accident.
+   * How many times the question must be overwritten before the owner counts as alive. A single
+   * overwrite may be an accident.
    */
   private static final int OVERWRITES = 3;
 
@@ -43,17 +44,17 @@ final class OwnerInquiry {
     return number != 0;
   }
 
-  /** Restarts the owner's time to answer, because it may have been unable to answer. */
+  /** Restarts the wait for an answer, because the owner may have been unable to answer. */
   void restart() {
     open = Optional.empty();
   }
 
-  /** Whether this reading has the answer to the open question. */
+  /** Whether the exchange that was read from the store answers the open question. */
   boolean isAnsweredIn(OwnerRecord.Exchange exchange) {
     return open.isPresent() && exchange.answered() >= number;
   }
 
-  /** Handles a read without an answer. An owner that keeps overwriting the question is alive. */
+  /** Handles a read that found no answer. An owner that keeps overwriting the question is alive. */
   void noticeOverwriting(OwnerRecord.Exchange exchange, long nowNanos) {
     if (open.isPresent() && exchange.asked() != number) {
       restart();
@@ -82,16 +83,16 @@ final class OwnerInquiry {
       lastSeenNanos = OptionalLong.of(nowNanos);
       restart();
     }
-    // A question may vanish because an owner with another encryption key has overwritten it. Only a
-    // node without data restarts the wait then: anybody can damage the record, and that must not
-    // block a cluster that has its data.
+    // A question may vanish because an owner with another encryption key has overwritten it. In
+    // that case, only a node without data restarts the wait, because anybody can damage the record,
+    // and that must not block a cluster that has its data.
     if ((empty && !exchange.isOpen()) || begunNanos - readNanos > UNWATCHED.toNanos()) {
       restart();
     }
     readNanos = nowNanos;
     open.ifPresent(question -> question.unanswered(begunNanos, nowNanos));
-    // Wait longer for an owner that has answered before. It may only be rebooting, and a restore
-    // would keep it from starting.
+    // Wait longer for an owner that has answered before. It may only be rebooting, and a restore by
+    // this node would keep it from starting again.
     Duration patience = empty && lastSeenNanos.isPresent() ? me.place().patience() : Duration.ZERO;
     if (open.filter(q -> q.isUnresponsiveFor(rule.timeToAnswer()) && q.isUnresponsiveFor(patience))
         .isPresent()) {
@@ -100,7 +101,7 @@ final class OwnerInquiry {
     return lastSeenNanos.isPresent() ? Answer.ALIVE : Answer.PENDING;
   }
 
-  /** Whether it is time for a question. */
+  /** Whether this node should write a question to the store now. */
   boolean isDue(OwnerRecord.Exchange exchange, long nowNanos) {
     return open.isPresent()
         ? !exchange.isOpen()

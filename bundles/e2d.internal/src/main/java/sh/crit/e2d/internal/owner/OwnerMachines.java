@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.owner.Claimant.Mark;
  */
 record OwnerMachines(OwnerRecord record, Claimant me) {
   /**
-   * Whether the node's cluster runs on the owner's machines. If the record was lost, it lists no
-   * machines, and what the node has saved decides.
+   * Whether the node's cluster runs on the owner's machines. A record that was lost and rebuilt
+   * lists no machines, so the answer then depends on whether the node's data was moved or cloned.
    */
   boolean areOwn() {
     if (me.isKnownCopy()) {
@@ -42,7 +42,7 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
 
   /**
    * Whether the address is confirmed to belong to this node's cluster. The member list alone proves
-   * nothing, because a clone has the list of its original.
+   * nothing, because a clone has the same list as its original.
    */
   private boolean isKnownMember(String address) {
     Claimant.Place place = me.place();
@@ -53,8 +53,8 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether an answer may come from a member of this node's cluster that the node has not
-   * identified.
+   * Whether the answer in the record may come from this node's own cluster, from a member that the
+   * node has not identified.
    */
   boolean mayBeOwnAnswer(OwnerRecord.Exchange exchange) {
     if (!record.owner().isSame(me.party())) {
@@ -74,7 +74,7 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether all of the owner's machines are gone or empty, except those with which this node
+   * Whether all of the owner's machines are gone or without data, except those with which this node
    * recovers the cluster.
    */
   boolean areOthersGone() {
@@ -100,8 +100,9 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether this node may be in a copy of the owner's network, which has the same addresses. The
-   * same containers on another host even have the same fingerprints, but not the same kernel.
+   * Whether this node may be in a copy of the owner's network, which has the same addresses. Boot
+   * IDs are compared too, because identical containers on another host even have the same machine
+   * fingerprints.
    */
   private boolean mayBeOtherNetwork() {
     return (!record.fingerprints().isEmpty()
@@ -110,9 +111,9 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether this node differs from the recorded machines. One empty node that reports a difference
-   * is enough to delay a restore. A node that is not in the record therefore reports one only if
-   * enough other nodes are missing from it too.
+   * Whether this node's fingerprint or boot ID differs from the recorded one. A difference on a
+   * single node without data delays a restore. So a node that is not in the record reports a
+   * difference only if there are at least as many unrecorded nodes as the owner has machines.
    */
   private boolean differs(Map<String, String> recorded, String own) {
     if (recorded.containsKey(me.place().address())) {

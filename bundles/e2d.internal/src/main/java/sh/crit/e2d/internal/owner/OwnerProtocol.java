@@ -20,30 +20,31 @@ import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
 import sh.crit.e2d.internal.owner.OwnerRecord.History;
 
 /**
- * One node's side of the protocol that decides which cluster owns the backup store: it carries out
- * what {@link OwnerRule} decides. It has no threads and never waits, so that the simulator can run
- * it. One thread at a time.
+ * One node's side of the protocol that decides which cluster owns the backup store. It carries out
+ * what {@link OwnerRule} decides. Nodes ask whether the owner is alive by writing a question into
+ * the store's owner record, where the owner answers. The class has no threads and never waits, so
+ * that the simulator can run it. Not thread-safe.
  *
- * <p>Nodes without data ask whether the owner is alive before they choose a backup, because a live
- * owner keeps storing backups. They claim the store only when their data is ready, so an owner that
- * returns during a download keeps its store.
+ * <p>Nodes without data ask before they choose a backup, because a live owner keeps storing
+ * backups. They claim the store only when their data is ready, so an owner that returns during a
+ * download keeps its store.
  */
 public final class OwnerProtocol {
   /**
-   * The maximum attempts per turn. An attempt is repeated if another node has written the record
-   * first.
+   * The maximum attempts per call of {@code turn}. An attempt is repeated if another node has
+   * written the record first.
    */
   private static final int ATTEMPTS = 5;
 
   /**
-   * A rival (another cluster that serves with this store) counts as gone if it has not asked for
-   * this long.
+   * A rival is a running cluster that uses this store without owning it. It counts as gone if it
+   * has not asked a question for this long.
    */
   private static final Duration RIVAL = Duration.ofSeconds(90);
 
   /**
-   * The stored term is updated after this many ordinary elections, so that they are never mistaken
-   * for the term jump of a recovery.
+   * The Raft term in the record is updated after this many ordinary elections, so that their sum is
+   * never mistaken for the term jump of a recovery from quorum loss.
    */
   private static final long TERMS = 1000;
 
@@ -54,7 +55,8 @@ public final class OwnerProtocol {
   private List<Object> subject = List.of();
 
   /**
-   * This node's cluster at the time when it asked while serving. Cleared when it owns the store.
+   * This node's cluster as it was when the node last asked the owner while serving. Cleared when
+   * the cluster owns the store.
    */
   private Optional<Party> askedAs = Optional.empty();
 
@@ -72,14 +74,14 @@ public final class OwnerProtocol {
     Optional<History> history() throws E2dException;
 
     /**
-     * Replaces what was read last.
+     * Replaces the record that was read last.
      *
-     * @throws E2dException PRECONDITION_FAILED if somebody else has written it since
+     * @throws E2dException PRECONDITION_FAILED if another node has written the record since
      */
     void write(OwnerRecord next) throws E2dException;
   }
 
-  /** With a monotonic clock and the wall clock. */
+  /** Creates the protocol with a monotonic clock and a wall clock. */
   public OwnerProtocol(LongSupplier nanos, LongSupplier millis) {
     this.nanos = nanos;
     this.millis = millis;
@@ -93,8 +95,8 @@ public final class OwnerProtocol {
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
           probe.restart();
-          // A cluster with data keeps its inquiry, so that an intermittently failing store cannot
-          // keep it down forever.
+          // A cluster that is down but has its data does not restart its wait for an answer, so
+          // that an intermittently failing store cannot keep it down forever.
           if (me.role() != Role.DOWN) {
             inquiry.restart();
           }
@@ -105,7 +107,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * Answers for the owner without waiting for the listing of backups. It claims nothing.
+   * Answers open questions if this node's cluster is the owner, without waiting for the listing of
+   * backups. It never claims the store.
    *
    * @return empty unless the record is readable and has this node's cluster as the owner
    */
@@ -127,7 +130,7 @@ public final class OwnerProtocol {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
-      // The other writer may have claimed the store.
+      // Another node has written the record first, and may have claimed the store.
       return Optional.empty();
     }
     return Optional.of(standing(Verdict.OWNER, next, RestoreTrace.NONE).with(Finding.UNLISTED));
@@ -169,7 +172,7 @@ public final class OwnerProtocol {
     return standing(ruling.verdict(), record, trace).with(ruling.finding());
   }
 
-  /** Returns the next record if this node's cluster keeps or takes the store. */
+  /** Returns the updated record if this node's cluster keeps or takes the store. */
   private Optional<OwnerRecord> owned(OwnerRule rule, OwnerRule.Ruling ruling, History history) {
     OwnerRecord record = rule.record();
     Claimant me = rule.me();
@@ -226,9 +229,9 @@ public final class OwnerProtocol {
   }
 
   /**
-   * Whether the node asks the owner. A cluster that serves concurrently with the owner asks too,
-   * because that is how the owner learns of it. A copy leaves an unreadable record to its original,
-   * which may have another key.
+   * Whether the node should ask the owner. A cluster that serves concurrently with the owner asks
+   * too, because that is how the owner learns of it. A clone does not overwrite an unreadable
+   * record, because its original may use another encryption key.
    */
   private static boolean asks(OwnerRule rule, Verdict verdict, boolean readable) {
     Claimant me = rule.me();
@@ -239,8 +242,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * Asks the owner. A node with data ignores an unwritable store: if it has read of its successor
-   * and cannot ask, it waits for an operator's command.
+   * Asks the owner. A node with data ignores an unwritable store. If the record shows that its
+   * cluster was replaced and the node cannot ask, it waits for an operator's command.
    */
   private void askIfAllowed(Ledger ledger, OwnerRule rule) throws E2dException {
     try {
@@ -256,8 +259,8 @@ public final class OwnerProtocol {
     Claimant me = rule.me();
     Exchange next = exchange(rule).withQuestion(millis.getAsLong());
     if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
-      // Omit the machines if this cluster may still turn out to be the owner, because machines that
-      // are recorded as a rival's are not allowed to restore.
+      // List this cluster as a rival, but without its machines if it may still turn out to be the
+      // owner, because a rival's machines are not allowed to restore.
       boolean undecided =
           !rule.isCopy() && me.party().cluster().equals(rule.record().owner().cluster());
       next = next.withRivals(List.of(undecided ? me.party().on(Map.of()) : me.party()));
@@ -279,8 +282,8 @@ public final class OwnerProtocol {
       lastQuestion = before.asked();
       lastQuestionNanos = nanos.getAsLong();
     }
-    // Also drop the rival if it was this node itself, whose etcd was empty for a while and has its
-    // data back.
+    // Also drop the rival if it is this node's own cluster, which asked while its etcd was
+    // temporarily empty and has its data back.
     boolean alone =
         nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
             || askedAs.filter(previous -> previous.isAmong(before.rivals())).isPresent();
@@ -305,8 +308,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * Merges this node's view of the cluster into the stored one. The nodes know different amounts
-   * about the machines, and must not keep overwriting each other.
+   * Merges this node's view of the cluster into the stored one. Some nodes know more about the
+   * machines than others, and they must not keep overwriting each other.
    */
   private static Party updated(Party stored, Party now) {
     Map<String, String> machines =
@@ -322,7 +325,8 @@ public final class OwnerProtocol {
 
   /**
    * Writes the record, but ignores a full or read-only store, which must not stop a node that needs
-   * no answer. The next timeline then identifies the owner.
+   * no answer. The owner is then identified by the next timeline (numbered sequence of backups) in
+   * the store.
    */
   private static void writeIfAllowed(Ledger ledger, OwnerRecord next) throws E2dException {
     try {
@@ -335,8 +339,8 @@ public final class OwnerProtocol {
   }
 
   /**
-   * Returns the evidence that this node's cluster was replaced. An initial member without data
-   * recognizes its cluster only by the machines in the claim.
+   * Returns the evidence that this node's cluster was replaced. A node without data has no cluster
+   * ID, so it recognizes its replaced claim only by the machines listed in that claim.
    */
   private static RestoreTrace trace(OwnerRule rule, History history) {
     if (rule.machines().areGone()) {

@@ -10,21 +10,23 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
- * The record of which cluster owns a backup store. It also holds the questions whether the owner is
- * alive and their answers, so a conditionally written claim cannot race with an answer.
+ * The record in a backup store that says which cluster owns the store. Other nodes ask whether the
+ * owner is alive by writing a question into the same record, and the owner answers there. A
+ * conditionally written claim of the store therefore cannot race with an answer.
  *
- * @param fingerprints of the machines on which the owner has served, by address
+ * @param fingerprints the fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
- * @param timeline the highest one in the store when the owner last wrote the record
- * @param replaced previous owners, which may not simply start again; the latest first
+ * @param timeline the highest timeline in the store when the owner last wrote the record. A
+ *     timeline is a numbered sequence of backups, and each new owner begins one
+ * @param replaced previous owners, latest first, which may not simply start again
  * @param mayReturn the previous owners that get the store back if they serve and the owner does not
  *     answer
  * @param exchange the questions that every node with the owner's data answers
  * @param boots the boot IDs of the kernels on which the owner has last served, by address. A record
  *     written by 1.0.0 has none, and nodes without data then ask the owner
  * @param quorum the questions that only nodes with a quorum answer
- * @param replacedMillis when the previous owners before the last one were replaced. A record
- *     written by 1.0.0 lacks this, and the time of the last claim is used instead
+ * @param replacedMillis when each previous owner, except the latest, was replaced. A record written
+ *     by 1.0.0 lacks this, and the time of the last claim is used instead
  */
 public record OwnerRecord(
     Party owner,
@@ -45,14 +47,15 @@ public record OwnerRecord(
     /** It has the highest timeline, as the first cluster of a store does. */
     TIMELINE,
     /**
-     * The previous owner's machines are gone or returned without data, or it was replaced in place.
+     * The previous owner's machines are gone or have returned without data, or the previous owner
+     * was replaced by an in-place restore.
      */
     PROOF,
     /** The previous owner did not answer. */
     SILENCE,
     /**
-     * It has served without interruption, and the cluster that was restored alongside it did not
-     * answer.
+     * It is a previous owner that has served without interruption, and the cluster that was
+     * restored to replace it did not answer.
      */
     RETURN,
     /** An operator has assigned the store to it. */
@@ -60,14 +63,14 @@ public record OwnerRecord(
   }
 
   /**
-   * The questions to the owner.
+   * The numbered questions to the owner, and its last answer.
    *
    * @param asked the number of the last question
-   * @param answered the number of the last one that the owner has read
-   * @param rivals the cluster that has last asked while it served, if any
-   * @param answeredBy the address of the node that has answered; empty if it is not known
-   * @param answeredMillis the clock of that node at its answer; 0 if it is not known
-   * @param withoutQuorum whether that node has said that it had no quorum
+   * @param answered the number of the last question that the owner has answered
+   * @param rivals the last cluster that asked while it was serving, if any
+   * @param answeredBy the address of the node that answered; empty if unknown
+   * @param answeredMillis the time of the answer by that node's clock; 0 if unknown
+   * @param withoutQuorum whether that node reported that it had no quorum
    */
   public record Exchange(
       long asked,
@@ -85,8 +88,7 @@ public record OwnerRecord(
 
     /**
      * Opens a question unless one is open, so nodes that ask concurrently share it. Numbering
-     * starts at the current time, so that a question in a lost record differs from the one in the
-     * next record.
+     * starts at the current time, so that a number is not reused if the record is lost and rebuilt.
      */
     Exchange withQuestion(long now) {
       long number = answered == 0 ? Math.max(1, now) : answered + 1;
@@ -102,7 +104,8 @@ public record OwnerRecord(
     }
 
     /**
-     * Sets the rivals. An answer without a quorum is valid only for the rival that asked for it.
+     * Sets the rivals. A new rival clears {@code withoutQuorum}, because such an answer is valid
+     * only for the rival that asked.
      */
     Exchange withRivals(List<Party> others) {
       return new Exchange(
@@ -115,9 +118,9 @@ public record OwnerRecord(
   }
 
   /**
-   * The history that restores use.
+   * The sequence of backups that restores use.
    *
-   * @param cluster the cluster that made its newest backup
+   * @param cluster the cluster that made the newest of these backups
    * @param ancestors the clusters from which that cluster was restored
    */
   public record History(Party cluster, long timeline, List<Party> ancestors) {}
@@ -135,9 +138,9 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns the effective record. Builds before 1.0.0 wrote only timelines, so a higher timeline of
-   * another cluster makes the stored record stale. In that case it is unknown when that cluster
-   * began.
+   * Returns the stored record, or derives one from the history if it is missing or stale. It is
+   * stale if another cluster has a higher timeline, because builds before 1.0.0 wrote only
+   * timelines. A derived record does not know when its owner claimed the store.
    */
   public static OwnerRecord inForce(Optional<OwnerRecord> stored, History history) {
     return stored
@@ -158,10 +161,7 @@ public record OwnerRecord(
                 Map.of()));
   }
 
-  /**
-   * Returns whether another cluster has replaced this one, and whether the successor has a backup
-   * yet.
-   */
+  /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
   public RestoreTrace trace(Party cluster, History history) {
     if (cluster.isSame(owner) || !cluster.isAmong(replaced)) {
       return RestoreTrace.NONE;
@@ -215,7 +215,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Records a node's machine, adds those of members that are missing, and drops previous members.
+   * Records the fingerprint and boot ID of a node's machine, adds the missing fingerprints of other
+   * members, and drops those of previous members.
    */
   OwnerRecord servedAt(Claimant.Place place) {
     Map<String, String> known = new HashMap<>(place.members());
@@ -249,8 +250,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns the record after a claim. An unrelated cluster that is given the store does not keep
-   * previous owners from starting.
+   * Returns the record after a claim. If an operator gives the store to an unrelated cluster, the
+   * previous owners are forgotten, so that they can still start.
    */
   OwnerRecord claimedBy(Claimant claimant, Reason why, long now, long highest) {
     Party next = claimant.asOwner();
@@ -281,8 +282,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns when each previous owner was replaced. The claim of a cluster that has never served
-   * does not count.
+   * Returns when each previous owner was replaced. A claim by a cluster that has never served does
+   * not count as a replacement.
    */
   private Map<String, Long> replacementTimes(Party next) {
     Map<String, Long> times = new HashMap<>();
@@ -303,8 +304,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Drops the rivals. A previous owner that kept serving alongside its successor and has since
-   * stopped gets the store back only by an operator's command.
+   * Drops the rivals, which have stopped serving. If a rival is a previous owner, it can then get
+   * the store back only by an operator's command.
    */
   OwnerRecord withoutRivals() {
     return new OwnerRecord(
@@ -322,8 +323,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Prepends the current owner to a list of previous owners. Its machines are kept only if it went
-   * down before it recorded its cluster ID, because nothing else identifies it then.
+   * Prepends the current owner to a list of previous owners. The owner's machines are kept only if
+   * it went down before it recorded its cluster ID, because nothing else identifies it then.
    */
   private List<Party> withOwner(List<Party> formers, Party except) {
     return Stream.concat(

@@ -10,16 +10,20 @@ import sh.crit.e2d.internal.owner.Claimant.Role;
 import sh.crit.e2d.internal.owner.OwnerRecord.Reason;
 
 /**
- * Decides which cluster owns a backup store, and whether a node's cluster may serve. It is a pure
- * function.
+ * Decides which cluster owns a backup store, and whether a node's cluster may serve. The decision
+ * is a pure function of the store's owner record and the node's state. A node finds out whether the
+ * owner is alive by writing a question into that record, where the owner answers.
  */
 record OwnerRule(OwnerRecord record, Claimant me) {
-  /** Lower numbers belong to backups that were written without a timeline. */
+  /**
+   * The number of a store's first timeline, which is the sequence of backups of its first owner.
+   * Lower numbers belong to backups that were written without a timeline.
+   */
   private static final long FIRST_TIMELINE = 2;
 
   /**
-   * The extended time that an owner has to answer if it may be unable to read the record. It lists
-   * the store before it replaces such a record.
+   * The extended time that an owner has to answer if it may be unable to read the record. The owner
+   * needs longer, because it lists the store before it replaces an unreadable record.
    */
   private static final Duration TIME_TO_REWRITE = Duration.ofSeconds(90);
 
@@ -33,7 +37,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   /**
    * The decision.
    *
-   * @param claim why the store may be claimed; present if it is free
+   * @param claim why the store may be claimed; present if the verdict is FREE
    */
   record Ruling(Verdict verdict, Optional<Reason> claim, Finding finding) {
     static final Ruling COPY = of(Verdict.APART).with(Finding.COPY);
@@ -86,7 +90,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
       return isOwnClaim();
     }
     if (me.has(Mark.REPLACED) && record.reason() == Reason.TIMELINE) {
-      // The record with the successor as owner was lost before the successor's first backup.
+      // This cluster was replaced, and is listed as the owner only because the successor's record
+      // was lost before the successor's first backup.
       return false;
     }
     return hasOwnersData()
@@ -95,8 +100,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether a claim without a cluster ID is this node's. Empty nodes write such a claim, and it
-   * belongs to the cluster that they restore.
+   * Whether a claim without a cluster ID is this node's. Nodes without data write such a claim, and
+   * it belongs to the cluster that they restore.
    */
   private boolean isOwnClaim() {
     return isOnMachineOf(record.owner())
@@ -115,8 +120,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether only nodes with a quorum are asked. A recovery has given up the members without a
-   * quorum, so their answers do not count.
+   * Whether only nodes with a quorum are asked. This is the case after a recovery from quorum loss,
+   * which has abandoned the members without a quorum, so their answers do not count.
    */
   boolean asksQuorum() {
     return !isCopy() && me.party().isRecoveredFrom(record.owner()) && machines().areOwn();
@@ -159,9 +164,9 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether this node answers on behalf of the owner. A node on an unrecorded machine may hold the
-   * owner's last data, so it answers empty nodes. It does not answer a cluster with the same ID,
-   * which may be its own.
+   * Whether this node answers on behalf of the owner. A node on a machine that the record does not
+   * list may hold the last copy of the owner's data, so it answers nodes without data. It does not
+   * answer a cluster with its own cluster ID, which may be its own cluster.
    */
   boolean answersForOwner() {
     return me.role() == Role.DOWN
@@ -173,8 +178,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Decides for a node without data. The machines of a cluster that only shared the store must not
-   * restore the owner's data.
+   * Decides for a node without data. If its machine belongs to a rival, a cluster that used the
+   * store without owning it, the node must not restore the owner's data.
    */
   private Ruling ofEmpty(Answer answer) {
     boolean ofRival = record.exchange().rivals().stream().anyMatch(this::isOnMachineOf);
@@ -195,8 +200,9 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether this node's data descends from a previous owner's. Replaced data stays outdated even
-   * after a recovery. A claim without a cluster ID is compared by its machines.
+   * Whether this node's data descends from the given previous owner's. This includes data that was
+   * recovered from that owner, because it is still outdated. A previous owner without a cluster ID
+   * is compared by its machines.
    */
   private boolean continues(Party previous) {
     Party own = me.party();
@@ -206,8 +212,9 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * Whether a successor has served, which shows as its cluster ID in the record. The first cluster
-   * of a store is not a successor: it is a copy or a standby of the cluster whose data it got.
+   * Whether a cluster that replaced this node's has served, in which case the record has its
+   * cluster ID. The first cluster of a store does not count, because it is a copy or a standby of
+   * the cluster whose data it got.
    */
   private boolean hasSuccessorServed() {
     boolean first = record.reason() == Reason.TIMELINE && record.timeline() <= FIRST_TIMELINE;
@@ -267,16 +274,17 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     if (past.restored() && inPlace) {
       return unlessCopy(machines().areOwn() || machines().areGone(), answer);
     }
-    // Any other cluster has unrelated data, so its backups are kept apart, however long the owner
-    // is unresponsive.
+    // Only a cluster that was restored from this store or on the owner's machines may claim the
+    // store. Any other has unrelated data, so its backups are kept apart, however long the owner is
+    // unresponsive.
     return past.restored() && (past.fromHere() || isOnMachineOf(record.owner()))
         ? unlessAlive(answer, Verdict.APART)
         : Ruling.of(Verdict.APART);
   }
 
   /**
-   * Whether a node without a quorum has answered this cluster, while none of the owner's machines
-   * has joined the cluster.
+   * Whether this cluster's question was answered by a node without a quorum, while none of the
+   * owner's machines has joined this cluster.
    */
   private boolean wasAnsweredByNonMember() {
     return !machines().areOwn()

@@ -6,20 +6,20 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * A cluster as a backup store identifies it. etcd's cluster ID alone does not distinguish two
- * clusters, because it survives a recovery, and an emptied cluster may get it again.
+ * Identifies a cluster in a backup store. etcd's cluster ID alone is not enough, because it
+ * survives a recovery from quorum loss, and a wiped cluster may get the same ID again.
  *
- * @param cluster the ID in hexadecimal digits; empty for nodes that have no data yet
- * @param term Raft's term, which jumps in a recovery; 0 if it is not known
- * @param leftTimeline for a cloned cluster or a companion's cluster, the timeline of this ID that
- *     it does not continue; or 0
- * @param machines the address of each member, with its platform's ID or an empty text. A companion
- *     lists none
- * @param node the name of one of its nodes
+ * @param cluster the cluster ID in hexadecimal; empty for nodes that have no data yet
+ * @param term the Raft term, which jumps in a recovery; 0 if unknown
+ * @param leftTimeline the timeline (numbered sequence of backups) with the same cluster ID from
+ *     which this cluster has diverged, or 0. Set only for a clone or a companion's cluster
+ * @param machines maps each member's address to the platform's ID of its machine, or to an empty
+ *     string. A companion, which accompanies an externally managed etcd, lists none
+ * @param node the name of one of the cluster's nodes
  */
 public record Party(
     String cluster, long term, long leftTimeline, Map<String, String> machines, String node) {
-  /** Validates the texts, because they come from a store and go into messages. */
+  /** Validates the strings, because they are read from a store and appear in messages. */
   public Party {
     if (!cluster.matches("[0-9a-f]{0,16}")) {
       throw new IllegalArgumentException("not the ID of a cluster");
@@ -28,7 +28,7 @@ public record Party(
     node = node.matches("[\\w.-]{1,255}") ? node : "";
   }
 
-  /** A cluster of which no machine is known. */
+  /** Creates a party without any known machines. */
   public static Party of(long clusterId, long term, String node) {
     return new Party(clusterId == 0 ? "" : HexId.format(clusterId), term, 0, Map.of(), node);
   }
@@ -38,7 +38,7 @@ public record Party(
     return new Party(cluster, term, leftTimeline, members, node);
   }
 
-  /** Returns a copy that has left this timeline; 0 for none. */
+  /** Returns a copy with this {@code leftTimeline}; 0 for none. */
   public Party leaving(long timeline) {
     return new Party(cluster, term, timeline, machines, node);
   }

@@ -6,7 +6,10 @@ import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 import sh.crit.e2d.internal.owner.Claimant.Intent;
 import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
 
-/** Asks through the store whether a node's cluster has a quorum elsewhere. One thread at a time. */
+/**
+ * Finds out whether a node's cluster has a quorum elsewhere, by writing a question into the backup
+ * store's owner record and checking for an answer. Not thread-safe.
+ */
 final class QuorumProbe {
   private OwnerInquiry inquiry = new OwnerInquiry();
 
@@ -30,7 +33,7 @@ final class QuorumProbe {
     return Verdict.ASKING;
   }
 
-  /** Makes the next turn ask a new question. */
+  /** Discards the pending question, so that the next call of {@code turn} asks again. */
   void restart() {
     inquiry = new OwnerInquiry();
   }

@@ -5,15 +5,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
- * Finds out which cluster owns the store in {@code snapshot.file}.
+ * Finds out which cluster owns the backup store in {@code snapshot.file}. The store holds a record
+ * of its owner. A node asks whether the owner is alive by writing a question into that record.
  *
- * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link
+ * <p><b>Lifecycle, threading, errors, cancellation</b> as in {@link
  * sh.crit.e2d.internal.snapshot.Backups}.
  */
 public interface StoreOwnership {
-  /**
-   * The interval at which every node of the owner reads the record and answers an open question.
-   */
+  /** How often every node of the owning cluster reads the record and answers an open question. */
   Duration INTERVAL = Duration.ofSeconds(10);
 
   /** The interval at which a node that waits for an answer reads the record. */

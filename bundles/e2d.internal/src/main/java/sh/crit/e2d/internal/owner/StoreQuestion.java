@@ -3,18 +3,18 @@ package sh.crit.e2d.internal.owner;
 import java.time.Duration;
 
 /**
- * Determines when a cluster that was asked through a store has had enough time to answer. No clocks
- * are compared, and a slow store extends that time. One thread at a time.
+ * Determines when a cluster has had enough time to answer a question that was written to a backup
+ * store. Only the local clock is used, and a slow store extends the time. Not thread-safe.
  */
 public final class StoreQuestion {
-  /** The time to answer is extended by this many times the slowest read of the store. */
+  /** The time to answer is extended by the duration of the slowest read, times this factor. */
   private static final int CALLS = 4;
 
   private final long askedNanos;
   private long readNanos;
   private long slowest;
 
-  /** For a question that has been in the store since this time of a monotonic clock. */
+  /** Starts timing a question that was stored at the given time of a monotonic clock. */
   public StoreQuestion(long askedNanos) {
     this.askedNanos = askedNanos;
     this.readNanos = askedNanos;
@@ -26,7 +26,9 @@ public final class StoreQuestion {
     slowest = Math.max(slowest, endedNanos - begunNanos);
   }
 
-  /** Whether the last read without an answer began after the time to answer was over. */
+  /**
+   * Whether the last read that found no answer began after the given time to answer had elapsed.
+   */
   public boolean isUnresponsiveFor(Duration time) {
     return readNanos - askedNanos >= time.toNanos() + CALLS * slowest;
   }

@@ -17,28 +17,29 @@ import java.util.function.Supplier;
 import sh.crit.e2d.common.process.JavaInstallation;
 
 /**
- * Background work that is repeated in iterations, called turns, for as long as its bundle runs. No
- * exception of a turn stops the loop, not even an {@link OutOfMemoryError}. A loop that keeps
- * failing, or whose turn is stalled, causes a warning in the status and fails the health check
- * {@code loops}. A turn that is stalled in a wait is interrupted, see {@link #interruptStuck}.
+ * Background work that is repeated in iterations, called turns, for as long as its OSGi bundle
+ * runs. An exception in a turn never stops the loop, not even an {@link OutOfMemoryError}. A loop
+ * that keeps failing, or whose turn is stalled, causes a warning in the status and fails the health
+ * check {@code loops}. A turn that is stalled in a wait is interrupted, see {@link
+ * #interruptStuck}.
  *
- * <p>A wait for a disk is not interrupted, because that would only close the file. A stuck loop
- * gets no second thread, because the first may still act.
+ * <p>A wait for a disk is not interrupted, because that would only close the file. A stalled loop
+ * gets no second thread, because the first may still continue.
  *
- * <p><b>Lifecycle.</b> Watched until it is closed or no longer referenced.
+ * <p><b>Lifecycle.</b> A loop is monitored until it is closed or no longer referenced.
  *
- * <p><b>Threading.</b> One turn at a time, on any thread. Everything else may be called from any
- * thread.
+ * <p><b>Threading.</b> One turn runs at a time, on any thread. Everything else may be called from
+ * any thread.
  *
- * <p><b>Errors.</b> None are passed on; they are logged.
+ * <p><b>Errors.</b> Exceptions are logged, and not propagated.
  */
 public final class Loop implements AutoCloseable {
   /** The stall timeout for short turns. */
   public static final Duration BRIEF = Duration.ofMinutes(1);
 
   /**
-   * The stall timeout for turns whose duration grows with the database. They must limit their own
-   * time without progress, because a loop with this timeout or more is never interrupted.
+   * The stall timeout for turns whose duration grows with the database. Such turns need their own
+   * timeouts, because a loop with this timeout or a longer one is never interrupted.
    */
   public static final Duration LASTING = Duration.ofHours(6);
 
@@ -54,7 +55,9 @@ public final class Loop implements AutoCloseable {
   private static final long WITHOUT_MEMORY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int MAX_CAUSE = 200;
 
-  /** All loops of the process, because all bundles share this class. Guarded by its own lock. */
+  /**
+   * All loops of the process, because all OSGi bundles share this class. Guarded by its own lock.
+   */
   private static final Set<Loop> ALL = Collections.newSetFromMap(new WeakHashMap<>());
 
   private final String name;
@@ -80,13 +83,13 @@ public final class Loop implements AutoCloseable {
     Duration take(boolean woken);
   }
 
-  /** The turns that have failed since the last good one. */
+  /** The number of consecutive failed turns, and the last error. */
   private record Failures(int count, String last) {}
 
   /**
    * Creates a loop that has no thread yet.
    *
-   * @param name what it does, as the subject of a sentence: "the renewal of certificates"
+   * @param name what the loop does, as the subject of a sentence: "the renewal of certificates"
    * @param patience the stall timeout: how long a turn may take without {@link #progress}
    * @param log receives errors, for example {@code LOG::error}
    */
@@ -131,7 +134,10 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Does work on this thread as the only turn of a loop, and returns whether it has succeeded. */
+  /**
+   * Runs the work on this thread as the only turn of a temporary loop, and returns whether it
+   * succeeded.
+   */
   public static boolean once(
       String name, Duration patience, BiConsumer<String, Throwable> log, Runnable work) {
     try (Loop loop = new Loop(name, patience, log)) {
@@ -184,7 +190,7 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Repeats turns on this thread until {@link #close}, each of which chooses the next pause.
+   * Repeats turns on this thread until {@link #close}. Each turn chooses the next pause.
    *
    * @param afterFailure the pause after a turn that has failed
    */
@@ -225,7 +231,7 @@ public final class Loop implements AutoCloseable {
   private boolean isOpenAfter(Duration pause) {
     long end = System.nanoTime() + pause.toNanos();
     do {
-      // Work may leave its thread interrupted; only closing ends the loop.
+      // Clear an interrupt that the work has left behind, because only close() ends the loop.
       Thread.interrupted();
       if (closed || woken.get()) {
         break;
@@ -236,10 +242,10 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Repeats turns until {@link #close} without a thread of its own, and returns at once.
+   * Repeats turns on a timer until {@link #close}, without a dedicated thread. Returns at once.
    *
-   * @param timer runs a task after a delay, on shared threads or in the time of a test
-   * @param work returns the pause before the next turn
+   * @param timer runs a task after a delay, on shared threads or on a test's simulated clock
+   * @param work does one turn, and returns the pause before the next
    * @param afterFailure the pause after a turn that has failed
    */
   public void repeatOn(
@@ -268,7 +274,7 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Runs a task on a {@link #scheduler} after a delay, also if the heap is full for a while.
+   * Schedules a task on a {@link #scheduler}, and retries while the heap is full.
    *
    * @return false if the pool has been shut down
    */
@@ -302,8 +308,9 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * A pool of daemon threads for the turns of loops. While the heap is full, the JDK's pool loses
-   * its threads even between tasks, and then runs no queued task; this pool replaces lost threads.
+   * Creates a pool of daemon threads for the turns of loops. While the heap is full, a standard JDK
+   * pool loses its threads even between tasks, and then runs no queued task. This pool replaces
+   * lost threads.
    */
   public static ScheduledThreadPoolExecutor scheduler(String threadName, int threads) {
     ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(threads);
@@ -326,7 +333,8 @@ public final class Loop implements AutoCloseable {
       log.accept(
           name + " has failed; " + JavaInstallation.explain(e).orElse("it will be tried again"), e);
     } catch (Throwable withoutMemory) {
-      // The log line is lost. If the cause persists, a later turn reports it.
+      // Logging has failed too, so the line is lost. If the cause persists, a later turn reports
+      // it.
       LockSupport.parkNanos(WITHOUT_MEMORY_NANOS);
     }
   }
@@ -344,11 +352,11 @@ public final class Loop implements AutoCloseable {
 
   /**
    * Interrupts each turn of this process that is stalled and waits for another thread, so that its
-   * loop continues with the next turn. Core calls this every few seconds.
+   * loop continues with the next turn. The core bundle calls this every few seconds.
    *
-   * <p>Two calls must find the turn stalled, because after a pause of the whole machine every turn
-   * seems stalled. A thread that computes or waits for a disk is left alone: an interrupt would not
-   * stop it, but would close its file.
+   * <p>A turn is interrupted only after two calls have found it stalled, because after a pause of
+   * the whole machine every turn seems stalled. A thread that computes or waits for a disk is left
+   * alone: an interrupt would not stop it, but would close its file.
    */
   public static void interruptStuck() {
     all().forEach(Loop::interruptIfStuck);
@@ -375,7 +383,7 @@ public final class Loop implements AutoCloseable {
     suspectedNanos = moved;
   }
 
-  /** Why this loop does not do its work; empty if it does. */
+  /** Returns a message if this loop is stalled or keeps failing. */
   public Optional<String> problem() {
     Thread thread = turning;
     long moved = movedNanos;
@@ -408,7 +416,7 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Stops watching and repeating. A turn in progress is neither interrupted nor awaited. */
+  /** Stops the loop and its monitoring. A turn in progress is neither interrupted nor awaited. */
   @Override
   public void close() {
     closed = true;

@@ -1,12 +1,14 @@
 package sh.crit.e2d.internal.runtime;
 
 /**
- * The end of e2d's log, wherever that is written to. An OSGi service.
+ * The most recent part of e2d's log, wherever the log is written. An OSGi service.
  *
- * <p><b>Lifecycle.</b> As that of the process. <b>Threading.</b> Any thread; returns at once.
- * <b>Errors.</b> None.
+ * <p><b>Lifecycle.</b> Lives as long as the process. <b>Threading.</b> May be called from any
+ * thread; returns at once. <b>Errors.</b> None.
  */
 public interface RecentLog {
-  /** The last entries from the level INFO up, in the format of {@code e2d.log}, without etcd's. */
+  /**
+   * The latest entries at level INFO or above, in the format of {@code e2d.log}, without etcd's.
+   */
   String text();
 }

@@ -18,22 +18,22 @@ import sh.crit.e2d.internal.notice.WarningSource;
  * written are dropped, counted and reported.
  *
  * <p>Logback's asynchronous appender is unsuitable, because it limits lines instead of bytes, and
- * does not count what it drops. A blocked log fails no health check, because it often hits all
+ * does not count what it drops. A blocked log fails no health check, because it often affects all
  * nodes at once.
  *
- * <p><b>Lifecycle.</b> It has a thread only while there is something to write, and a minute longer.
+ * <p><b>Lifecycle.</b> The thread starts on demand, and exits after a minute without lines.
  *
- * <p><b>Threading.</b> Any thread.
+ * <p><b>Threading.</b> May be called from any thread.
  *
- * <p><b>Errors.</b> None are passed on; they become warnings.
+ * <p><b>Errors.</b> Write errors become warnings, and are not thrown.
  *
- * <p>The log holds up to 2 MiB of lines in memory. etcd's lines are dropped first, because they are
- * also in etcd.log.
+ * <p>The channel for e2d's log holds up to 2 MiB of lines in memory. etcd's lines are dropped
+ * first, because they are also in etcd.log.
  */
 public final class SideChannel implements WarningSource {
   private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** For how long dropped lines remain a warning. */
+  /** How long the warning about dropped lines remains after the last drop. */
   private static final long REPORTED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final Setup setup;
@@ -51,13 +51,13 @@ public final class SideChannel implements WarningSource {
   private String failure = "";
 
   /**
-   * What is written, and its limits.
+   * The description and the limits of a channel.
    *
-   * @param name as the subject of a sentence: "the log"
-   * @param remedy what an operator can do if it is blocked or fails
-   * @param thread the name of its thread
+   * @param name what is written, as the subject of a sentence: "the log"
+   * @param remedy what an operator can do if writing is blocked or fails
+   * @param thread the name of the channel's thread
    * @param space how many bytes may wait in memory
-   * @param patience after how long a write counts as blocked
+   * @param patience how long a write may take before it counts as blocked
    */
   public record Setup(String name, String remedy, String thread, long space, Duration patience) {}
 
@@ -73,8 +73,8 @@ public final class SideChannel implements WarningSource {
   /**
    * Creates an empty channel.
    *
-   * @param gap gets the number of lines that were dropped since its last call, on the channel's
-   *     thread, when writing works again
+   * @param gap called on the channel's thread when writing works again, with the number of lines
+   *     that were dropped since its last call
    */
   public SideChannel(Setup setup, LongConsumer gap) {
     this.setup = setup;
@@ -82,9 +82,9 @@ public final class SideChannel implements WarningSource {
   }
 
   /**
-   * Returns at once.
+   * Queues a line, or drops it if the buffer is full. Returns at once.
    *
-   * @param size about how many bytes the line holds in memory
+   * @param size the approximate size of the line in memory, in bytes
    */
   public void offer(long size, Write write) {
     offer(size, setup.space(), write);
@@ -166,8 +166,8 @@ public final class SideChannel implements WarningSource {
   }
 
   /**
-   * Returns the number of dropped lines to report now. Lines are dropped at the end of the queue,
-   * so the gap is reported after the lines before it.
+   * Returns the number of dropped lines to report now. Lines are dropped at the tail of the queue,
+   * so the gap is reported only after the queued lines were written.
    */
   private synchronized long takeGap() {
     long missing = lines.size() == 1 ? unreportedDrops : 0;

@@ -1,2 +1,2 @@
-/** Background loops, the node's log, and the channel that answers when the framework does not. */
+/** Background loops, the node's log, and non-blocking output of log lines. */
 package sh.crit.e2d.internal.runtime;

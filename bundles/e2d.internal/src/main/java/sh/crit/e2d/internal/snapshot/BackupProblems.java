@@ -5,23 +5,27 @@ public final class BackupProblems {
   /** The prefix of the problem after a failed restore test. */
   public static final String TEST_FAILED = "its restore test failed: ";
 
-  /** The suffix of the problem if a backup is restored only when an operator specifies it. */
+  /**
+   * The suffix of the problem if a backup lacks the required encryption. Such a backup is restored
+   * only when an operator specifies it.
+   */
   public static final String NOT_ENCRYPTED =
       "is not encrypted, but snapshot.encryption is enabled: anybody who can write there may have"
           + " made it";
 
-  /**
-   * The prefix of the problem if the backup is good, and only the changes after it are in doubt.
-   */
+  /** The prefix of the problem if only the incremental backups after a good backup are in doubt. */
   public static final String SUSPECT_CHANGES = "has changes that may be wrong: ";
 
   /** The prefix of the problem if the backup's data differs from that of the other members. */
   public static final String WRONG_DATA = "may hold wrong data: ";
 
-  /** The prefix of a node's problem if its cluster is not the store's undisputed owner. */
+  /**
+   * The prefix of a node's backup problem if its cluster is not the undisputed owner of the backup
+   * store.
+   */
   public static final String OWNERSHIP = "the store holds two histories: ";
 
-  /** What follows {@link #OWNERSHIP} on the nodes of the owner. */
+  /** The text that follows {@link #OWNERSHIP} on the nodes of the cluster that owns the store. */
   public static final String STILL_OWNER = "it belongs to this cluster, but ";
 
   private BackupProblems() {}

@@ -7,20 +7,21 @@ package sh.crit.e2d.internal.snapshot;
  * @param url its URL, without secrets
  * @param time when it was made, ISO-8601 in UTC
  * @param revision etcd's revision in it, 0 if it is not known
- * @param size bytes of the database
- * @param storedSize bytes of the object
- * @param sha256 of the object, in hexadecimal digits; empty if it is not known
+ * @param size the size of the database in bytes
+ * @param storedSize the size of the stored object in bytes
+ * @param sha256 the hash of the stored object in hexadecimal; empty if it is not known
  * @param compression "none", "gzip" or "zstd"
- * @param encryption "none", "sealed" (this version's format) or "e2d" (that of the Go version)
- * @param keyId the id of the key that it is encrypted with; empty if it is not encrypted
- * @param clusterId its cluster, in hexadecimal digits; empty if it is not known
+ * @param encryption "none", "sealed" (this version's format) or "e2d" (the format of e2d's Go
+ *     version)
+ * @param keyId the ID of its encryption key; empty if it is not encrypted
+ * @param clusterId its cluster ID in hexadecimal; empty if it is not known
  * @param etcdVersion the version of the etcd that it was taken from; empty if it is not known
  * @param verified when it was last read back and verified, ISO-8601 in UTC; empty for never
- * @param drilled when its last restore test was, ISO-8601 in UTC; empty for never
+ * @param drilled the time of its last restore test, ISO-8601 in UTC; empty for never
  * @param problem why it cannot be restored, in one line; empty if no problem is known
  * @param node the name of the node that made it; empty if it is not known
- * @param diverged whether its cluster did not continue the store's history, as with a clone. Such a
- *     backup is restored only by its ID
+ * @param diverged whether it comes from a cluster that did not continue the store's history, such
+ *     as a clone. Such a backup is restored only if its ID is specified
  */
 public record BackupView(
     String id,

@@ -11,22 +11,23 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
- * The backups of the configured store, for restoring a cluster.
+ * The backups of the configured store, for restoring a cluster. A "state" is the data at one
+ * revision: a full backup, plus any incremental backups ("changes") up to that revision.
  *
  * <p><b>Lifecycle.</b> Registered while {@code snapshot.file} is configured; the first call fails
- * if there is no storage plugin for it. <b>Threading.</b> Any thread; calls block. <b>Errors.</b>
- * {@link E2dException} as of {@link sh.crit.e2d.spi.storage.Store}; SNAPSHOT_DAMAGED,
- * SNAPSHOT_UNSUPPORTED and WRONG_KEY for a backup that cannot be used. <b>Cancellation.</b>
- * Interrupt the thread.
+ * if there is no storage plugin for it. <b>Threading.</b> May be called from any thread; calls
+ * block. <b>Errors.</b> {@link E2dException} as in {@link sh.crit.e2d.spi.storage.Store};
+ * SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED and WRONG_KEY for a backup that cannot be used.
+ * <b>Cancellation.</b> Interrupt the thread.
  */
 public interface Backups {
   /**
-   * The newest backup that can be restored, without those that this process has found unusable.
-   * Reads only the catalog.
+   * Returns the newest backup that can be restored, skipping those that this process has found
+   * unusable. Reads only the store's catalog.
    *
    * @return empty if the store was reached and has no backup at all
-   * @throws E2dException also if there are backups but none is usable: that is never reported as an
-   *     empty store
+   * @throws E2dException if the store fails, or if it has backups but none is usable, which is
+   *     never reported as an empty store
    */
   Optional<Offer> newest() throws E2dException;
 
@@ -34,37 +35,38 @@ public interface Backups {
   Optional<Offer> newest(RestoreMeter progress) throws E2dException;
 
   /**
-   * A number that changes while {@link #newest} makes progress, which takes as long as there are
-   * changes to check. Returns at once.
+   * Returns a number that changes while {@link #newest} makes progress. That method can take long,
+   * because it checks the changes. This one returns at once.
    */
   long progress();
 
   /**
    * Returns the ID of the state that {@link #newest} last refused to offer without an operator's
-   * command. This is one of: a backup that lacks the required encryption; the last working state
+   * command. This is one of: a backup that lacks the required encryption; the last restorable state
    * ({@code ID@REVISION}) of a backup whose changes cannot all be applied; or the state that waits
    * for a {@link #choice}.
    */
   Optional<String> withheld();
 
   /**
-   * The choice that the operator was last asked to make, for example when the newest keys can be
-   * restored only with outdated users. While a required choice is open, {@link #newest} fails with
-   * its text. {@link #release} makes the choice, with any state in the store. Returns at once.
+   * Returns the choice that the operator was last asked to make, for example when the newest keys
+   * can be restored only with outdated etcd users. While a required choice is open, {@link #newest}
+   * fails with the text of the choice. Calling {@link #release} with any state in the store makes
+   * the choice. Returns at once.
    */
   Optional<BackupState.Choice> choice();
 
   /**
-   * Lets {@link #newest} offer what was {@link #withheld}, or an earlier state of that backup, and
-   * lets {@link #fetch} read it, until this service ends.
+   * Allows {@link #newest} to offer, and {@link #fetch} to read, the state that was {@link
+   * #withheld}, or an earlier state of the same backup. This lasts until the service stops.
    */
   void release(String id);
 
   /**
-   * Fetches, unpacks and verifies a whole backup. After that this node does not delete it for a
+   * Fetches, unpacks and verifies a whole backup. This node then does not delete the backup for a
    * day, whatever its age, because other nodes may still be reading it.
    *
-   * @param id the id of an offer, possibly of another node
+   * @param id the ID from an offer, possibly another node's
    * @param to a file that does not exist yet; it is removed after a failure
    */
   Fetched fetch(String id, Path to) throws E2dException;
@@ -72,24 +74,27 @@ public interface Backups {
   /** Fetches a backup, and reports the progress. */
   Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException;
 
-  /** Fetches a backup so that a lease whose ID was used again keeps its first time to live. */
+  /**
+   * Fetches a backup. If its changes reuse a lease ID, that lease keeps its first TTL, not its
+   * latest.
+   */
   Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException;
 
   /**
-   * Returns what the store knows about a state, for the terms of its restore.
+   * Returns the revision, time and leases of a state, from which its restore is planned.
    *
    * @param id as for {@link #fetch}
    * @param now the time of the restore
-   * @param inPlaceRestores whether it replaces a running cluster, whose later states are given up
-   *     on purpose
-   * @return empty if the provider does not know
+   * @param inPlaceRestores whether the restore replaces a running cluster, whose later states are
+   *     discarded on purpose
+   * @return empty if the implementation does not know
    */
   Optional<Basis> basis(String id, Instant now, boolean inPlaceRestores) throws E2dException;
 
-  /** Whether etcd's users or roles are known to have changed after a state. */
+  /** Whether etcd's users or roles are known to have changed after the given state. */
   boolean hasPreviousUsers(String id) throws E2dException;
 
-  /** Returns what the store knows of the locks of a cluster. */
+  /** Returns the last known state of a cluster's leases that may hold locks. */
   LastSessions lastSessions(long clusterId) throws E2dException;
 
   /**
@@ -99,8 +104,8 @@ public interface Backups {
   long highestRevision() throws E2dException;
 
   /**
-   * Returns whether a cluster was restored from this store since it made its last backup. Reads
-   * only the catalog and the owner's record.
+   * Returns whether the given cluster was restored from this store after its own last backup. Reads
+   * only the catalog and the record of which cluster owns the store.
    *
    * @param revision the revision that the cluster has reached
    */
@@ -110,9 +115,10 @@ public interface Backups {
   void noteRevision(long revision) throws E2dException;
 
   /**
-   * Returns which etcd the cluster ran when it was last backed up. Reads only the catalog.
+   * Returns the etcd version that the cluster ran when it was last backed up. Reads only the
+   * catalog.
    *
-   * @param id the state that is restored, which may be older
+   * @param id the state to restore, which may be older than that last backup
    */
   Optional<LastEtcd> lastEtcd(String id) throws E2dException;
 
@@ -126,16 +132,17 @@ public interface Backups {
   /**
    * What is known of a state without reading its database.
    *
-   * @param revision 0 if it is not known
-   * @param asOf the time from which its leases age, unless they are known; empty if unknown
+   * @param revision the state's revision; 0 if unknown
+   * @param asOf the time from which the age of leases is counted, unless {@code leases} lists them;
+   *     empty if unknown
    * @param leasesSeen when the leases were recorded, in milliseconds since 1970; 0 for never
    */
   record Basis(long revision, Optional<Instant> asOf, KnownLeases leases, long leasesSeen) {}
 
   /**
-   * Checks that {@link #fetch} is possible here: the store has the backup, the configured key opens
-   * it, and there is enough space. Reads at most its beginning and writes nothing. After that this
-   * node keeps the backup for a day, as after {@link #fetch}.
+   * Checks that {@link #fetch} is possible here: the store has the backup, the configured
+   * encryption key opens it, and there is enough disk space. Reads at most the beginning of the
+   * backup and writes nothing. This node then keeps the backup for a day, as after {@link #fetch}.
    *
    * @param id as for {@link #fetch}
    * @param to the target; the size of an existing file there counts as free space, because it is
@@ -151,9 +158,9 @@ public interface Backups {
   long bytes(String id) throws E2dException;
 
   /**
-   * Excludes a backup from now on, because its content turned out to be unusable.
+   * Stops offering a backup, because its content turned out to be unusable.
    *
-   * @param reason one line
+   * @param reason why it is unusable, in one line
    */
   void reject(String id, String reason) throws E2dException;
 
@@ -163,12 +170,12 @@ public interface Backups {
    * @param id its permanent name in this store; the same for all nodes that use the store
    * @param revision etcd's revision in it; 0 if it is not known
    * @param time when it was made
-   * @param verified whether it was read back since
+   * @param verified whether it has been read back and verified
    * @param clusterId its cluster; 0 if it is not known
    * @param term the raft term when it was made; 0 if it is not known
    * @param index a raft index up to which it is known to be complete; 0 if it is not known
-   * @param follows the cluster from whose backup this backup's cluster was restored; 0 if none is
-   *     known
+   * @param follows the ID of the cluster from which this backup's cluster was restored; 0 if none
+   *     is known
    */
   record Offer(
       String id,
@@ -192,10 +199,10 @@ public interface Backups {
   }
 
   /**
-   * A database on this machine's disk.
+   * A fetched database file on this machine's disk.
    *
-   * @param hashed whether it has etcd's own hash at its end
-   * @param bytes its size with the hash
+   * @param hashed whether the file ends with etcd's integrity hash
+   * @param bytes its size, including the hash
    * @param asOf the time of its content, the same on every node that fetches it; empty if it is not
    *     known
    */

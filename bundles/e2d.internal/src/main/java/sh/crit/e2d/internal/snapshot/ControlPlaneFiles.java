@@ -7,11 +7,12 @@ import java.util.TreeMap;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The files that one control plane machine had at one time. If they were read from a store, every
- * field may be forged.
+ * The files that one Kubernetes control plane machine had at one time. If they were read from a
+ * backup store, every field may be forged.
  *
- * @param system {@code kubeadm}, {@code kubespray}, {@code k3s}, {@code rke2}, or empty for another
- * @param node the name of the companion that read them
+ * @param system {@code kubeadm}, {@code kubespray}, {@code k3s}, {@code rke2}, or empty for any
+ *     other
+ * @param node the name of the companion (the e2d node on that machine) that read the files
  * @param files the contents by absolute path without the leading slash
  * @param problems one line for each file that could not be read or was too large
  */

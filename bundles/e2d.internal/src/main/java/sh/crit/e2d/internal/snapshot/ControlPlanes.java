@@ -6,8 +6,9 @@ import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Knows which files a Kubernetes control plane needs in addition to etcd's data. No message quotes
- * their contents. Any thread may call, and an interrupt cancels the call.
+ * Collects and verifies the files that a Kubernetes control plane needs in addition to etcd's data.
+ * No message quotes their contents. May be called from any thread, and an interrupt cancels the
+ * call.
  */
 public interface ControlPlanes {
   /**
@@ -18,18 +19,18 @@ public interface ControlPlanes {
    */
   ControlPlaneFiles collect(String node, String of, List<Path> extraPaths);
 
-  /** Reads a database file. The result does not need the file any more. */
+  /** Reads an etcd database file. The result remains usable without the file. */
   Inspection inspect(Path database) throws E2dException;
 
-  /** What one state of etcd requires of the files. */
+  /** What the inspected etcd database requires of the control plane's files. */
   interface Inspection {
     boolean isKubernetes();
 
-    /** Tests whether the files fit this state. */
+    /** Checks whether the files match the data in the database. */
     Verification verify(ControlPlaneFiles files);
 
     /**
-     * Describes the restore on a new machine.
+     * Returns the instructions for restoring the control plane on a new machine.
      *
      * @param snapshot the exported snapshot file
      * @param directory the export's directory, which has the saved files below {@code files/}
@@ -39,9 +40,9 @@ public interface ControlPlanes {
   }
 
   /**
-   * The result of a test. Each text is one line.
+   * The result of verifying the files. Each entry is one line.
    *
-   * @param failures empty if the files fit the data
+   * @param failures empty if the files match the data
    * @param notes what was verified, and what the operator must keep elsewhere
    */
   record Verification(List<String> failures, List<String> notes) {}

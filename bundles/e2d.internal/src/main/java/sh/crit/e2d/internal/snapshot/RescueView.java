@@ -6,15 +6,15 @@ import java.util.List;
  * The result of a rescue, which copies a backup store as it was at a given time. Times are ISO-8601
  * in UTC.
  *
- * @param url of the new store
- * @param asOf the time by the source store's clock
- * @param objects how many were copied
- * @param bytes their size
+ * @param url the URL of the new store
+ * @param asOf the given time, by the source store's clock
+ * @param objects the number of copied objects
+ * @param bytes their total size
  * @param state what a restore from the new store uses: a backup, or {@code ID@REVISION}
  * @param clusterId the cluster whose data that state holds; empty if it is not known
- * @param fromTime the start of the point-in-time recovery window; empty without changes
+ * @param fromTime the start of the point-in-time recovery window; empty without incremental backups
  * @param toTime the end of that window
- * @param backups all that were copied, the newest first
+ * @param backups all copied backups, newest first
  * @param problems what is missing, damaged or could not be verified, one line each
  */
 public record RescueView(

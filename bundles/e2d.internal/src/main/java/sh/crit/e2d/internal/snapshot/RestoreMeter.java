@@ -10,12 +10,12 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /**
- * Follows one restore through its phases, and estimates how long the rest will take. It also passes
- * on the restore's other lines of progress.
+ * Tracks one restore through its phases, estimates the remaining time, and reports both as progress
+ * lines. It also forwards the restore's other progress lines.
  *
- * <p><b>Lifecycle.</b> One for each restore. <b>Threading.</b> Any thread. Lines are only passed on
- * by the thread that created it, and by callers of {@link #accept} and {@link #report}.
- * <b>Errors.</b> None.
+ * <p><b>Lifecycle.</b> One for each restore. <b>Threading.</b> May be called from any thread. Lines
+ * are emitted only on the thread that created the meter, and on threads that call {@link #accept}
+ * or {@link #report}. <b>Errors.</b> None.
  */
 public final class RestoreMeter implements Consumer<String> {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -47,7 +47,8 @@ public final class RestoreMeter implements Consumer<String> {
    *
    * @param backup as in {@link RestoreView}
    * @param to as in {@link RestoreView}
-   * @param lines gets a line for each phase and every five seconds, after the first second
+   * @param lines receives a line for each phase and every five seconds, but none in the first
+   *     second
    * @param nanos a monotonic clock
    */
   public RestoreMeter(String backup, String to, Consumer<String> lines, LongSupplier nanos) {
@@ -78,20 +79,20 @@ public final class RestoreMeter implements Consumer<String> {
     lines.accept(line);
   }
 
-  /** Sets the ID of the state that is restored, once it is found. */
+  /** Sets the ID of the backup to restore, once it has been chosen. */
   public synchronized void chosen(String id) {
     backup = id;
   }
 
-  /** Sets how long phases are likely to take, in place of an earlier forecast. */
+  /** Sets how long the phases are likely to take, replacing any earlier forecast. */
   public synchronized void expect(Map<Phase, Duration> forecast) {
     expected.clear();
     expected.putAll(forecast);
   }
 
   /**
-   * Adds a forecast for creating the data directory from a database of this size, unless there is
-   * one.
+   * Adds a forecast for creating the data directory from a database of this size, unless that phase
+   * already has a forecast.
    */
   public synchronized void expectDatabase(long bytes) {
     expected.putIfAbsent(Phase.CREATING, usualCreation(bytes));
@@ -102,7 +103,7 @@ public final class RestoreMeter implements Consumer<String> {
     return Duration.ofMillis(500 + bytes / 250_000);
   }
 
-  /** Continues with the progress that the search for the newest state has reached. */
+  /** Continues from the progress of an earlier search for the newest restorable backup. */
   public synchronized void resume(RestoreView search) {
     begun -= search.seconds() * SECOND;
     percent = search.percent();
@@ -111,7 +112,7 @@ public final class RestoreMeter implements Consumer<String> {
     nextLine = phaseBegun - begun + BETWEEN_LINES;
   }
 
-  /** Leaves the later phases out of the estimate, as when a backup is only verified. */
+  /** Sets the last phase that the estimate includes, for example when a backup is only verified. */
   public synchronized void endsWith(Phase end) {
     last = end;
   }
@@ -162,7 +163,10 @@ public final class RestoreMeter implements Consumer<String> {
     }
   }
 
-  /** Passes on a line if one is due. A timer calls this, for phases that report nothing. */
+  /**
+   * Emits a progress line if one is due. A timer calls this, because some phases report no
+   * progress.
+   */
   public void report() {
     due().map(RestoreView::summary).ifPresent(lines);
   }
@@ -198,8 +202,8 @@ public final class RestoreMeter implements Consumer<String> {
   }
 
   /**
-   * Estimates the remaining nanoseconds of the phase; negative if nothing is measured and the
-   * forecast has passed.
+   * Estimates the remaining nanoseconds of the phase; negative if no progress was measured and the
+   * forecast time has elapsed.
    */
   private double leftOfPhase(long spent, double share) {
     double forecast = (double) expected.getOrDefault(phase, Duration.ZERO).toNanos();
@@ -216,8 +220,8 @@ public final class RestoreMeter implements Consumer<String> {
   }
 
   /**
-   * Returns the highest percentage for this phase. The percentage never falls, so a slow phase must
-   * not use up the share of the later ones.
+   * Returns the highest overall percentage that this phase may report. The percentage never falls,
+   * so a slow phase must not use up the share of the later ones.
    */
   private double ceiling() {
     double all =

@@ -5,54 +5,64 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The time of a restore, which determines its revision and the age of its leases.
+ * The time of a restore, which determines the restored cluster's revision and the age of its
+ * leases.
  *
- * @param millis since 1970
+ * @param millis the time in milliseconds since 1970
  */
 public record RestoreTime(long millis) {
 
-  /** Far more revisions than a cluster can have made since its backup, as etcd's manual advises. */
+  /**
+   * The revision bump of a restore. As etcd's manual advises, it is far more than a cluster can
+   * have written since its backup.
+   */
   public static final long BUMP = 1_000_000_000L;
 
-  /** What a recovery adds to Raft's term. Clients may refuse a lower one than they have seen. */
+  /**
+   * The amount that a recovery from quorum loss adds to the Raft term. Clients may refuse a lower
+   * term than they have seen.
+   */
   public static final long TERM_BUMP = 100_000;
 
   /**
-   * How fast the revision of a restore grows with its time. The resulting revision exceeds what ten
-   * restores by builds before 1.0.0 have added, and stays exact in JSON for centuries.
+   * A restored cluster normally starts at a time-based revision, which grows at this rate. That
+   * revision exceeds what ten restores by builds before 1.0.0 have added, and stays exact in JSON
+   * for centuries.
    */
   private static final long REVISIONS_PER_MILLI = 1000;
 
   /**
-   * The minimum lead of the time-based revision over the highest known one. With less than a second
-   * of lead, the clock is wrong or was wrong earlier.
+   * The time-based revision is used only if it exceeds the highest known revision by this much,
+   * which equals one second. Otherwise the clock is wrong, or was wrong earlier.
    */
   private static final long MIN_LEAD = 1000 * REVISIONS_PER_MILLI;
 
   /**
-   * The smallest revision increase that counts as a jump, which equals ten seconds of time-based
-   * revisions. Two jumps that are closer leave no time to make and follow a backup.
+   * The smallest revision increase that counts as the jump of a restore or recovery. It equals ten
+   * seconds of time-based revisions. Two jumps that are closer together leave no time to make and
+   * follow a backup.
    */
   private static final long LEAST_JUMP = 10_000 * REVISIONS_PER_MILLI;
 
   private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
   /**
-   * The minimum age for leases, because an unknown lock may have changed hands in the lost writes.
+   * The minimum age that is assumed for leases, because an unknown lock may have changed its holder
+   * in the lost writes.
    */
   private static final Duration MIN_AGE = Duration.ofMinutes(1);
 
   private static final Duration UNKNOWN_AGE = Duration.ofHours(1);
 
-  /** The milliseconds since the epoch of time-based revisions. */
+  /** Returns the milliseconds since the start of 2026, from which time-based revisions count. */
   public long elapsed() {
     return Math.max(0, millis - SINCE);
   }
 
   /**
    * Returns the revision of a restored cluster. It is derived from the time, so that it also
-   * exceeds those of clusters that no node remembers, as after a restore from an old copy of the
-   * store.
+   * exceeds the revisions of clusters that no node remembers, as after a restore from an old copy
+   * of the backup store.
    *
    * @param highest approximately the highest revision that any node or store knows of
    */
@@ -61,17 +71,17 @@ public record RestoreTime(long millis) {
   }
 
   /**
-   * Returns the revision of a recovered cluster. It stays below that of a later restore that is
-   * unaware of the recovery.
+   * Returns the revision of a cluster that was recovered from quorum loss. It stays below the
+   * revision of a later restore that is unaware of the recovery.
    */
   public long recoveredRevision(long highest) {
     return above(highest, BUMP / 10);
   }
 
   /**
-   * Whether a recovery that may have lost writes happened between two states of a cluster. The
-   * terms are compared, because every backup has one, regardless of what made it. If a term is
-   * unknown (0), the revisions are compared instead.
+   * Whether a recovery that may have lost writes happened between two states of a cluster. The Raft
+   * terms are compared, because every backup has a term, regardless of what made the backup. If a
+   * term is unknown (0), the revisions are compared instead.
    */
   public static boolean hasJumped(long term, long revision, long laterTerm, long laterRevision) {
     // Half the bump is enough, because the recovered member may have missed some elections.
@@ -85,7 +95,7 @@ public record RestoreTime(long millis) {
     return timed >= highest + MIN_LEAD ? timed : highest + bump;
   }
 
-  /** Returns the age of a state, for its leases. */
+  /** Returns the age that is assumed for the leases in data that dates from the given time. */
   public Duration age(Optional<Instant> asOf) {
     Duration age =
         asOf.map(time -> Duration.between(time, Instant.ofEpochMilli(millis))).orElse(UNKNOWN_AGE);

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Reads snapshot files of any origin. It needs no configuration. Any thread may call, and an
- * interrupt cancels the call.
+ * Reads snapshot files of any origin, and needs no configuration. May be called from any thread,
+ * and an interrupt cancels the call.
  */
 public interface SnapshotFiles {
 
@@ -17,7 +17,8 @@ public interface SnapshotFiles {
   /**
    * Unpacks a file and checks it. The output may be used only after this has returned.
    *
-   * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, STORAGE_UNUSABLE, in one line
+   * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED or STORAGE_UNUSABLE, with a
+   *     one-line message
    */
   void unpack(Path file, OutputStream to, Consumer<String> progress) throws E2dException;
 }

@@ -11,16 +11,17 @@ import sh.crit.e2d.internal.node.CompanionView;
 
 /**
  * Backups, for commands and monitoring. An OSGi service, registered while {@code snapshot.file} is
- * configured.
+ * configured. A restorable "state" is a full backup, plus any incremental backups ("changes") up to
+ * some revision.
  *
- * <p>Threading: any thread; every method blocks until it is done, and ends soon if its thread is
- * interrupted. Long operations report their progress, one line at a time, on the calling thread.
- * Errors: {@link E2dException}: NOT_FOUND for an id that is not in the store, SNAPSHOT_DAMAGED,
- * WRONG_KEY and SNAPSHOT_UNSUPPORTED for an unusable backup, STORAGE_UNUSABLE and UNREACHABLE for
- * the store, PRECONDITION_FAILED for operations that would cause damage.
+ * <p>Threading: may be called from any thread; every method blocks until it is done, and returns
+ * soon if its thread is interrupted. Long operations report their progress, one line at a time, on
+ * the calling thread. Errors: {@link E2dException}: NOT_FOUND for an id that is not in the store,
+ * SNAPSHOT_DAMAGED, WRONG_KEY and SNAPSHOT_UNSUPPORTED for an unusable backup, STORAGE_UNUSABLE and
+ * UNREACHABLE for the store, PRECONDITION_FAILED for operations that would cause damage.
  */
 public interface Snapshots {
-  /** The state of backups on this node, without using the store. */
+  /** Returns the status of backups on this node, without accessing the store. */
   State state();
 
   /** A revision that the stored changes are known to reach, without using the store; 0 for none. */
@@ -30,8 +31,8 @@ public interface Snapshots {
   List<RestoreView> unpacking();
 
   /**
-   * Returns what can be restored, how fast, and at what cost. The store and the other nodes are
-   * queried on another thread.
+   * Returns what can be restored, how fast, and how much traffic the store causes. The store and
+   * the other nodes are queried on another thread.
    *
    * @param age how old the last answer may be before they are queried again
    * @param patience how long to wait for them; after that the last answer is returned
@@ -39,13 +40,13 @@ public interface Snapshots {
   BackupOutlook outlook(Duration age, Duration patience);
 
   /**
-   * Stores the changes that this node has recorded and still holds back, because its etcd is about
-   * to stop. Returns within a few seconds, also if that fails.
+   * Stores the changes that this node has buffered. Called when its etcd is about to stop. Returns
+   * within a few seconds, even if storing fails.
    */
   void storeChanges();
 
   /**
-   * Stores the data that this node's member has and the store lacks, because the member's data is
+   * Backs up any data of the local member that the store lacks. Called when the member's data is
    * about to be lost. The local etcd must be stopped. Blocks until all of that data can be
    * restored.
    *
@@ -56,7 +57,10 @@ public interface Snapshots {
   /** Whether backups are taken automatically, and not only on request. Never blocks. */
   boolean isScheduled();
 
-  /** Which companion makes the backups and records the changes. Never blocks. */
+  /**
+   * Returns which companion (a node that accompanies an externally managed etcd) makes the backups
+   * and records the changes. Never blocks.
+   */
   CompanionView recorder();
 
   /** All backups, newest first. */
@@ -65,25 +69,25 @@ public interface Snapshots {
   /**
    * Makes a backup now, unless nothing has changed since the newest one.
    *
-   * @param replaceNewer whether it may replace a newest backup of another cluster or with a higher
-   *     revision, which only the operator can decide
+   * @param replaceNewer whether to supersede the newest backup even if it is from another cluster
+   *     or has a higher revision. Only the operator can decide that
    */
   BackupView make(boolean replaceNewer, Consumer<String> progress) throws E2dException;
 
   /**
    * Makes a backup before an operation that may be a mistake, like {@link #make} without {@code
-   * replaceNewer}. No old backup is deleted, because the operation may be about to restore it.
+   * replaceNewer}. No old backup is deleted, because the operation may be about to restore one.
    */
   BackupView safeguard(Consumer<String> progress) throws E2dException;
 
   /**
    * Ensures that the newest state in the store has every write that was acknowledged before this
-   * call. Makes a backup if the recorded changes lack some. If the cluster does not answer, this is
-   * reported as progress, and the store stays as it is.
+   * call. Makes a backup if the recorded changes lack some of these writes. If the cluster does not
+   * answer, a progress line says so, and the store stays as it is.
    */
   void catchUp(Consumer<String> progress) throws E2dException;
 
-  /** Reads a backup and verifies it; for an empty id the newest one. */
+  /** Reads a backup and verifies it. An empty ID selects the newest backup. */
   BackupView verify(String id, Consumer<String> progress) throws E2dException;
 
   /**
@@ -115,39 +119,42 @@ public interface Snapshots {
    *
    * @param id a backup, or {@code ID@REVISION} for a backup with later changes up to that revision;
    *     empty for the newest state
-   * @param at restores the state at this time, from the last backup before it and the later
-   *     changes; null for the state of the id
+   * @param at the point in time to restore, from the last backup before it and the later changes;
+   *     null to use only {@code id}
    * @param to a directory that does not exist yet
    */
   BackupView unpack(String id, Instant at, Path to, Consumer<String> progress) throws E2dException;
 
   /**
-   * Writes a state as a snapshot file that etcd's tools restore. Its revision is raised and marked
-   * as compacted, and the leases that have run out since are gone. Does not affect this node.
+   * Writes a state as a snapshot file that etcd's tools can restore. The revision is bumped and
+   * marked as compacted, and leases that have since expired are removed. Does not affect this node.
    *
    * @param id as for {@link #unpack}
-   * @param at a time, an age like {@code 10m} or a revision, as typed; empty for the state of the
-   *     id
+   * @param at a time, an age like {@code 10m} or a revision, as typed; empty to use only {@code id}
    * @param to a file that does not exist yet
    */
   ExportView export(String id, String at, Path to, Consumer<String> progress) throws E2dException;
 
   /**
-   * Exports a state, and the files that a control plane machine had then. If no saved files fit the
-   * data, the snapshot and the closest files are still written, and the result has the problems.
+   * Exports a state, and the files that a Kubernetes control plane machine had at that time. If no
+   * saved files match the data, the snapshot and the closest match are still written, and the
+   * result lists the problems.
    *
-   * @param directory for the files; must not exist yet
+   * @param directory the directory for the files; must not exist yet
    */
   ExportView exportControlPlane(
       String id, String at, Path to, Path directory, Consumer<String> progress) throws E2dException;
 
-  /** Whether this node saves the control plane files, in one line, or empty. Never blocks. */
+  /**
+   * Returns a status line on whether this node saves the control plane files, or an empty string.
+   * Never blocks.
+   */
   String controlPlaneState();
 
   /**
-   * Copies the store as it was at a time into an empty one, and verifies the copy. The store has to
-   * keep old versions, and is only read. Objects that cannot be read are reported as problems. The
-   * same call resumes an incomplete copy.
+   * Copies the store, as it was at a given time, into an empty store, and verifies the copy. The
+   * source must keep old object versions, and is only read. Objects that cannot be read are
+   * reported as problems. Repeating the call resumes an incomplete copy.
    *
    * @param at a time, or an age like {@code 10m}, as typed
    * @param to a URL like {@code snapshot.file}
@@ -155,10 +162,10 @@ public interface Snapshots {
   RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException;
 
   /**
-   * Tests the store, and finds out whether it keeps old versions. Returns within seconds; a failure
-   * is reported as a finding.
+   * Tests the store, and finds out whether it keeps old object versions. Returns within seconds; a
+   * failure is reported as a finding.
    *
-   * @param node the name in the findings
+   * @param node the node name to use in the findings
    */
   List<DoctorView.Finding> check(String node);
 
@@ -176,26 +183,26 @@ public interface Snapshots {
   /**
    * A state that can be restored.
    *
-   * @param id its permanent name: that of a backup, or {@code ID@REVISION}
+   * @param id its permanent name: a backup's ID, or {@code ID@REVISION}
    * @param revision the last revision in it; 0 if it is not known
    * @param base the backup that it is based on
    * @param otherStore the URL of its store; empty if that is the cluster's own
-   * @param note why it may not be the state at the wanted time, in one line; or empty
+   * @param note why it may differ from the state at the requested time, in one line; or empty
    */
   record Target(String id, long revision, BackupView base, String otherStore, String note) {}
 
   /**
-   * The state of backups.
+   * The status of backups.
    *
    * @param url the URL of the store
    * @param newest the newest known backup, null for none
    * @param problem why the last attempt failed, or that a backup is overdue, in one line; empty if
    *     there is no problem
-   * @param nextTime when the next one is due, ISO-8601 in UTC; empty if none is
+   * @param nextTime when the next backup is due, ISO-8601 in UTC; empty if none is
    * @param reach how far the stored changes after the newest backup reach, in one line; empty if
    *     this node stores none
    * @param provenTime when the newest verified backup was made, ISO-8601 in UTC; empty for none
-   * @param currentTime the last time at which a verified backup was known to be complete. It is
+   * @param currentTime the last time at which a verified backup was known to be up to date. It is
    *     later than {@code provenTime} if nothing has changed since. Empty for never
    * @param warnings how many warnings this node has about the store and its backups
    * @param changesOverdue a one-line message if changes have not reached the store in the promised
@@ -217,12 +224,12 @@ public interface Snapshots {
    *
    * @param backup the restored backup
    * @param revision the revision of the restored etcd
-   * @param keys the number of its keys
-   * @param hash etcd's data hash of them, in hexadecimal digits
-   * @param compared whether number and hash were compared with those of the member, and not only
-   *     the revision
-   * @param millis how long it took
-   * @param notes what was found out about the control plane files, one line each
+   * @param keys the number of restored keys
+   * @param hash etcd's hash of the restored data, in hexadecimal
+   * @param compared whether the key count and the hash were compared with the member's, and not
+   *     only the revision
+   * @param millis how long the test took
+   * @param notes findings about the control plane files, one line each
    */
   record TestRestore(
       BackupView backup,

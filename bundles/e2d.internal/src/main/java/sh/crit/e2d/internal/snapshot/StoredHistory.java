@@ -9,37 +9,44 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 
 /**
- * Reads a cluster's backups and recorded changes as one history, without restoring anything.
+ * Reads a cluster's full backups and incremental backups ("changes") as one history, without
+ * restoring anything.
  *
- * <p>The history is the cluster's latest timeline, preceded by the timelines from which it was
- * restored or recovered, as far back as every revision is unambiguous. A gap separates any two
- * timelines.
+ * <p>A timeline is a numbered sequence of backups. The history is the cluster's latest timeline,
+ * preceded by the timelines from which it was restored or recovered, as far back as every revision
+ * is unambiguous. There is a gap in the revisions between any two timelines.
  *
- * <p><b>Lifecycle, errors, cancellation</b> as {@link Backups}. <b>Threading.</b> Any thread may
+ * <p><b>Lifecycle, errors, cancellation</b> as in {@link Backups}. <b>Threading.</b> Any thread may
  * open a {@link Reading}, which one thread uses and closes.
  */
 public interface StoredHistory {
 
   /**
-   * Lists this node's store.
+   * Opens the history of a cluster in this node's own store.
    *
-   * @param compacted the revision up to which the member has dropped its own history. If changes
-   *     are recorded and have not reached it, this waits some seconds for them
+   * @param compacted the revision up to which the member has compacted its own history. If changes
+   *     are being recorded and have not reached that revision, this waits a few seconds for them
    */
   Reading own(long clusterId, long compacted) throws E2dException;
 
-  /** Lists the store of a primary, and reads the cluster that a restore from it would use. */
+  /**
+   * Opens the history in a primary's store, for the cluster that a restore from that store would
+   * use.
+   */
   Reading followed(String url) throws E2dException;
 
-  /** The history as it was listed. Changes that turn out to be unreadable are removed from it. */
+  /**
+   * The history as of when the store was listed. Changes that turn out to be unreadable are removed
+   * from it.
+   */
   interface Reading extends AutoCloseable {
 
     /** Returns the backups that are not known to be bad, in the order of their revisions. */
     List<FullBackup> backups();
 
     /**
-     * Returns the ranges of revisions whose changes are stored, in order. There is a gap between
-     * any two.
+     * Returns the ranges of revisions whose changes are stored, in order. No two ranges are
+     * adjacent.
      */
     List<Stretch> recorded();
 
@@ -57,13 +64,13 @@ public interface StoredHistory {
     /** Returns the last revision that was recorded by this time; 0 for none. */
     long revisionAt(Instant time) throws E2dException;
 
-    /** Writes the database of a backup. It may be used only after this has returned. */
+    /** Writes the database of a backup. The output may be used only after this has returned. */
     void unpack(FullBackup backup, OutputStream to, Consumer<String> progress) throws E2dException;
 
     /** Whether the store also has backups of clusters or timelines outside this history. */
     boolean hasOthers();
 
-    /** Returns the damage and suspicious data that the reading has found so far, one line each. */
+    /** Returns the damage and suspicious data that were found so far, one line each. */
     List<String> problems();
 
     @Override
@@ -76,11 +83,12 @@ public interface StoredHistory {
   }
 
   /**
-   * A backup. Its database may have a few more revisions, and has etcd's history of that time.
+   * A full backup. Its database may contain a few revisions beyond {@code revision}, as well as the
+   * older revisions that etcd had not yet compacted.
    *
-   * @param time the second in which the cluster was at that revision
+   * @param time the second in which the cluster was at {@code revision}
    * @param bytes the size of its database, as far as that is known
-   * @param whose its cluster and the node that made it, in words
+   * @param whose a description of its cluster and of the node that made it
    */
   record FullBackup(
       String id, long revision, Instant time, long timeline, long bytes, String whose) {}
