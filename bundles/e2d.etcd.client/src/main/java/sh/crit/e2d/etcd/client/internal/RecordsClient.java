@@ -19,7 +19,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Reads the records of the local member from its database file, and single keys from any member.
+ * Reads data for comparing members: stored key changes (records) from the local member's database
+ * file, and single keys from any member.
  */
 final class RecordsClient implements EtcdRecords {
   private static final String OPERATION = "etcd.compare";

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Receives a snapshot at the speed of its reader. jetcd would request the next message as soon as
- * it has delivered one, so this interceptor requests the messages instead.
+ * Receives a snapshot only as fast as the caller reads it. jetcd would request the next gRPC
+ * message as soon as it has delivered one, so this interceptor requests the messages instead.
  */
 final class SnapshotFlow implements ClientInterceptor, StreamObserver<SnapshotResponse> {
 
-  /** The number of messages requested at once; twice as many may be queued. Each has 32 KiB. */
+  /** The number of 32 KiB messages requested at once. Twice as many may be queued. */
   private static final int BATCH = 7;
 
   private final StreamQueue<SnapshotResponse> queue = new StreamQueue<>();
@@ -34,7 +34,7 @@ final class SnapshotFlow implements ClientInterceptor, StreamObserver<SnapshotRe
     return new SimpleForwardingClientCall<>(real) {
       @Override
       public void request(int messages) {
-        // Ignore jetcd's requests: only the reader requests messages.
+        // Ignore jetcd's requests for more messages: only next() requests them.
       }
     };
   }

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
- * Makes the etcd calls that standbys and their primaries need. This class does not own the
+ * Makes the etcd calls that standby clusters and their primaries need. This class does not own the
  * connections that it uses.
  */
 final class StandbyClient implements EtcdStandby {
@@ -54,8 +54,9 @@ final class StandbyClient implements EtcdStandby {
   }
 
   /**
-   * Combines a member's status and keys. The caller takes the status before it reads the keys. So
-   * every fence in the status was raised before the revision was read.
+   * Builds the state from a member's status and keys. Callers request the status before the keys,
+   * so every fence (an alarm that blocks writes) in the status was raised before the revision was
+   * read.
    */
   private static State state(StatusResponse status, GetResponse keys) {
     Optional<KeyValue> role = StandbyKeys.find(keys, StandbyKeys.ROLE);

@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.transport.http.EtcdPage;
 
-/** Member statistics: the statuses that other calls received, and metrics over HTTP. */
+/** Provides each member's metrics, read over HTTP, and the last status that any call received. */
 final class StatisticsClient implements EtcdStatistics {
   /**
    * The maximum number of lines to read: more than any etcd emits, even with all optional
@@ -28,14 +28,14 @@ final class StatisticsClient implements EtcdStatistics {
    */
   private static final int MAX_LINES = 100_000;
 
-  /** Long-lived clients by endpoint, which the pool closes when it is closed. */
+  /** Long-lived clients by endpoint. Closing the channel pool closes them. */
   private final Map<String, MemberClient> lasting = new HashMap<>();
 
   private final ChannelPool channels;
   private final Function<StatusResponse, EtcdCluster.MemberStatus> converter;
   private final Supplier<MetricsListeners> listeners;
 
-  /** Where the metrics of each client URL were last found. */
+  /** For each client URL, the listener that last served the member's metrics. */
   private final Map<String, Endpoint> lastListeners = new ConcurrentHashMap<>();
 
   StatisticsClient(
@@ -80,7 +80,7 @@ final class StatisticsClient implements EtcdStatistics {
         "cannot read etcd's metrics at " + String.join(" or ", failures));
   }
 
-  /** Returns the prefix of a line that only this member's metrics contain. */
+  /** Returns the start of the metrics line with this member's ID; empty if the ID is unknown. */
   private Optional<String> identity(String endpoint) {
     return lastStatus(endpoint)
         .map(status -> "etcd_server_id{server_id=\"%x\"}".formatted(status.memberId()));
@@ -95,8 +95,8 @@ final class StatisticsClient implements EtcdStatistics {
     if (listener.tls()) {
       page.useTls(pem.context().getSocketFactory());
       if (!listener.target().host().equals(listener.name().host())) {
-        // Skip the host name check: this is a listen address of etcd, and its certificate is for
-        // the advertised host.
+        // Skip the host name check: the request goes to a listen address of etcd, but the
+        // certificate is issued for the advertised host.
         page.acceptAnyHostName();
       }
     }

@@ -8,7 +8,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Hands the parts of a stream from the event loop to one reader. Flow control limits its size. */
+/**
+ * Passes the messages of a stream from the network thread to one reader. The queue has no size
+ * limit of its own, and relies on the stream's flow control.
+ */
 final class StreamQueue<T> {
   private final BlockingQueue<Optional<T>> parts = new LinkedBlockingQueue<>();
   private final AtomicReference<Status> end = new AtomicReference<>();
@@ -18,7 +21,7 @@ final class StreamQueue<T> {
     parts.add(Optional.of(part));
   }
 
-  /** Ends the stream after the parts so far. Only the first status counts. */
+  /** Ends the stream after the parts already queued. Only the first call sets the status. */
   void end(Status status) {
     end.compareAndSet(null, status);
     parts.add(Optional.empty());

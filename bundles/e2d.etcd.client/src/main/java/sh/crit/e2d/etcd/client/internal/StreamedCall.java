@@ -39,9 +39,9 @@ public final class StreamedCall implements AutoCloseable {
   }
 
   /**
-   * Sends the only request of a call; returns before any answer.
+   * Starts a call and sends its only request, without waiting for a response.
    *
-   * @param silence how long to wait for data, now and later
+   * @param silence how long this call and each later read may wait for data
    */
   public static StreamedCall open(
       String operation,
@@ -64,16 +64,17 @@ public final class StreamedCall implements AutoCloseable {
     answers.waitForEver();
   }
 
-  /** Whether a message has begun and not ended. */
+  /** Whether a response message has been read only in part. */
   public boolean inMessage() {
     return inMessage;
   }
 
   /**
-   * Moves to the next field, if necessary in the next message. The caller then reads or skips it.
+   * Moves to the next field, which may be in the next message. The caller must then read or skip
+   * the field.
    *
-   * @return its tag; 0 at the end of each message
-   * @throws E2dException UNREACHABLE also at the regular end of the call
+   * @return the field's tag, or 0 at the end of each message
+   * @throws E2dException if the call fails; also if it ends normally, with the code UNREACHABLE
    */
   public int nextTag() throws E2dException {
     return read(in -> {

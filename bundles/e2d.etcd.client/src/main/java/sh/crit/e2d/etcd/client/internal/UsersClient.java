@@ -22,8 +22,8 @@ final class UsersClient implements EtcdUsers {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /**
-   * The user name for a probing login. It explains itself, because etcd logs the name of a failed
-   * login.
+   * The user name for the login that tests whether authentication is enabled. It is a sentence,
+   * because etcd logs the name of a failed login, where operators may see it.
    */
   private static final String NOBODY = "e2d asks whether authentication is enabled";
 
@@ -59,8 +59,8 @@ final class UsersClient implements EtcdUsers {
   }
 
   /**
-   * Checks the user list first, because etcd returns the same error for an unknown user and an
-   * unknown caller.
+   * Returns a user's roles, or none if the user does not exist. Checks the user list first, because
+   * etcd returns the same error whether the requested user or the calling user is unknown.
    */
   private static List<String> roles(AuthBlockingStub auth, String user) {
     return auth.userList(AuthUserListRequest.getDefaultInstance()).getUsersList().contains(user)

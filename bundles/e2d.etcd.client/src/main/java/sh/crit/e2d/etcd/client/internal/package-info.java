@@ -1,2 +1,2 @@
-/** The client of etcd clusters, in the types of our own API. */
+/** Implements e2d's client API for etcd clusters. */
 package sh.crit.e2d.etcd.client.internal;

@@ -9,12 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a directory with member data that was moved aside: {@code 20260131T235959Z-reason},
- * followed by {@code .2} and so on if the same second and reason occur again.
+ * The name of a directory with member data that was moved aside instead of being deleted, such as
+ * {@code 20260131T235959Z-reason}. If the same second and reason occur again, {@code .2} and so on
+ * is appended.
  *
- * @param time UTC, to the second
- * @param reason letters, digits and hyphens
- * @param copy 1 for the first of a name
+ * @param time when the data was moved, in UTC, to the second
+ * @param reason why the data was moved, in letters, digits and hyphens
+ * @param copy the sequence number among names with the same time and reason, starting at 1
  */
 record AsideName(String time, String reason, int copy) implements Comparable<AsideName> {
   private static final Pattern REASON = Pattern.compile("[A-Za-z0-9-]{1,64}");
@@ -30,7 +31,7 @@ record AsideName(String time, String reason, int copy) implements Comparable<Asi
   /**
    * Returns the first name for this time and reason.
    *
-   * @throws IllegalArgumentException if the reason is empty or has other characters
+   * @throws IllegalArgumentException unless the reason has 1 to 64 letters, digits and hyphens
    */
   static AsideName of(Instant now, String reason) {
     if (!REASON.matcher(reason).matches()) {
@@ -47,8 +48,8 @@ record AsideName(String time, String reason, int copy) implements Comparable<Asi
       return Optional.empty();
     }
     int copy = name.group(3) == null ? 1 : Integer.parseInt(name.group(3));
-    // Older e2d versions wrote "unborn". Map it to the current name, so that retention counts both
-    // together.
+    // Older e2d versions wrote the reason "unborn". Map it to "uninitialised", so that the limit on
+    // retained directories applies to both together.
     String reason = name.group(2).equals("unborn") ? "uninitialised" : name.group(2);
     return Optional.of(new AsideName(name.group(1), reason, copy));
   }

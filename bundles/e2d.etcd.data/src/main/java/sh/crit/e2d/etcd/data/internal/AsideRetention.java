@@ -17,14 +17,14 @@ import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.files.FileTree;
 
 /**
- * Deletes the oldest member data that was moved aside. It deletes only directories whose names have
- * the form of {@link AsideName}. Each reason is counted separately, so that the empty remains of
- * repeated failed starts never displace real data.
+ * Deletes the oldest of the directories into which member data was moved aside. It deletes only
+ * directories with an {@link AsideName}, which includes the reason for the move. Each reason has
+ * its own limit, so that the empty data of repeated failed starts never displaces real data.
  */
 final class AsideRetention {
   private static final Logger LOG = LoggerFactory.getLogger(AsideRetention.class);
 
-  /** How many directories of a reason are kept, including the one that was just moved. */
+  /** How many directories are kept for each reason, including the newest. */
   static final int KEPT = 5;
 
   private final Path aside;
@@ -35,10 +35,11 @@ final class AsideRetention {
   }
 
   /**
-   * Deletes the oldest directories of the same reason. A failure is only logged, because the move
-   * itself succeeded.
+   * Deletes the oldest directories that have the same reason as {@code newest}. A failure is only
+   * logged, because the move itself succeeded.
    *
-   * @param newest is kept whatever its name says, because a clock may have been set back
+   * @param newest the directory that was just created. It is kept whatever time its name shows,
+   *     because the clock may have been set back
    */
   synchronized void prune(Path newest) {
     justMoved = newest;
@@ -59,9 +60,10 @@ final class AsideRetention {
   }
 
   /**
-   * Deletes the oldest data until the needed bytes fit in addition to the reserve, but only if that
-   * removes a {@link DiskSpace#shortfall}. The newest directory of each reason is kept, because it
-   * may be the only copy of its data.
+   * Deletes the oldest data to make space for {@code needed} bytes, on top of the space that is
+   * reserved for etcd and the kubelet. Data is deleted only if enough can be freed to cover a
+   * {@link DiskSpace#shortfall}. The newest directory of each reason is kept, because it may be the
+   * only copy of its data.
    *
    * @return whether space is still short although old data remains
    */
@@ -129,8 +131,8 @@ final class AsideRetention {
   }
 
   /**
-   * Detects the empty directory that a crash just before a move leaves, so that it does not
-   * displace real data.
+   * Whether a directory is empty, as after a crash just before a move. Such a directory must not
+   * count towards the limit, or it would displace real data.
    */
   private static boolean isEmpty(Path directory) throws IOException {
     return MemberFiles.list(directory).isEmpty();

@@ -48,8 +48,8 @@ final class AsideStore {
     try {
       refuseWhileInUse();
       target = newDirectory(name).resolve("member");
-      // The new directories must be durable first. Otherwise a crash could keep the removal of the
-      // old name and lose the new one.
+      // Sync the new directories before the move. Otherwise, after a crash, the data could be gone
+      // from the old path and missing from the new one.
       sync(target.getParent(), files.aside(), files.home(), files.dataDir());
       Files.move(files.member(), target, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
@@ -92,12 +92,12 @@ final class AsideStore {
   }
 
   /**
-   * Copies a file of the log before it is changed; the copy is durable when this returns.
+   * Backs up a WAL file that is about to be changed. The copy is durable when this returns.
    *
    * @param file the file, below the member directory
-   * @param used how many bytes are in use; the rest are zeros and become a hole
-   * @param reason as for {@link #take}
-   * @throws IOException if that failed; a partial copy is deleted if possible
+   * @param used how many bytes are in use; the rest are zeros, and become a hole in a sparse file
+   * @param reason the reason to put in the directory's name, as for {@link #take}
+   * @throws IOException if copying failed; a partial copy is deleted if possible
    */
   Path copy(Path file, long used, String reason) throws IOException {
     Path directory = newDirectory(AsideName.of(clock.instant(), reason));
@@ -140,8 +140,8 @@ final class AsideStore {
     if (!FileTree.exists(files.member())) {
       throw refusal("there is no member data to move aside");
     }
-    // A copied data directory contains the process record of the original's etcd, which must be
-    // ignored.
+    // If this data directory is a copy, its PID file refers to the etcd that runs on the original.
+    // Ignore that process.
     Optional<ProcessHandle> etcd =
         ProcessRecord.read(files.etcdPid())
             .flatMap(ProcessRecord::find)
@@ -184,8 +184,8 @@ final class AsideStore {
   }
 
   /**
-   * Makes the move durable. The move has happened; if this fails, a crash can only undo it as a
-   * whole.
+   * Makes the move durable. A failure is only logged: the move has happened, and a crash could only
+   * undo it as a whole.
    */
   private void makeDurable(Path target) {
     try {

@@ -13,13 +13,16 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.FileErrors;
 
 /**
- * Reads the version of the users and roles (a count of their changes) from a database that etcd is
- * writing to.
+ * Reads the authentication version from a database that etcd is writing to. This number grows with
+ * each change of users or roles.
  */
 public final class AuthReader {
   private static final int ATTEMPTS = 200;
 
-  /** etcd writes to its file every 100 milliseconds, if there is anything to write. */
+  /**
+   * How long to wait for etcd's next write. etcd writes pending changes to its database file every
+   * 100 milliseconds.
+   */
   private static final Duration NEXT_WRITE = Duration.ofMillis(250);
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -70,7 +73,7 @@ public final class AuthReader {
           return reading;
         }
       } catch (CorruptDataException e) {
-        // The file may have grown or changed under the reader.
+        // Retry: etcd may have changed or extended the file during the read.
         problem = e.getMessage();
       } catch (IOException e) {
         problem = FileErrors.fileAndReason(e);
@@ -81,8 +84,8 @@ public final class AuthReader {
   }
 
   /**
-   * Derives the version from etcd's auth revision and the enabled flag. The revision begins at 1,
-   * and counts every change except enabling authentication.
+   * Derives the version from etcd's auth revision, which begins at 1, and the enabled flag. The
+   * flag is needed because the revision counts every change except enabling authentication.
    */
   private static long versionIn(BoltBucket auth) throws IOException, CorruptDataException {
     boolean enabled =

@@ -7,7 +7,7 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.internal.cluster.Member;
 
-/** Decodes raft's membership changes. etcd writes the member as JSON into their context. */
+/** Decodes Raft's membership changes, whose context field holds the member as JSON. */
 final class ConfChangeDecoder {
   private static final int ADD_VOTER = 0;
   private static final int REMOVE = 1;
@@ -16,13 +16,13 @@ final class ConfChangeDecoder {
 
   private ConfChangeDecoder() {}
 
-  /** {@code ConfChange{1: id, 2: type, 3: node, 4: context}}. */
+  /** Decodes the protobuf message {@code ConfChange{1: id, 2: type, 3: node, 4: context}}. */
   static List<MembershipChange> decode(byte[] message) throws MalformedMessageException {
     MessageFields fields = new MessageFields(message);
     return change((int) fields.number(2), fields.number(3), fields.bytes(4));
   }
 
-  /** {@code ConfChangeV2{1: transition, 2: changes{1: type, 2: node}, 3: context}}. */
+  /** Decodes {@code ConfChangeV2{1: transition, 2: changes{1: type, 2: node}, 3: context}}. */
   static List<MembershipChange> decodeV2(byte[] message) throws MalformedMessageException {
     MessageFields fields = new MessageFields(message);
     List<MembershipChange> changes = new ArrayList<>();
@@ -33,7 +33,7 @@ final class ConfChangeDecoder {
     return changes;
   }
 
-  /** A change without a node is raft's own bookkeeping and changes no member. */
+  /** Converts one change. Returns none for node ID 0, which Raft uses for its own bookkeeping. */
   private static List<MembershipChange> change(int type, long node, byte[] context)
       throws MalformedMessageException {
     if (node == 0) {

@@ -10,15 +10,15 @@ import java.util.Set;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * The voters and learners according to Raft, which etcd stores in its database from 3.5 on. It is
- * more reliable than the database's member list, where etcd before 3.5.20 keeps a promoted member
- * as a learner.
+ * The voters and learners according to Raft, which etcd 3.5 and later store in the database. This
+ * state is more reliable than the database's member list, in which etcd before 3.5.20 still lists a
+ * promoted member as a learner.
  *
- * @param voters IDs of members with a vote
- * @param learners IDs of members without one
+ * @param voters the IDs of the voting members
+ * @param learners the IDs of the non-voting members
  */
 record ConfState(Set<Long> voters, Set<Long> learners) {
-  /** The value when the database has none. */
+  /** The value for a database that stores no such state. */
   static final ConfState NONE = new ConfState(Set.of(), Set.of());
 
   ConfState {
@@ -46,7 +46,7 @@ record ConfState(Set<Long> voters, Set<Long> learners) {
     return ids;
   }
 
-  /** Returns the member as a voter or a learner, according to this state. */
+  /** Returns the member with its learner flag corrected according to this state. */
   Member correct(Member member) {
     boolean learner =
         learners.contains(member.id()) || (member.learner() && !voters.contains(member.id()));

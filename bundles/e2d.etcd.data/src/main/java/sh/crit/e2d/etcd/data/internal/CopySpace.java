@@ -3,7 +3,7 @@ package sh.crit.e2d.etcd.data.internal;
 import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 
-/** Checks whether there is space for a copy. */
+/** Checks whether there is enough free disk space to copy a file. */
 @FunctionalInterface
 public interface CopySpace {
   /**

@@ -12,10 +12,12 @@ public final class DatabaseCopy {
   private DatabaseCopy() {}
 
   /**
-   * Replaces the database atomically, even across a power failure. No etcd may have it open.
+   * Replaces the database with the copy. The replacement is atomic even if the power fails. No etcd
+   * may have the database open.
    *
-   * @param copy must be on the same file system
-   * @throws IOException also if the copy differs in its log position, revision or membership
+   * @param copy the rewritten database, which must be on the same file system
+   * @throws IOException on an I/O error, or if the copy differs in its applied Raft index, term,
+   *     revision or membership
    */
   public static void replace(Path database, Path copy) throws IOException {
     try {

@@ -7,11 +7,12 @@ import sh.crit.e2d.internal.cluster.Member;
 /**
  * The metadata in etcd's database.
  *
- * @param consistentIndex the last raft index that was applied to it, 0 if none is recorded
+ * @param consistentIndex the last Raft index that was applied to the database, 0 if none is
+ *     recorded
  * @param term the term of that index; 0 before etcd 3.5, which does not record it
  * @param revision the revision of the key-value store, as etcd would report it
  * @param members the membership as last applied
- * @param removed members that were removed; their IDs are never used again
+ * @param removed the IDs of removed members, which are never used again
  */
 public record DatabaseMetadata(
     long consistentIndex, long term, long revision, List<Member> members, Set<Long> removed) {

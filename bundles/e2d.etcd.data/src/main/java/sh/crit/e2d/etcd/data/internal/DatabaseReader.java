@@ -16,11 +16,11 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
-/** Reads the metadata that e2d needs from etcd's database, however large it is. */
+/** Reads the metadata that e2d needs from an etcd database file of any size. */
 public final class DatabaseReader {
   /**
-   * The size of a revision key: 8 bytes, an underscore and 8 bytes. A deletion has an additional
-   * 't'.
+   * The size of a revision as a bbolt key: 8 bytes of main revision, an underscore, and 8 bytes of
+   * sub-revision. The key of a deletion has an additional 't'.
    */
   public static final int REVISION_BYTES = 17;
 
@@ -68,8 +68,9 @@ public final class DatabaseReader {
   }
 
   /**
-   * Returns the current revision. If a compaction removed the newest record, etcd continues from
-   * the compacted revision.
+   * Returns the current revision: that of the newest record, or the compaction revision if that is
+   * higher. A compaction can remove the newest record, and etcd then continues from the compaction
+   * revision.
    */
   public long revision(BoltBucket root, Optional<BoltBucket> meta)
       throws IOException, CorruptDataException {

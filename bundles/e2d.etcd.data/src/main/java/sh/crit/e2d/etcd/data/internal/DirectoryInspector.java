@@ -20,15 +20,15 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Describes member data from its log, snapshots and database, by the rules that etcd follows at a
- * start.
+ * Describes a member's data from its write-ahead log, Raft snapshots and database, by the rules
+ * that etcd follows at startup.
  */
 final class DirectoryInspector {
   private final Path member;
   private final MemberFiles files;
 
   /**
-   * Reads nothing yet.
+   * Creates an inspector without reading any file.
    *
    * @param member etcd's member directory, which need not exist
    */
@@ -70,12 +70,13 @@ final class DirectoryInspector {
         "");
   }
 
-  /** The starting point for replaying membership: the members after the entry at this index. */
+  /** The starting point for replaying membership changes: the members as of this log index. */
   private record Start(List<Member> members, long index) {}
 
   /**
-   * Prefers the snapshot and the log to the database, as etcd up to 3.5 does. Before 3.5.20 the
-   * database keeps each member as it was added, without its name or a later address.
+   * Chooses where the replay of membership changes starts. Prefers the snapshot and the log to the
+   * database, as etcd up to 3.5 does. Before etcd 3.5.20, the database keeps each member as it was
+   * added, without its name or later address changes.
    */
   private Start start(Segment first, Optional<LogSnapshot> snapshot, DatabaseMetadata database)
       throws IOException {
@@ -95,8 +96,8 @@ final class DirectoryInspector {
   }
 
   /**
-   * Replays the membership. Applied entries count as committed, even if a power failure lost the
-   * log's record of the commit.
+   * Replays the committed membership changes. Entries that etcd has applied count as committed,
+   * even if the log's commit index is lower because of a power failure.
    */
   private MembershipReplay membership(Start start, DatabaseMetadata database, LogSummary log)
       throws CorruptDataException {
@@ -106,8 +107,8 @@ final class DirectoryInspector {
     MembershipReplay membership =
         new MembershipReplay(start.members(), accepted, database.removed());
     long applied = Math.max(start.index(), database.consistentIndex());
-    // Also replay the older entries in which members publish their names: etcd never refuses them,
-    // and the database may lack them.
+    // Replay the applied entries, including those before the starting point in which members
+    // publish their names. etcd never refuses such entries, and the database may lack the names.
     replay(
         membership,
         log,
@@ -134,10 +135,10 @@ final class DirectoryInspector {
   }
 
   /**
-   * Finds the database on which etcd would start. A snapshot that was received but not yet moved
-   * into place is stored next to the old database and takes precedence. If neither exists, only a
-   * log that is complete from its first entry can replace the database, and etcd allows that only
-   * before the first snapshot.
+   * Reads the database that etcd would start with. If the database is older than the newest
+   * snapshot, etcd uses the database that the leader sent with that snapshot, which is stored next
+   * to the old one until it is moved into place. etcd can rebuild a missing database only from a
+   * log that is complete from its first entry, and only before the first snapshot.
    */
   private DatabaseMetadata database(Segment first, Optional<LogSnapshot> snapshot)
       throws IOException, CorruptDataException {
@@ -169,7 +170,7 @@ final class DirectoryInspector {
                 + " is missing");
   }
 
-  /** Describes an I/O error, because file system exceptions have only the path as their message. */
+  /** Describes an I/O error. The message of a file system exception is often only the path. */
   private static String reason(IOException e) {
     String kind = e.getClass().getSimpleName().replaceAll("Exception$", "");
     if (e instanceof FileSystemException f) {

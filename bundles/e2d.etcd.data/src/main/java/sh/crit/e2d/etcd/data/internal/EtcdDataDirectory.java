@@ -63,13 +63,13 @@ public final class EtcdDataDirectory implements DataDirectory {
   }
 
   /**
-   * Describes the data. While a disk that may hold it is not mounted, it is reported as unknown
-   * instead of lost or damaged.
+   * Describes the member's data. While a disk that may hold the data is not mounted, the state is
+   * reported as unknown instead of lost or damaged.
    */
   @Override
   public DataDescriptor inspect() {
-    // Check the mounts before reading too: if a disk is mounted only after the read, the result
-    // must not be trusted.
+    // Check the mounts both before and after reading. The later check alone would miss a disk that
+    // was mounted just after the read.
     Optional<ListedDisk> before = mounts.missingAbove(places, used);
     DataDescriptor found = new DirectoryInspector(files.member()).inspect();
     if (found.isIntact()) {
@@ -86,7 +86,7 @@ public final class EtcdDataDirectory implements DataDirectory {
     try {
       return UnusedMember.isProven(new MemberFiles(files.member()));
     } catch (IOException | CorruptDataException e) {
-      // inspect() reports the reason.
+      // Ignore the error here, because inspect() reports it.
       return false;
     }
   }
@@ -106,7 +106,7 @@ public final class EtcdDataDirectory implements DataDirectory {
     return DiskReserve.of(files.database(), bytes).copyWouldEvict();
   }
 
-  /** The revision of a database that no etcd uses. */
+  /** Returns the revision of a database file that no running etcd has open. */
   public static long revision(Path database) throws E2dException {
     try {
       return DatabaseReader.read(database).revision();

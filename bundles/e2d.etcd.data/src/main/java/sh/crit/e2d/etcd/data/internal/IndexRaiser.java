@@ -16,9 +16,9 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
 
 /**
- * Raises the Raft index of a sole or a restored member while no etcd runs on it. This is needed
- * because a client's token holds the index of its login, and etcd waits for that index before it
- * rejects the token.
+ * Raises the Raft index of a restored member, or of a cluster's only member, while its etcd is
+ * stopped. This is needed because a client's auth token contains the Raft index at the time of its
+ * login, and etcd waits until it has reached that index before it rejects the token.
  */
 public final class IndexRaiser {
   private final MemberFiles files;
@@ -57,8 +57,8 @@ public final class IndexRaiser {
   }
 
   /**
-   * Raises the index. The newest snapshot must have the current members, and entries that the
-   * database lacks are dropped.
+   * Raises the index in the database and the log. The newest Raft snapshot must list the current
+   * members. Log entries that were not applied to the database are dropped.
    *
    * @param requests Raft requests that etcd will apply before it serves clients
    */

@@ -6,9 +6,9 @@ import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /**
- * Reads a database that etcd is writing to. It takes no lock: it reads in batches of less than a
- * millisecond, and repeats a batch during which etcd has committed. Each batch opens the file
- * again, because a defragmentation or a snapshot of the leader replaces it.
+ * Reads a database that etcd is writing to, without taking a lock. It reads in batches of less than
+ * a millisecond, and repeats a batch if etcd has committed in the meantime. Each batch reopens the
+ * file, because a defragmentation or a snapshot from the leader may have replaced it.
  */
 public final class LiveFile {
   private static final int BATCH_BYTES = 256 << 10;
@@ -16,9 +16,12 @@ public final class LiveFile {
 
   private LiveFile() {}
 
-  /** One attempt to read a batch. It may see arbitrary bytes, and must have no side effects. */
+  /**
+   * One attempt to read a batch. It may see inconsistent data and be repeated, so it must have no
+   * side effects.
+   */
   public interface Attempt<T> {
-    /** Reads about the given number of bytes, which shrinks with each retry. */
+    /** Reads about the given number of bytes. Retries ask for fewer bytes. */
     T read(BoltFile file, int bytes) throws IOException, CorruptDataException;
   }
 
@@ -31,7 +34,7 @@ public final class LiveFile {
           return result;
         }
       } catch (CorruptDataException e) {
-        // The file may have grown or changed under the reader.
+        // Retry: etcd may have changed or extended the file during the read.
         problem = e.getMessage();
       }
     }

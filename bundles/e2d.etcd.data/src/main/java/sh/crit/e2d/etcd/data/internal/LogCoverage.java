@@ -7,13 +7,16 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 
-/** Compares a member's log with its database, to notice an etcd that kept its log elsewhere. */
+/**
+ * Compares a member's write-ahead log with its database, to detect that etcd ran with its log in
+ * another directory ({@code --wal-dir}).
+ */
 public final class LogCoverage {
   private LogCoverage() {}
 
   /**
    * Whether the database has applied entries that the log lacks. Reads the whole log. Returns false
-   * for unreadable data, because the inspection of the directory reports that in more detail.
+   * for unreadable data, which {@code DirectoryInspector} reports in more detail.
    */
   public static boolean isBehindDatabase(Path member) {
     MemberFiles files = new MemberFiles(member);

@@ -7,15 +7,15 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** What a member's files reveal about its log, without reading any entry. */
+/** Estimates how a member uses its write-ahead log, without reading any log entry. */
 public final class LogUse {
   private static final long SEGMENT_BYTES = 64_000_000;
 
   private LogUse() {}
 
   /**
-   * Whether the member is known to be the only one, so that no other needs its log. No etcd may run
-   * on the files.
+   * Whether the member is known to be the only one in its cluster, so that no other member needs
+   * its log entries. etcd must not be running on these files.
    */
   public static boolean isAlone(NodeFiles files) {
     try {
@@ -26,9 +26,9 @@ public final class LogUse {
   }
 
   /**
-   * Returns the average entry size of the median segment. The median is used because the index
-   * jumps after a restore or a join. The result is 0 before the first segment is full, or if it is
-   * unknown.
+   * Estimates the size of a log entry: the size of a WAL file divided by the median number of
+   * entries per file. The median is used because the index jumps after a restore or a join. Returns
+   * 0 before the first file is full, or if the size is unknown.
    */
   public static long entryBytes(NodeFiles files) {
     try {

@@ -34,7 +34,7 @@ public final class MemberFiles {
     return member.resolve("wal");
   }
 
-  /** Where etcd prepares a new log before it renames it. */
+  /** The directory in which etcd prepares a new log, before renaming it to {@code wal}. */
   Path unfinishedLog() {
     return member.resolve("wal.tmp");
   }
@@ -47,7 +47,10 @@ public final class MemberFiles {
     return snapshots().resolve("db");
   }
 
-  /** Finds the newest snapshot for which log and file agree; etcd skips damaged ones. */
+  /**
+   * Finds the newest Raft snapshot that the log records and that has a valid file. Like etcd, it
+   * skips damaged files.
+   */
   Optional<LogSnapshot> newestSnapshot(LogSummary log) throws IOException {
     List<LogSnapshot> noted = log.snapshots();
     for (int i = noted.size() - 1; i >= 0; i--) {
@@ -73,10 +76,7 @@ public final class MemberFiles {
         .toList();
   }
 
-  /**
-   * Returns the files of a directory without etcd's write probe; none if the directory does not
-   * exist.
-   */
+  /** Lists a directory, without etcd's {@code .touch} file; empty if it does not exist. */
   static List<Path> list(Path directory) throws IOException {
     if (!isDirectory(directory)) {
       return List.of();
@@ -95,8 +95,8 @@ public final class MemberFiles {
   /**
    * Whether a directory exists.
    *
-   * @throws IOException if this cannot be determined, if the path is something else, or if it is a
-   *     link whose target is missing (a disk that is not mounted)
+   * @throws IOException if this cannot be determined, if the path is not a directory, or if it is a
+   *     link whose target is missing (as when a disk is not mounted)
    */
   static boolean isDirectory(Path path) throws IOException {
     if (!exists(path)) {
@@ -108,7 +108,10 @@ public final class MemberFiles {
     return true;
   }
 
-  /** Whether any kind of file exists; exceptions as for {@link #isDirectory}. */
+  /**
+   * Whether any kind of file exists. Like {@link #isDirectory}, throws for a broken link or if the
+   * answer cannot be determined.
+   */
   static boolean exists(Path path) throws IOException {
     try {
       Files.readAttributes(path, "isDirectory");

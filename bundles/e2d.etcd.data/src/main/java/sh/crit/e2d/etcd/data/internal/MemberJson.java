@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.cluster.Member;
  * clientURLs}}; empty values are left out.
  *
  * @param member the member, without a name until it has published one
- * @param promotion whether the entry asks to promote this learner
+ * @param promotion whether the log entry with this JSON promotes the learner to a voter
  */
 record MemberJson(Member member, boolean promotion) {
   /** Parses this format; empty for any other text. */

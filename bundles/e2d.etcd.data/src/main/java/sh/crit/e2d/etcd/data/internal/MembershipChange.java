@@ -3,7 +3,7 @@ package sh.crit.e2d.etcd.data.internal;
 import java.util.List;
 import sh.crit.e2d.internal.cluster.Member;
 
-/** What an entry of the log changes in the list of members. */
+/** A change that a Raft log entry makes to the list of members. */
 sealed interface MembershipChange {
   /** A voter or learner is added. */
   record Add(Member member) implements MembershipChange {}
@@ -14,7 +14,7 @@ sealed interface MembershipChange {
   /** A member is removed permanently. */
   record Remove(long id) implements MembershipChange {}
 
-  /** A member gets other peer URLs. */
+  /** A member's peer URLs change. */
   record Readdress(long id, List<String> peerUrls) implements MembershipChange {
     public Readdress {
       peerUrls = List.copyOf(peerUrls);

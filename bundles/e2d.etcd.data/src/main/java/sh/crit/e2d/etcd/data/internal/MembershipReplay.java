@@ -18,9 +18,9 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Replays the membership changes of the log. A change that etcd refuses is committed like any
- * other, and the log does not show the refusal. So each change is checked as etcd's {@code
- * ValidateConfigurationChange} checks it, against the members of its time.
+ * Replays the membership changes of the Raft log. A change that etcd refuses is committed like any
+ * other, and the log does not show the refusal. So this class repeats the checks of etcd's {@code
+ * ValidateConfigurationChange}, against the members at that point in the log.
  */
 final class MembershipReplay {
   /**
@@ -35,12 +35,13 @@ final class MembershipReplay {
   private final Set<Long> gone;
 
   /**
-   * Begins with the members before the first entry that will be applied.
+   * Begins with the members as they were before the first entry that will be applied.
    *
-   * @param accepted IDs whose addition is known to have succeeded. Newer versions of etcd can be
-   *     configured to accept more than one learner
-   * @param gone IDs that the database lists as removed. The addition of such a member counts when
-   *     later changes are checked, but the member is never reported
+   * @param accepted the IDs of members whose addition is known to have succeeded. They are added
+   *     even if the checks fail, because newer versions of etcd can be configured to accept more
+   *     than one learner
+   * @param gone the IDs that the database lists as removed. If the log adds such a member, it is
+   *     considered when later changes are checked, but is left out of the results
    */
   MembershipReplay(List<Member> before, Set<Long> accepted, Set<Long> gone) {
     before.forEach(member -> members.put(member.id(), member));
@@ -49,7 +50,7 @@ final class MembershipReplay {
     this.gone.removeAll(members.keySet());
   }
 
-  /** Whether an entry may change the member list. The log reader keeps only such entries. */
+  /** Whether an entry may change the member list. Used as a filter when the log is read. */
   static boolean concernedBy(LogEntry entry) {
     return entry.type() != LogEntry.NORMAL
         || (entry.data().length <= MAX_PUBLICATION
@@ -103,7 +104,10 @@ final class MembershipReplay {
         .anyMatch(other -> other.peerUrls().stream().anyMatch(peerUrls::contains));
   }
 
-  /** Corrects a snapshot, which lists a learner as a voter once its address has changed. */
+  /**
+   * Marks a member as a learner. This is needed because a Raft snapshot wrongly lists a learner as
+   * a voter once its address has changed.
+   */
   void markAsLearner(long id) {
     members.computeIfPresent(
         id, (same, m) -> new Member(id, m.name(), m.peerUrls(), m.clientUrls(), true));

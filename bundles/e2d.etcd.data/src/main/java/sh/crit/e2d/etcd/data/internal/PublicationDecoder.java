@@ -11,9 +11,9 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Finds the requests by which a started member publishes its name. They have three forms: a bare
- * request of the v2 API (3.4), the same wrapped into an internal request, and an internal request
- * of its own (from 3.5 on, once the whole cluster supports it).
+ * Decodes the requests with which a started member publishes its name. They have three forms: a
+ * bare v2 API request (etcd 3.4), a v2 request wrapped in an {@code InternalRaftRequest}, and a
+ * dedicated {@code InternalRaftRequest} (from 3.5 on, once the whole cluster supports it).
  */
 final class PublicationDecoder {
   private static final int WRAPPED_REQUEST = 2;
@@ -25,8 +25,8 @@ final class PublicationDecoder {
   /**
    * Decodes a request.
    *
-   * @param request the data of a normal entry
-   * @return empty for every other request
+   * @param request the data of a normal Raft log entry
+   * @return the change; empty unless the request publishes a member's name
    */
   static Optional<MembershipChange> decode(byte[] request) {
     try {
@@ -35,7 +35,8 @@ final class PublicationDecoder {
       if (attributes.length > 0) {
         return Optional.of(attributes(attributes));
       }
-      // In a bare v2 request this field holds the method, so both forms are tried below.
+      // Field 2 holds either a wrapped v2 request or the method of a bare one, so both forms are
+      // tried below.
       byte[] wrapped = fields.bytes(WRAPPED_REQUEST);
       if (wrapped.length == 0) {
         return Optional.empty();
@@ -47,7 +48,7 @@ final class PublicationDecoder {
     }
   }
 
-  /** {@code Request{1: id, 2: method, 3: path, 4: value}}. */
+  /** Decodes the protobuf message {@code Request{1: id, 2: method, 3: path, 4: value}}. */
   private static Optional<MembershipChange> decodeV2Request(MessageFields request)
       throws MalformedMessageException {
     Matcher matcher = PATH.matcher(request.text(3));
@@ -62,7 +63,9 @@ final class PublicationDecoder {
     return new MembershipChange.Publish(id, published.name(), published.clientUrls());
   }
 
-  /** {@code ClusterMemberAttrSetRequest{1: member, 2: attributes{1: name, 2: clientUrls}}}. */
+  /**
+   * Decodes {@code ClusterMemberAttrSetRequest{1: member, 2: attributes{1: name, 2: clientUrls}}}.
+   */
   private static MembershipChange attributes(byte[] message) throws MalformedMessageException {
     MessageFields fields = new MessageFields(message);
     MessageFields attributes = new MessageFields(fields.bytes(2));

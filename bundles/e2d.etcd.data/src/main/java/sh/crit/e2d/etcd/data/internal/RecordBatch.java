@@ -18,8 +18,9 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Consecutive records that were copied from the file at once. A batch is reused, so that values
- * which are never read create no garbage.
+ * Consecutive records (each one change of one key) that were copied from etcd's database file in
+ * one read. The batch and its buffer are reused, so that values which are never read create no
+ * garbage.
  */
 final class RecordBatch {
   /** The tags of the fields of etcd's message KeyValue. */
@@ -66,7 +67,8 @@ final class RecordBatch {
   }
 
   /**
-   * Replaces the content with the records beyond a bbolt key, and returns whether more may follow.
+   * Replaces the batch's content with the records that follow the bbolt key {@code beyond} in scan
+   * order. Returns whether more records may follow.
    */
   boolean fill(BoltFile file, BoltBucket all, byte[] beyond, int bytes)
       throws IOException, CorruptDataException {
@@ -88,7 +90,7 @@ final class RecordBatch {
     return records;
   }
 
-  /** Returns the bbolt key beyond which the next batch begins. */
+  /** Returns the last bbolt key that was read. The next batch continues from there. */
   byte[] lastPlace() {
     return lastPlace;
   }
@@ -113,7 +115,7 @@ final class RecordBatch {
     ByteBuffer numbers = ByteBuffer.wrap(place);
     Position at = new Position(numbers.getLong(0), numbers.getLong(Long.BYTES + 1));
     ended = ascending ? at.revision() > lastRevision : at.revision() < lastRevision;
-    // A restore adds an empty record to raise the revision.
+    // Skip empty records, which a restore adds to raise the revision.
     if (!ended && messageLength > 0) {
       try {
         records.add(parse(at, placeLength > PLACE, used + placeLength, messageLength));

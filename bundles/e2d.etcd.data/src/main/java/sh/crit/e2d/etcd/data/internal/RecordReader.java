@@ -25,7 +25,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
-/** Reads the records of a database in the batches of {@link LiveFile}. */
+/**
+ * Reads the records of an etcd database file, each of which is one change of one key. Reads in
+ * batches through {@link LiveFile}, so etcd may be running.
+ */
 public final class RecordReader implements DatabaseRecords {
   /** The approximate size of a lease in the file. */
   private static final int LEASE_BYTES = 64;
@@ -107,8 +110,8 @@ public final class RecordReader implements DatabaseRecords {
   }
 
   /**
-   * Returns a bbolt key that sorts right after a put or a deletion. A change of -1 means the last
-   * change of the revision.
+   * Returns a bbolt key that sorts right after the record of the given change, whether it is a put
+   * or a deletion. A {@code change} of -1 means the last change of the revision.
    */
   private static byte[] after(long revision, long change) {
     ByteBuffer place = ByteBuffer.allocate(DatabaseReader.REVISION_BYTES + 1);

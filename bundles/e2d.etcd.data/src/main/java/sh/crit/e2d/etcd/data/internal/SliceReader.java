@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Computes the digest of one slice (a range of records) of a database that etcd is writing to, in
- * the batches of {@link LiveFile}.
+ * Computes the digest of a slice, which is a range of the stored key changes (records) in etcd's
+ * database file. Reads in batches through {@link LiveFile}, so etcd may be running.
  */
 public final class SliceReader {
   /** The numbers of the fields of etcd's message KeyValue. */
@@ -35,7 +35,10 @@ public final class SliceReader {
   private final long mostRecords;
   private final long mostBytes;
 
-  /** The arguments are those of {@link sh.crit.e2d.internal.etcd.client.EtcdRecords#slice}. */
+  /**
+   * Creates a reader. For the limits, see {@link
+   * sh.crit.e2d.internal.etcd.client.EtcdRecords#slice}.
+   */
   public SliceReader(Path database, Position to, long mostRecords, long mostBytes) {
     this.path = database;
     this.revisions = new DatabaseReader(database);
@@ -71,7 +74,7 @@ public final class SliceReader {
         });
   }
 
-  /** The slice up to the end of one batch. */
+  /** The accumulated result from the start of the slice to the end of one batch. */
   private final class Batch {
     private final MessageDigest digest;
     private final List<KeyAt> keys = new ArrayList<>();
@@ -137,8 +140,8 @@ public final class SliceReader {
         next = to;
         return false;
       }
-      // Skip compacted deletions, which etcd versions keep differently, and the empty record that a
-      // restore adds.
+      // Skip deletions at or below the compaction revision, because etcd versions differ in which
+      // of them they keep. Also skip the empty record that a restore adds.
       boolean deletion = place.length > DatabaseReader.REVISION_BYTES;
       if (content.length > 0 && !(deletion && at.revision() <= compacted)) {
         add(at, place, content);
@@ -148,7 +151,7 @@ public final class SliceReader {
       return bytes < bytesAtEnd && !endsSlice();
     }
 
-    /** Adds a record to the digest. Only its checksum is hashed, which is much faster. */
+    /** Adds a record's CRC to the digest, which is much faster than hashing the whole record. */
     private void add(Position at, byte[] place, byte[] content) throws CorruptDataException {
       byte[] name = name(at, content);
       if (keys.size() < Slice.MOST_KEYS && name.length > 0) {

@@ -21,9 +21,9 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * The members in a raft snapshot, a tree of nodes in JSON. etcd up to 3.5 uses this list. A restore
- * with etcdutl 3.4 writes the new members only here, and leaves those of the previous cluster in
- * the database.
+ * Reads the member list from a Raft snapshot, whose content is a JSON tree. etcd up to 3.5 uses
+ * this list. A restore with etcdutl 3.4 writes the new members only to the snapshot, and leaves the
+ * previous cluster's members in the database.
  */
 final class SnapshotMembers {
   private static final List<String> WAY =
@@ -59,8 +59,8 @@ final class SnapshotMembers {
   }
 
   /**
-   * Advances to the value of a JSON field. Skips the other fields, which may hold many entries
-   * written by users.
+   * Advances to the value of the named field in the next JSON object, and returns whether it
+   * exists. Other fields are skipped, because they may hold many entries written by users.
    */
   static boolean enter(JsonReader reader, String name) throws IOException {
     if (reader.peek() != JsonToken.BEGIN_OBJECT) {

@@ -23,40 +23,41 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Makes an etcd that continues alone keep the end of its log.
+ * Preserves the last entries of a member's write-ahead log before etcd is restarted as a
+ * single-member cluster.
  *
  * <p>With {@code --force-new-cluster} etcd drops all entries after the last commit index in its
  * log. Acknowledged writes can be among them: a leader acknowledges an entry before its followers
- * learn that it is committed, and etcd does not sync the commit index to disk. So one record is
- * appended to the log that marks all of its entries as committed.
+ * learn that it is committed, and etcd does not sync the commit index to disk. So this class
+ * appends a commit record to the log, which marks all of its entries as committed.
  *
- * <p><b>Why that is right.</b> The log was chosen because it is the most recent one left, which
- * would win an election. Entries that were never acknowledged may become committed this way. Their
- * clients got no answer, so both outcomes are allowed. Entries that were only in lost logs are
- * lost.
+ * <p><b>Why this is correct.</b> This member was chosen because its log is the most recent one
+ * left, so it would win an election. Entries that were never acknowledged may become committed this
+ * way. Their clients got no answer, so both outcomes are allowed. Entries that were only in lost
+ * logs are lost.
  *
- * <p><b>Why only here.</b> In a cluster that still has a quorum the record would be wrong. So it is
- * written right before etcd is started, and if that start fails, the next must be of the same kind.
- * It cannot be written at every start of a cluster of two: whether there are two voters depends on
- * entries that may not be committed.
+ * <p><b>Why only before such a restart.</b> In a cluster that still has a quorum, the commit record
+ * would be wrong. So it is written right before etcd is started, and if that start fails, the next
+ * one must also force a new cluster. The record cannot be written at every start of a two-member
+ * cluster either: whether there are two voters depends on entries that may not be committed.
  *
- * <p><b>Why a crash does no harm.</b> The last segment is copied aside first, and without space for
- * that the start is refused. {@link StateAppender} writes the whole record or nothing, and {@link
- * TornRecord} removes a half-written record entirely or not at all. The result is read back by the
- * rules that etcd follows at startup, and undone if it is wrong. Repeating all this changes
+ * <p><b>Why a crash does no harm.</b> The last segment is backed up first, and without space for
+ * the copy the start is refused. {@link StateAppender} writes the whole record or nothing, and
+ * {@link TornRecord} removes a half-written record entirely or not at all. The result is read back
+ * by the rules that etcd follows at startup, and undone if it is wrong. Repeating all this changes
  * nothing.
  *
  * <p>An entry that removes this member is not kept, nor are later entries, because etcd would
- * continue without a voter. A log with any other defect is left unchanged; etcd then drops its end,
- * or refuses to start.
+ * continue without a voter. A log with any other defect is left unchanged; etcd then drops its last
+ * entries, or refuses to start.
  */
 public final class TailKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(TailKeeper.class);
   private static final String REASON = "log-end";
 
   /**
-   * The reason for copies with a half-written record. They are retained separately, because the
-   * copies of later attempts lack that record.
+   * The label for backup copies of a segment that ends with a half-written record. Retention is per
+   * label, so these copies are not displaced by those of later attempts, which lack that record.
    */
   private static final String TORN_REASON = "torn-log-end";
 
@@ -66,11 +67,11 @@ public final class TailKeeper {
   private final CopySpace space;
 
   /**
-   * Reads nothing yet.
+   * Creates a keeper without reading any file.
    *
    * @param files where the node keeps its files
-   * @param clock for the names of the copies
-   * @param space checks that there is space for a copy
+   * @param clock provides the time in the names of backup copies
+   * @param space checks that there is space for a backup copy
    */
   public TailKeeper(NodeFiles files, Clock clock, CopySpace space) {
     this.files = files;
@@ -84,11 +85,11 @@ public final class TailKeeper {
    * off first, as etcd would do. A log with other defects is left unchanged, with a warning; etcd
    * then handles it by its own rules.
    *
-   * <p>etcd must next be started as the only member, because in a cluster with a quorum the record
-   * would be wrong. No etcd may run on the data.
+   * <p>etcd must be stopped, and must next be started as the only member, because in a cluster with
+   * a quorum it would be wrong to mark these entries as committed.
    *
    * @throws E2dException STORAGE_UNUSABLE when the log or the copy of its last segment cannot be
-   *     written; no whole record was changed, and a later attempt may succeed
+   *     written; no complete record was changed, and a later attempt may succeed
    */
   public void keep() throws E2dException {
     try {
@@ -177,7 +178,10 @@ public final class TailKeeper {
     return aside.copy(end.segment().file(), used, reason);
   }
 
-  /** Cuts off the half-written record, as etcd would do; the copy still has it. */
+  /**
+   * Backs up the segment, then cuts off its half-written record as etcd would. Returns the path of
+   * the copy.
+   */
   private Path cut(LogEnd end) throws IOException, E2dException {
     TornRecord torn = new TornRecord(end);
     long used = torn.used();
@@ -193,8 +197,8 @@ public final class TailKeeper {
   }
 
   /**
-   * Writes the record and reads it back. If the result is wrong, the change is undone and the
-   * problem returned.
+   * Writes the commit record and reads it back. If the result is wrong, undoes the change and
+   * returns the problem.
    */
   private Optional<String> write(StateAppender appender, LogSummary found, HardState wanted)
       throws IOException {
@@ -211,7 +215,7 @@ public final class TailKeeper {
     }
   }
 
-  /** Reads the log back by the rules that etcd follows at a start. */
+  /** Reads the log back as etcd would at startup, and returns the problem, if there is one. */
   private Optional<String> problem(LogSummary before, HardState wanted) throws IOException {
     DataDescriptor all = new DirectoryInspector(files.member()).inspect();
     if (!all.isIntact()) {

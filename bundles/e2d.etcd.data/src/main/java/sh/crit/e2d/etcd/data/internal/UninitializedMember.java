@@ -12,13 +12,17 @@ import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /**
- * A member directory without a log. etcd first creates the directories and an empty database, then
- * prepares the log under a temporary name, and joins a cluster only after the log has its final
- * name. If etcd stops before that, the directory holds no data. In every other case the member's
- * log was lost, or the origin is unknown.
+ * Inspects a member directory that has no write-ahead log. At its first start, etcd creates the
+ * directories and an empty database, then prepares the log under a temporary name, and joins a
+ * cluster only after the log has its final name. If etcd stopped before that, the directory holds
+ * no data. Any other content means that the member's log was lost, or that the files are of unknown
+ * origin.
  */
 final class UninitializedMember {
-  /** etcd's directories, and e2d's record of the origin of the database. */
+  /**
+   * The names that may exist without a log: etcd's directories, and the files in which e2d records
+   * which database it trusts.
+   */
   private static final Set<String> MADE_FIRST =
       Set.of("wal", "wal.tmp", "snap", "trusted", "trusted.new");
 
@@ -60,7 +64,10 @@ final class UninitializedMember {
     }
   }
 
-  /** The records of an unfinished log may be half written, but it never contains entries. */
+  /**
+   * Checks that the log under the temporary name has no entries. etcd may leave half-written
+   * records there, but never Raft entries.
+   */
   private void checkUnfinishedLog() throws IOException, CorruptDataException {
     List<Segment> segments = MemberFiles.segments(files.unfinishedLog());
     if (!segments.isEmpty() && holdsEntries(segments)) {

@@ -12,9 +12,9 @@ import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 
 /**
- * Proves from its log that a member was always alone, and that nobody wrote to it. The revision
- * cannot prove this: users, roles and leases do not change it, and the log may be ahead of the
- * database.
+ * Proves from a member's write-ahead log that it was always the only member, and that no client
+ * wrote to it. The revision cannot prove this: users, roles and leases do not change the revision,
+ * and the log may be ahead of the database.
  */
 final class UnusedMember {
   /**
@@ -25,14 +25,17 @@ final class UnusedMember {
 
   private UnusedMember() {}
 
-  /** Reads the whole log. False unless it reaches back to the bootstrap of an empty cluster. */
+  /**
+   * Whether the member is provably unused. Reads the whole log, which must reach back to the
+   * bootstrap of an empty cluster.
+   */
   static boolean isProven(MemberFiles member) throws IOException, CorruptDataException {
     List<Segment> segments = MemberFiles.segments(member.logDirectory());
     if (segments.size() != 1 || segments.get(0).sequence() != 0) {
       return false;
     }
     LogSummary log = LogReader.read(segments, UnusedMember::isUse);
-    // A restored member begins with a snapshot.
+    // Also rule out a restored member, whose log begins with a snapshot at an index above 0.
     return log.kept().isEmpty() && log.snapshots().stream().allMatch(each -> each.index() == 0);
   }
 

@@ -28,30 +28,31 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * Finds the keys, users and roles of the v2 API, with which etcd 3.6 and later do not start. They
- * are in the last Raft snapshot and in the log after it, and never in the database. {@code etcdutl
- * check v2store} would also object to deleted keys, and to mere reads.
+ * Finds keys, users and roles of the v2 API, which prevent etcd 3.6 and later from starting. They
+ * are stored in the last Raft snapshot and in the log after it, never in the database. {@code
+ * etcdutl check v2store} is not used, because it also objects to deleted keys and to mere reads.
  */
 public final class V2Keys {
   /**
-   * The paths of the v2 nodes that etcd checks for. It ignores names that begin with an underscore.
+   * Matches the paths in the v2 store that prevent etcd from starting. etcd ignores names that
+   * begin with an underscore.
    */
   private static final Pattern COUNTED = Pattern.compile("/(?:1|2/[^/]+)/[^/_][^/]*");
 
   private static final Pattern PARENT = Pattern.compile("/1|/2(?:/[^/]+)?");
 
-  // These are fields of etcd's message Request.
+  // The field numbers of etcd's protobuf message Request.
   private static final int METHOD = 2;
   private static final int PATH = 3;
   private static final int EXPIRATION = 9;
   private static final int TIME = 15;
 
-  /** When each node expires, in nanoseconds since 1970; 0 for never. */
+  /** The v2 paths found so far, each with its expiry in nanoseconds since 1970, or 0 for never. */
   private final Map<String, Long> nodes = new TreeMap<>();
 
   private V2Keys() {}
 
-  /** Returns the name of any one v2 key, user or role. etcd may be running. */
+  /** Returns the name of one v2 key, user or role, if any exists. etcd may be running. */
   public static Optional<String> any(NodeFiles files) throws IOException, CorruptDataException {
     MemberFiles member = new MemberFiles(files.member());
     List<Segment> segments = MemberFiles.segments(member.logDirectory());
@@ -111,8 +112,8 @@ public final class V2Keys {
   }
 
   /**
-   * Applies a v2 request, assuming that it succeeded. The directories that it creates remain after
-   * their keys are gone.
+   * Applies a v2 request, assuming that it succeeded. Parent directories that the request creates
+   * remain after their keys are deleted.
    */
   private void apply(MessageFields request) throws MalformedMessageException {
     String method = request.text(METHOD);

@@ -14,11 +14,11 @@ import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Finds requests of the v2 API in the part of a log that etcd reads at startup. From 3.6 on etcd
- * refuses them, unless they only publish a member's attributes or the cluster version.
+ * Finds v2 API requests in the part of the write-ahead log that etcd reads at startup. etcd 3.6 and
+ * later refuse them, unless they only publish a member's attributes or the cluster version.
  *
- * <p>etcd 3.4 writes such a request whenever /health is called. So before an upgrade to 3.6, the
- * old etcd is made to write a Raft snapshot.
+ * <p>etcd 3.4 logs such a request whenever /health is called. So before an upgrade to 3.6, e2d
+ * makes the old etcd write a Raft snapshot, because etcd replays only the entries after it.
  */
 public final class V2Requests {
   private static final Pattern METHOD = Pattern.compile("[A-Z]{3,8}");
@@ -28,8 +28,8 @@ public final class V2Requests {
   private V2Requests() {}
 
   /**
-   * Whether such requests remain after the newest snapshot. Reads the whole log, on which no etcd
-   * may run.
+   * Whether the log has requests after the newest snapshot that etcd 3.6 would refuse. Reads the
+   * whole log; etcd must not be running.
    *
    * @throws IOException if the log cannot be read
    */
@@ -44,7 +44,7 @@ public final class V2Requests {
       long read = member.newestSnapshot(log).map(LogSnapshot::index).orElse(0L);
       return log.kept().stream().anyMatch(entry -> entry.index() > read);
     } catch (CorruptDataException e) {
-      // etcd gives a better report of the damage.
+      // Leave it to etcd to report the damage, because its message is better.
       return false;
     }
   }
@@ -69,7 +69,10 @@ public final class V2Requests {
     return ALLOWED.matcher(request.text(2) + " " + request.text(3)).matches();
   }
 
-  /** Returns an entry's v2 request, whether bare or wrapped; empty for other entries. */
+  /**
+   * Returns the v2 request in an entry, whether it is stored directly or wrapped in an {@code
+   * InternalRaftRequest}; empty for other entries.
+   */
   static byte[] request(LogEntry entry) throws MalformedMessageException {
     MessageFields fields = new MessageFields(entry.data());
     return METHOD.matcher(fields.text(2)).matches() ? entry.data() : fields.bytes(2);

@@ -20,17 +20,18 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * A transaction that is encoded while it is built, and whose response is summarized while it is
- * read. As objects, a hundred thousand operations would take ten times the memory.
+ * An etcd transaction that is encoded while it is built, and whose response is summarized while it
+ * is read. This saves memory: a hundred thousand operations would take ten times as much as Java
+ * objects.
  */
 final class ChangeRequest {
   private static final MethodDescriptor<ByteString, Answer> METHOD =
       KVGrpc.getTxnMethod().toBuilder(new Requests(), new Answers()).build();
 
-  /** Operations are encoded in groups of about this size. */
+  /** Operations are encoded in groups of about this many bytes. */
   private static final int GROUP_BYTES = 64 << 10;
 
-  /** The concatenated groups, which protobuf parses as one merged message. */
+  /** The groups encoded so far, concatenated. Protobuf parses them as one merged message. */
   private ByteString encoded = ByteString.EMPTY;
 
   private TxnRequest.Builder group = TxnRequest.newBuilder();
@@ -61,7 +62,7 @@ final class ChangeRequest {
   }
 
   private void grown(int more) {
-    // Each element also has a tag and a length.
+    // Add two bytes for the protobuf tag and length that precede each element.
     bytes += more + 2;
     if (bytes - encoded.size() > GROUP_BYTES) {
       encode();

@@ -23,8 +23,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Finds the keys that were changed after a revision. Only deletions need etcd's history. Keys are
- * read in pages, so their number does not matter.
+ * Finds the keys that were changed after a revision. etcd's history is needed only to find the
+ * deleted keys. Keys are read in pages, so there may be any number of them.
  */
 public record ChangedKeys(String url, ChannelPool channels) {
 
@@ -56,7 +56,7 @@ public record ChangedKeys(String url, ChannelPool channels) {
       }
       return true;
     } catch (E2dException e) {
-      // NOT_FOUND is the code for a range at a compacted revision.
+      // NOT_FOUND means that etcd has compacted the requested revision.
       if (e.code() == ErrorCode.NOT_FOUND) {
         return false;
       }
@@ -77,7 +77,7 @@ public record ChangedKeys(String url, ChannelPool channels) {
     }
   }
 
-  /** All keys of a revision in order, without their values. */
+  /** Iterates in order over all keys that exist at a revision, without their values. */
   private static final class Keys {
     private final UnaryCalls calls;
     private final RangeRequest.Builder request;

@@ -26,13 +26,13 @@ public final class ChangesClient implements EtcdChanges {
   private final ChannelPool channels;
   private final Path spool;
 
-  /** Keeps large revisions in the system's directory for temporary files. */
+  /** Creates a client that stores large revisions in the system's temporary directory. */
   public ChangesClient(ChannelPool channels) {
     this(channels, Path.of(System.getProperty("java.io.tmpdir")));
   }
 
   /**
-   * Does not connect yet.
+   * Creates a client without connecting.
    *
    * @param spool the directory for revisions that are too large for the heap
    */
@@ -76,9 +76,10 @@ public final class ChangesClient implements EtcdChanges {
   }
 
   /**
-   * Returns the fingerprints of the keys of leases, and keeps all leases alive meanwhile.
+   * Returns the fingerprint of each lease, which is a hash of its keys. Keeps all leases in etcd
+   * alive meanwhile.
    *
-   * @throws E2dException NOT_FOUND when one of them has expired
+   * @throws E2dException NOT_FOUND if one of the given leases has expired
    */
   public Map<Long, Long> fingerprints(String endpoint, List<Long> leases, Duration deadline)
       throws E2dException {
@@ -98,10 +99,10 @@ public final class ChangesClient implements EtcdChanges {
   }
 
   /**
-   * Revokes leases one at a time, which deletes their keys, in an etcd that has no other writer.
-   * All its leases are kept alive meanwhile, because none may expire first.
+   * Revokes leases one at a time, which deletes their keys. The etcd must have no other writer. All
+   * leases in that etcd are kept alive meanwhile, because none may expire before it is revoked.
    *
-   * @param deadline for each call
+   * @param deadline the timeout for each etcd call
    * @throws E2dException NOT_FOUND when a lease expired before it was revoked
    */
   public void revoke(String endpoint, List<Long> leases, Duration deadline) throws E2dException {

@@ -20,14 +20,17 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 
 /**
- * A lease whose revocation produces exactly the changes of a revision. Its keys may be interleaved
- * with other keys, so that range deletions cannot express these changes.
+ * A lease whose revocation produces exactly the changes of a revision. Range deletions cannot
+ * always produce these changes, because the lease's keys may be interleaved with other keys.
  *
  * @param seconds the lease's granted TTL
  */
 record EndedLease(long id, long seconds) {
 
-  /** Finds such a lease in an etcd that is in the state just before the revision. */
+  /**
+   * Finds the lease whose revocation produces these changes, if there is one. The etcd must be in
+   * the state just before the changes.
+   */
   static Optional<EndedLease> of(List<Change> changes, UnaryCalls calls) throws E2dException {
     if (!areDeletionsInOrder(changes)) {
       return Optional.empty();
@@ -54,8 +57,8 @@ record EndedLease(long id, long seconds) {
   }
 
   /**
-   * Returns the lease if it has exactly the changed keys. Compares the sums of their hashes,
-   * because etcd lists the keys in any order.
+   * Returns the lease if its keys are exactly the changed keys. Compares the sums of the keys'
+   * hashes, because etcd lists a lease's keys in no fixed order.
    */
   private static Optional<EndedLease> withTheseKeys(
       long lease, List<Change> changes, UnaryCalls calls) throws E2dException {

@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Keeps leases alive: each is renewed after a third of its time to live. If there is a backlog,
- * those that expire first are renewed first.
+ * Keeps leases alive: each is renewed after a third of its time to live. If there is a backlog, the
+ * leases that expire first are renewed first.
  *
- * <p>There may be very many leases. At each renewal etcd confirms that it is still the leader, and
- * it handles the renewals of one call sequentially, so several calls share the work. Each call has
- * one renewal in flight at a time, because queued renewals take memory and delay urgent ones.
- * jetcd's client has only one call for all leases.
+ * <p>There may be very many leases, so several keep-alive streams share the work; jetcd's client
+ * would use only one. A single stream is slow, because etcd handles its renewals sequentially and
+ * confirms its leadership for each. Each stream has one renewal in flight at a time, because queued
+ * renewals take memory and delay urgent ones.
  */
 final class LeaseKeeper implements AutoCloseable {
   static final int CALLS = 64;
@@ -37,7 +37,7 @@ final class LeaseKeeper implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(LeaseKeeper.class);
   private static final long PERIOD_MILLIS = 100;
 
-  /** After a failed renewal, a lease counts as having this much time left. */
+  /** After a failed renewal, the retry is scheduled as if the lease had this much time left. */
   private static final long RETRY_SECONDS = 1;
 
   private final Set<Long> leases = ConcurrentHashMap.newKeySet();
@@ -82,19 +82,19 @@ final class LeaseKeeper implements AutoCloseable {
   }
 
   /**
-   * Whether a keep-alive call has ended. The call is reopened, but the channel may have become
-   * unusable.
+   * Whether a keep-alive stream has ended or a renewal could not be sent. Streams are reopened
+   * automatically, but the channel may have become unusable.
    */
   boolean hasFailed() {
     return failed;
   }
 
-  /** Keeps a lease alive whose remaining time is unknown. */
+  /** Adds a lease whose remaining time is unknown. It is renewed as soon as possible. */
   void add(long lease) {
     add(lease, 0);
   }
 
-  /** Keeps a lease alive that was just granted. */
+  /** Adds a lease that was just granted. It is first renewed after a third of its TTL. */
   void add(long lease, long ttlSeconds) {
     leases.add(lease);
     renewals.add(Renewal.of(lease, ttlSeconds, nanos));
@@ -140,9 +140,9 @@ final class LeaseKeeper implements AutoCloseable {
   }
 
   /**
-   * When a lease must be renewed, by the keeper's clock.
+   * A scheduled renewal of a lease. The times are nanoseconds on the keeper's clock.
    *
-   * @param at the earliest time
+   * @param at when the renewal becomes due
    * @param end when the lease expires
    */
   private record Renewal(long lease, long at, long end, LongSupplier nanos) implements Delayed {
@@ -202,7 +202,10 @@ final class LeaseKeeper implements AutoCloseable {
       onCompleted();
     }
 
-    /** Retries the pending renewal. etcd ends the call if one request takes five seconds. */
+    /**
+     * Handles the end of the stream by scheduling a retry of the pending renewal. etcd closes the
+     * stream if one request takes five seconds.
+     */
     @Override
     public void onCompleted() {
       failed = true;

@@ -22,14 +22,14 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Applies the revisions of a primary to a standby, each in its own transaction as long as that is
- * fast enough.
+ * Applies the revisions of a primary cluster to a standby cluster. Each revision gets its own
+ * transaction, as long as that is fast enough.
  *
  * <p>The primary commits many writes at once, and sequential transactions may not keep up.
  * Consecutive revisions then share a transaction, and so become one revision on the standby.
- * Watchers still see the changes in order. Two changes of one key never share a transaction, nor do
- * two new keys with leases, because locks and elections order their waiters by the revisions of
- * such keys.
+ * Watchers still see the changes in order. Revisions never share a transaction if they change the
+ * same key. Nor do they if both create a key with a lease, because locks and elections order their
+ * waiters by the revisions of such keys.
  */
 public final class LiveMirror implements EtcdStandby.Mirror {
 
@@ -37,8 +37,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /**
-   * Bounds for the time allowed to apply a list of revisions, which is otherwise a quarter of the
-   * time span in which they were made.
+   * The time budget for applying a list of revisions is a quarter of the time in which the primary
+   * made them, clamped to these bounds.
    */
   private static final long MIN_MILLIS = 100;
 
@@ -51,7 +51,10 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   private final StandbyLeases leases;
   private long latencyNanos = 1;
 
-  /** The standby's revision up to which no local change was found; 0 before the first check. */
+  /**
+   * The standby's revision up to which no local change (one that did not come from the primary) was
+   * found; 0 before the first check.
+   */
   private long checked;
 
   public LiveMirror(String url, ChannelPool channels) {
@@ -130,7 +133,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   }
 
   /**
-   * Applies a batch in one step. Returns the current role and position if the batch was refused.
+   * Applies a batch of revisions. Returns empty on success. If etcd refuses the batch, returns the
+   * keys with the standby's current role and position (the last revision applied from the primary).
    */
   private Optional<GetResponse> transact(
       long role, Position before, List<Revision> batch, Map<Long, Long> ttls) throws E2dException {
@@ -164,7 +168,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
     if (checked == 0) {
       GetResponse keys = calls().standbyKeys();
 
-      // Until the first change is mirrored, everything since the restore is unchecked.
+      // If the position key was written only once, nothing has been mirrored yet. Then check every
+      // revision since the standby was restored from a backup.
       checked =
           StandbyKeys.find(keys, StandbyKeys.POSITION)
               .map(key -> key.getVersion() == 1 ? read.position().revision() : key.getModRevision())
@@ -180,8 +185,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   }
 
   /**
-   * Scans the revisions up to {@code last} for a local change. If the scan meets compacted
-   * revisions, it skips them and returns.
+   * Scans the revisions up to {@code last} for a local change. If some are compacted, it counts
+   * them as checked and returns empty, so that the caller scans again from there.
    */
   private Optional<LocalChange> scan(long last) throws E2dException {
     try (WatchCall watch = WatchCall.open(url, channels, checked + 1, DEADLINE)) {
@@ -205,8 +210,8 @@ public final class LiveMirror implements EtcdStandby.Mirror {
   }
 
   /**
-   * Reads one revision. A revision that was mirrored from the primary ends with a write of the
-   * position key.
+   * Reads one revision, and returns it as a local change unless it was mirrored or changes only
+   * e2d's own keys. A mirrored revision ends with a write of the position key.
    */
   private Optional<LocalChange> localChange(WatchCall watch, long revision) throws E2dException {
     Bytes position = WatchCall.bytes(StandbyKeys.POSITION);

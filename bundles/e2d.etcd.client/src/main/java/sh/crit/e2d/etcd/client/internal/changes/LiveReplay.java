@@ -16,7 +16,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 
 /** Replays changes in an etcd, with one transaction for each revision. */
 final class LiveReplay implements Replay {
-  /** Leases without keys are revoked only once the replay has granted more than this many. */
+  /**
+   * Leases without keys are not revoked until the replay has granted more than this many leases.
+   */
   static final int FEW_LEASES = 1000;
 
   private final UnaryCalls calls;
@@ -54,8 +56,8 @@ final class LiveReplay implements Replay {
   }
 
   /**
-   * Grants a lease whose ID may have been reused. The old lease has lost its keys by then, so
-   * revoking it creates no revision.
+   * Grants a lease. If an earlier lease has the same ID but another TTL, it is revoked first. The
+   * earlier lease has no keys left by then, so revoking it creates no revision.
    */
   @Override
   public void regrant(long lease, long ttlSeconds) throws E2dException {
@@ -84,8 +86,8 @@ final class LiveReplay implements Replay {
 
   /**
    * Revokes the leases that this replay granted and that have no keys left, which creates no
-   * revision. Clients may use a new lease for each write, and there would be too many to keep
-   * alive.
+   * revision. Otherwise there could be too many leases to keep alive, because clients may use a new
+   * one for each write.
    */
   private void sweep() throws E2dException {
     for (Iterator<Long> rest = granted.iterator(); rest.hasNext(); ) {
@@ -141,8 +143,8 @@ final class LiveReplay implements Replay {
   }
 
   /**
-   * Revokes the lease and grants it again, because a client may have deleted the keys but kept the
-   * lease.
+   * Deletes a lease's keys by revoking it, and returns the new revision. Then grants the lease
+   * again, because the original client may have deleted the keys but kept the lease.
    */
   private long revoke(EndedLease lease) throws E2dException {
     keeper.remove(lease.id());

@@ -23,33 +23,36 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Moves a standby from one position to the next, usually in one transaction. Each transaction
- * requires the role and the position to be unchanged, and ends by writing the position.
+ * Applies a batch of the primary cluster's revisions to a standby, usually in one transaction. The
+ * standby stores its role and its position, which is the last revision applied from the primary.
+ * Each transaction requires both to be unchanged, and ends by writing the position.
  *
- * <p>In two cases some keys are deleted beforehand, while the position stays the same and is marked
- * as begun. These deletions can be repeated after a failure, and by several nodes at once.
+ * <p>In two cases, earlier transactions delete some keys first. They keep the position, and record
+ * that the next revision is partly applied. These deletions can be repeated after a failure, and by
+ * several nodes at once.
  *
  * <ul>
- *   <li>Very many keys that are interleaved with other keys are deleted, as when a large lease
- *       expires. One transaction would be a huge message between the members.
- *   <li>A key that sorts before the keys of e2d is deleted and put again. etcd only accepts that
- *       with an open-ended range, which would delete the role too.
+ *   <li>The revision deletes very many keys that are interleaved with other keys, as when a large
+ *       lease expires. One transaction would be a huge message between the members.
+ *   <li>The revision deletes a key that sorts before e2d's own keys, and puts it again. In one
+ *       transaction, etcd accepts that only if an open-ended range deletes the key, and that range
+ *       would delete the role too.
  * </ul>
  *
- * @param role the revision of the role
+ * @param role the revision at which the role was last written
  * @param listener receives the response to each transaction that was applied
  */
 record MirrorStep(
     UnaryCalls calls, long role, Position before, Consumer<ChangeRequest.Answer> listener) {
 
-  /** Deletions that need a larger request are split. */
+  /** If a revision's deletions need a larger request, they are split into several transactions. */
   private static final int MAX_DELETING_BYTES = 2 << 20;
 
   private static final int PIECE_BYTES = 128 << 10;
 
   /**
-   * The number of deleted keys per transaction whose leases are read, because those leases may then
-   * be unused.
+   * Each transaction reads the leases of at most this many keys that it deletes, to find leases
+   * that may be left without keys.
    */
   private static final int LEASES_READ = 8;
 
@@ -61,7 +64,8 @@ record MirrorStep(
    * Applies revisions. A revision that is large, or changes a key twice, must be alone in its
    * batch.
    *
-   * @return the current role and position if the revisions were refused
+   * @return empty on success; the keys with the current role and position if the revisions were
+   *     refused
    */
   Optional<GetResponse> apply(List<Revision> batch) throws E2dException {
     Position after = position(batch.get(batch.size() - 1));
@@ -70,8 +74,8 @@ record MirrorStep(
     }
     List<Change> changes = batch.get(0).changes();
     if (RevisionEncoder.isLarge(changes) && changes.stream().allMatch(Delete.class::isInstance)) {
-      // Try one transaction first. If deletion in pieces has already begun, it is refused, because
-      // a range deletion requires its first key to exist.
+      // Try a single transaction first. If an earlier attempt has already deleted some of the keys,
+      // the transaction fails, because it requires the first key of each range to exist.
       return together(batch, MirrorStep::isMirrored, after, MAX_DELETING_BYTES).isEmpty()
           ? Optional.empty()
           : inPieces(changes, MirrorStep::isMirrored, after);
@@ -146,8 +150,8 @@ record MirrorStep(
   }
 
   /**
-   * Deletes the keys of the wanted changes individually, whether they exist or not, in as many
-   * transactions as needed.
+   * Deletes the key of each change that {@code wanted} accepts, whether the key exists or not. Uses
+   * one operation per key, and as many transactions as needed.
    */
   private Optional<GetResponse> inPieces(
       List<Change> changes, Predicate<Change> wanted, Position after) throws E2dException {

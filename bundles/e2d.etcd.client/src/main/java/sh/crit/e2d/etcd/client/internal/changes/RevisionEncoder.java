@@ -29,11 +29,12 @@ import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 
 /**
  * Turns the changes of one revision back into a transaction that makes exactly these changes, in
- * their order. Its conditions prove that the etcd has the recorded history. With {@link Shortcuts}
- * it is about as small as the client's original request.
+ * their order. The transaction's conditions verify that the target etcd has the history that the
+ * changes were recorded from. With {@link Shortcuts}, the transaction is about as small as the
+ * client's original request.
  *
- * <p>etcd refuses a transaction that puts and deletes one key, except in two forms. Only these can
- * have made such a revision, and both are used here:
+ * <p>etcd refuses a transaction that both puts and deletes the same key, except in two forms. A
+ * revision that does both must have come from one of them, so this class uses the same forms:
  *
  * <ul>
  *   <li>A put and then a deletion, each in a nested transaction.
@@ -55,7 +56,7 @@ final class RevisionEncoder {
 
   private static final int FEW_BYTES = 2 << 20;
 
-  /** The number of changes, or bytes, that one query to etcd for shortcuts covers. */
+  /** The maximum number of changes, and of bytes, in one query by {@link Shortcuts}. */
   private static final int WINDOW_CHANGES = 1000;
 
   private static final int WINDOW_BYTES = 512 << 10;
@@ -66,8 +67,9 @@ final class RevisionEncoder {
   private final NavigableSet<ByteString> barriers = new TreeSet<>(ORDER);
 
   /**
-   * Three sets of keys: those that the revision both puts and deletes, those among them that were
-   * changed so far, and those among them that were put so far.
+   * {@code repeated} has the keys that the revision both puts and deletes. Of these, {@code
+   * changed} has the keys that were changed so far, and {@code written} the keys that were put so
+   * far.
    */
   private final Set<ByteString> repeated = new HashSet<>();
 
@@ -80,7 +82,10 @@ final class RevisionEncoder {
   private long deletions;
   private boolean deletes;
 
-  /** These fields describe the run of deletions that has not been added to the request yet. */
+  /**
+   * These five fields describe the consecutive deletions that are being merged into one range, and
+   * have not been added to the request yet.
+   */
   private ByteString first;
 
   private ByteString last;
@@ -91,7 +96,7 @@ final class RevisionEncoder {
   /**
    * Prepares to add a revision to a request.
    *
-   * @param wanted whether a change is to be made
+   * @param wanted selects the changes to include
    */
   RevisionEncoder(
       List<Change> changes, Predicate<Change> wanted, UnaryCalls calls, ChangeRequest request) {
@@ -125,8 +130,8 @@ final class RevisionEncoder {
   }
 
   /**
-   * Also compares the recorded create revision, for an etcd whose revisions are the same as the
-   * source's.
+   * Makes the conditions also compare each key's create revision. Use this only if the target etcd
+   * has the same revision numbers as the source.
    */
   RevisionEncoder comparingCreation() {
     comparesCreation = true;
@@ -134,8 +139,8 @@ final class RevisionEncoder {
   }
 
   /**
-   * Prevents range deletions from spanning these keys, because the target may have keys there that
-   * the source lacks.
+   * Prevents range deletions from spanning these keys, because at these places the target etcd may
+   * have keys that the source lacks.
    */
   RevisionEncoder sparing(List<ByteString> others) {
     barriers.addAll(others);
@@ -143,8 +148,8 @@ final class RevisionEncoder {
   }
 
   /**
-   * Makes the request read some keys, without their values, before it deletes them, to find out
-   * their leases.
+   * Makes the request read up to {@code most} keys before it deletes them, so that the response
+   * shows their leases.
    */
   RevisionEncoder readingLeases(int most) {
     leasesWanted = most;
@@ -200,8 +205,8 @@ final class RevisionEncoder {
     }
     deletions++;
     boolean untouched = touch(key);
-    // An open-ended range has deleted all greater keys, so no other operation can have deleted
-    // them.
+    // Extend the pending range deletion if possible. An open-ended range deletes all greater keys,
+    // so the deletion of any greater key must belong to it.
     if (keys > 0 && (endless ? ORDER.compare(last, key) < 0 : shortened)) {
       last = key;
       keys++;
@@ -216,8 +221,9 @@ final class RevisionEncoder {
   }
 
   /**
-   * Records a change of a key, and returns whether it is the first. Only the first change can have
-   * a condition, because conditions see the state before the transaction.
+   * Records that a key is changed, and returns whether this is its first change in the revision.
+   * Only the first change can have a condition, because conditions see the state before the
+   * transaction.
    */
   private boolean touch(ByteString key) {
     return !repeated.contains(key) || changed.add(key);
@@ -252,8 +258,8 @@ final class RevisionEncoder {
     } else {
       span = large ? shortcuts.span(first, last, keys) : Shortcuts.exactly(first, last);
     }
-    // A span with shortened bounds was verified by a count and needs no condition, except that the
-    // first deletion always has one.
+    // A range whose start was shortened needs no condition, because its keys were counted to verify
+    // it. The revision's first deletion is never exempted in this way.
     boolean spelt = span.begin().equals(first) || !deletes;
     deletes = true;
     if (spelt && existed) {
@@ -280,8 +286,8 @@ final class RevisionEncoder {
   }
 
   /**
-   * Reads a key without its value. Sorts by value, because etcd 3.7 would otherwise omit the lease
-   * too.
+   * Returns an operation that reads a key's lease without its value. It sorts by value, because
+   * etcd 3.7 would otherwise omit the lease too.
    */
   static RequestOp.Builder leaseOf(ByteString key) {
     return RequestOp.newBuilder()

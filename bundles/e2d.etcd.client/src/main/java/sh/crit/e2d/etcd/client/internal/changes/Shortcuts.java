@@ -19,12 +19,12 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 
 /**
- * Asks an etcd, before a large revision is applied to it, which changes can be expressed more
- * compactly. A small request makes a large revision in two ways: it deletes a range, or it puts
- * keys again with their current values.
+ * Queries the target etcd before a large revision is applied, to find the changes that can be
+ * expressed more compactly. A small request can produce a large revision in two ways: it deletes a
+ * range, or it puts keys again with their current values.
  *
- * <p>Ranges are counted, which only reads etcd's index. They are never listed page by page, because
- * etcd walks the whole rest of a range for each page.
+ * <p>This class only counts the keys in a range, which etcd answers from its index. It never lists
+ * them page by page, because etcd walks the whole rest of a range for each page.
  *
  * @param barriers keys that no range may span
  */
@@ -33,18 +33,18 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   /** A value up to this size is sent without asking etcd whether it has changed. */
   private static final int SHORT_VALUE = 32;
 
-  /** Range bounds up to this length are not shortened. */
+  /** Keys up to this length are used as range bounds without being shortened. */
   private static final int SHORT_KEY = 256;
 
   /** A range of keys with an exclusive end; a single key if the end is empty. */
   record Span(ByteString begin, ByteString end) {}
 
   /**
-   * Finds the deletions that extend the range of the change before them, and the puts that keep
-   * their value.
+   * Finds the deletions that can be merged into one range with the preceding deletion, and the puts
+   * that leave their key's value unchanged.
    *
    * @param changes consecutive changes; the first serves only as the predecessor of the second
-   * @return their indexes
+   * @return the indexes of these deletions and puts in {@code changes}
    */
   BitSet find(List<Change> changes) throws E2dException {
     BitSet found = new BitSet();
@@ -102,8 +102,9 @@ record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
   }
 
   /**
-   * Returns a range that covers exactly these adjacent keys. If the keys are long, the bounds are
-   * shortened, as they may have been in the client's original request.
+   * Returns a range that covers exactly the given number of keys, from {@code first} to {@code
+   * last}. If these two keys are long, the bounds are shortened to prefixes where possible, as they
+   * may have been in the client's original request.
    */
   Span span(ByteString first, ByteString last, long keys) throws E2dException {
     int longest = Math.max(first.size(), last.size());

@@ -7,15 +7,16 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Waits for a large request in an etcd that has no other writer. etcd reports a timeout after seven
- * seconds, but continues to process the request.
+ * Waits for a slow request to take effect in an etcd that has no other writer. etcd reports a
+ * timeout after seven seconds, but continues to process the request.
  */
 final class SlowRequest {
 
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
   /**
-   * If etcd responds for this long and the request has still had no effect, etcd has dropped it.
+   * If etcd answers other requests for this long and the slow request has still had no effect, the
+   * request is considered dropped.
    */
   private static final long DROPPED_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -37,9 +38,10 @@ final class SlowRequest {
   }
 
   /**
-   * Waits for a request that timed out to take effect, at most until the deadline of the calls.
+   * Waits for a request that timed out to take effect, for at most {@code calls.deadline()}.
    *
-   * @param failure is rethrown unless it is a timeout and the request then takes effect
+   * @param failure the request's exception, which is rethrown unless it is a timeout and the
+   *     request then takes effect
    * @return the revision after the request took effect
    */
   static long await(UnaryCalls calls, E2dException failure, Effect effect) throws E2dException {
@@ -64,8 +66,8 @@ final class SlowRequest {
   }
 
   /**
-   * Returns the revision by a read that etcd answers only after it has applied all committed
-   * entries.
+   * Returns the current revision. Uses a linearizable read, which etcd answers only after it has
+   * applied all committed entries.
    */
   private static long revision(UnaryCalls calls) throws E2dException {
     return calls

@@ -9,7 +9,7 @@ import sh.crit.e2d.etcd.client.internal.MemberClient;
 /** Compacts and measures the database of a standby. */
 public final class StandbyDatabase {
 
-  /** etcd continues a compaction that exceeds this deadline. */
+  /** The timeout of each call. If a compaction takes longer, etcd still continues it. */
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private final UnaryCalls calls;
@@ -18,7 +18,7 @@ public final class StandbyDatabase {
     calls = new UnaryCalls("etcd.standby", url, channels, DEADLINE);
   }
 
-  /** As {@link sh.crit.e2d.internal.etcd.client.EtcdStandby#compact}. */
+  /** See {@link sh.crit.e2d.internal.etcd.client.EtcdStandby#compact}. */
   public void compact(long revision, boolean wait) throws E2dException {
     CompactOption option = CompactOption.builder().withCompactPhysical(wait).build();
     try {

@@ -26,15 +26,18 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
-/** The keys that store a cluster's role and a standby's position. */
+/**
+ * The etcd keys that store a cluster's role (such as standby) and a standby's position, which is
+ * the last revision that it has applied from its primary.
+ */
 public final class StandbyKeys {
 
   public static final ByteString ROLE = ByteString.copyFromUtf8(EtcdStandby.PREFIX + "role");
 
-  /** The key of the position. Its value is the revision and the time, separated by a space. */
+  /** The position key. Its value is the revision and its time, separated by a space. */
   static final ByteString POSITION = ByteString.copyFromUtf8(EtcdStandby.PREFIX + "position");
 
-  /** While this key has the same value as the position, the next revision is partly applied. */
+  /** While this key has the same value as the position key, the next revision is partly applied. */
   private static final ByteString BEGUN = POSITION.concat(ByteString.copyFromUtf8(".begun"));
 
   private static final Pattern NUMBERS = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
@@ -62,7 +65,8 @@ public final class StandbyKeys {
   private StandbyKeys() {}
 
   /**
-   * Writes a role, and optionally a position, if the role key was last modified at this revision.
+   * Returns a transaction that writes a role, and optionally a position, if the role key was last
+   * modified at the given revision.
    */
   public static UnaryOperator<Txn> setRole(
       long revision, String role, Optional<Position> position) {

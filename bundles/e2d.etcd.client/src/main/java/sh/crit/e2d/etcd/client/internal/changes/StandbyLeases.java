@@ -27,34 +27,38 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
- * The leases of a standby. The primary's changes reveal a lease only through its keys, so the
- * standby grants a lease with its first key, keeps it alive, and revokes it when it has no keys
- * left. Not thread-safe.
+ * Manages the leases of a standby cluster. The primary's changes reveal a lease only through its
+ * keys. So the standby grants a lease when the first key with that lease arrives, keeps the lease
+ * alive, and revokes it when it has no keys left. Not thread-safe.
  */
 public final class StandbyLeases implements EtcdStandby.Leases {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(StandbyLeases.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** The minimum TTL. A shorter lease might expire before a busy node has noticed it. */
+  /**
+   * The minimum TTL on the standby. With a shorter TTL, a lease might expire before a busy node has
+   * begun to renew it.
+   */
   private static final long MIN_SECONDS = 10;
 
   /**
-   * The upper limit of the minimum TTL. An unplanned failover revokes all leases up to this TTL, so
-   * no short lease may be extended beyond it.
+   * The minimum TTL grows with the standby's size, but not beyond this limit. An unplanned failover
+   * revokes all leases with a TTL up to this value, so a short lease that was extended further
+   * would survive it.
    */
   private static final long MAX_MIN_TTL_SECONDS = 60;
 
   /**
-   * The minimum TTL grows by one second per this many leases, and per this many database bytes,
-   * because both keep etcd busy.
+   * The minimum TTL grows by one second for every {@code LEASES_PER_SECOND} leases and every {@code
+   * BYTES_PER_SECOND} bytes of database, because both keep etcd busy.
    */
   private static final long LEASES_PER_SECOND = 500;
 
   private static final long BYTES_PER_SECOND = 128L << 20;
   private static final long MEASURE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** The TTL of a lease that expired before its TTL could be read. */
+  /** The TTL to use for a lease that expired on the primary before its TTL could be read. */
   private static final long UNKNOWN_SECONDS = 60;
 
   private static final long REVIEW_NANOS = Duration.ofMinutes(5).toNanos();
@@ -98,8 +102,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   }
 
   /**
-   * Returns all leases except that of the standby's own lock, which must expire if its holder
-   * fails.
+   * Returns the leases that were mirrored from the primary: all except the lease of e2d's lock in
+   * this cluster, which must expire if the lock's holder fails.
    */
   private static Set<Long> ofPrimary(UnaryCalls calls) throws E2dException {
     Set<Long> leases = new HashSet<>(calls.leases().list());
@@ -153,7 +157,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
 
   /**
    * Forgets which leases were granted. Called after a failure, because another node may have
-   * revoked some.
+   * revoked some of them.
    */
   void forgetGranted() {
     granted.clear();
@@ -186,8 +190,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   }
 
   /**
-   * Whether a lease has keys. etcd returns all of them or none, so an oversized response means that
-   * there are keys.
+   * Whether a lease has keys. etcd can only list all of a lease's keys at once, so a response that
+   * exceeds the message size limit also means that there are keys.
    */
   private static boolean hasKeys(UnaryCalls calls, long lease) throws E2dException {
     try {
@@ -235,8 +239,8 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   }
 
   /**
-   * Returns the primary's leases, or none once the role has changed, because this cluster's own
-   * clients may have leases by then.
+   * Returns the leases that were mirrored from the primary. Returns none if the cluster's role has
+   * changed since {@code read}, because this cluster's own clients may have leases by then.
    */
   private static Set<Long> whileStandby(UnaryCalls calls, State read) throws E2dException {
     Set<Long> leases = ofPrimary(calls);

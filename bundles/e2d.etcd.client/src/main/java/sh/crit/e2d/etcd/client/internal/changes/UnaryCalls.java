@@ -20,7 +20,7 @@ import sh.crit.e2d.etcd.client.internal.LeaseCalls;
 import sh.crit.e2d.etcd.client.internal.MemberClient;
 import sh.crit.e2d.etcd.client.internal.StreamedCall;
 
-/** Single calls to one etcd, each with the same deadline. */
+/** Makes single-response calls to one etcd, each with the same timeout. */
 record UnaryCalls(String operation, String url, ChannelPool channels, Duration deadline) {
 
   LeaseCalls leases() {
@@ -45,7 +45,7 @@ record UnaryCalls(String operation, String url, ChannelPool channels, Duration d
     return timed(member -> member.await(rpc));
   }
 
-  /** Makes a request that jetcd's client cannot make. */
+  /** Calls a gRPC method directly, for requests that jetcd's client does not support. */
   <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws E2dException {
     return timed(member ->
         ClientCalls.blockingUnaryCall(member.channel(), method, CallOptions.DEFAULT, request));

@@ -27,9 +27,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
  * A watch of all keys that is read change by change, so it holds only one change in memory, however
  * large a revision is. Not thread-safe.
  *
- * <p>It normally requests no fragments, because etcd recomputes a fragment's size for each event
- * that it adds, which takes minutes for a few hundred thousand deletions. Only a message that
- * exceeds etcd's limit of 2 GiB is requested again in fragments.
+ * <p>The watch normally does not let etcd split responses into fragments. etcd recomputes a
+ * fragment's size for each event that it adds, which takes minutes for a few hundred thousand
+ * deletions. Only a response that exceeds etcd's limit of 2 GiB is requested again in fragments.
  */
 final class WatchCall implements AutoCloseable {
   static final String OPERATION = "etcd.watch";
@@ -37,7 +37,10 @@ final class WatchCall implements AutoCloseable {
   /** etcd reads this as "all keys" when it is both the start and the end of a range. */
   private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
-  /** Fields that jetcd's protocol file is too old to contain. */
+  /**
+   * The numbers of the {@code fragment} fields in the watch request and response. jetcd's protocol
+   * file is too old to contain them.
+   */
   private static final int FRAGMENT_WANTED = 8;
 
   private static final int FRAGMENT = 7;
@@ -66,7 +69,7 @@ final class WatchCall implements AutoCloseable {
   /**
    * Opens a watch; returns when the member has confirmed it.
    *
-   * @param silence how long to wait for data, now and later
+   * @param silence how long this call and each later read may wait for data
    */
   static WatchCall open(String url, ChannelPool channels, long from, Duration silence)
       throws E2dException {
@@ -75,7 +78,7 @@ final class WatchCall implements AutoCloseable {
     return watch;
   }
 
-  /** Watches again, from the revision after the current one. */
+  /** Opens or reopens the watch, starting at the revision after the current one. */
   void connect(boolean inFragments) throws E2dException {
     close();
     fragmented = inFragments;
@@ -116,7 +119,10 @@ final class WatchCall implements AutoCloseable {
     call.waitForEver();
   }
 
-  /** Waits for the next revision, after all changes of the current one were read. */
+  /**
+   * Waits for the next revision, and returns its number. The caller must first have read all
+   * changes of the current revision.
+   */
   long nextRevision() throws E2dException {
     while (ahead == null) {
       try {
@@ -133,8 +139,8 @@ final class WatchCall implements AutoCloseable {
   }
 
   /**
-   * The next change of the current revision; empty at its end. A revision ends where the next one
-   * begins, or with a message that is not continued.
+   * Returns the next change of the current revision; empty if there are no more. A revision ends
+   * where the next one begins, or at the end of a response that no further fragment follows.
    */
   Optional<Change> nextChange() throws E2dException {
     while (ahead == null && (call.inMessage() || continued)) {
@@ -166,7 +172,7 @@ final class WatchCall implements AutoCloseable {
     return Bytes.of(string.toByteArray());
   }
 
-  /** The last compacted revision, after the watch has failed for that reason. */
+  /** Returns etcd's compaction revision, once the watch has failed with COMPACTED. */
   long compacted() {
     return compacted;
   }

@@ -18,20 +18,20 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 
 /**
- * The revisions of a watch. A thread receives them as they arrive, to record their arrival times.
- * It pauses while the queue is full, so a slow reader slows the member down, and memory stays
- * bounded.
+ * Delivers the revisions of a watch through a queue. A background thread receives them as they
+ * arrive, so that it can record their arrival times. The thread pauses while the queue is full, so
+ * a slow reader slows down the member's sending, and memory stays bounded.
  */
 final class WatchFeed implements Feed {
   /** The maximum size of the queued revisions. */
   private static final int AHEAD_BYTES = 4 << 20;
 
-  /** The memory that a waiting revision takes besides its changes. */
+  /** The memory that a queued revision takes in addition to its changes. */
   private static final int REVISION_BYTES = 128;
 
   /**
-   * After one revision, more are likely. The reader pauses this long to let them accumulate,
-   * instead of being woken for each.
+   * If the queue is empty right after a revision was read, more are likely to follow. The reader
+   * then pauses this long to let them accumulate, instead of being woken for each.
    */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 

@@ -1,10 +1,11 @@
 /**
- * Watches the changes of an etcd and replays them in another one.
+ * Watches the changes of one etcd and replays them in another.
  *
- * <p>A replay ends with the same database as the source, including revisions, versions and leases,
- * because an etcd writes it: each revision is one transaction, which compares the previous state of
- * its keys and must get the same revision number. Leases are granted with their IDs and kept alive
- * meanwhile; an expired lease shows as deletions. A watch reports neither leases without keys nor
- * compactions, so a replay lacks them.
+ * <p>A replay produces the same database as the source, including revisions, versions and leases.
+ * The target etcd writes the database itself: each revision is sent as one transaction, which
+ * checks the previous state of its keys and must get the original revision number. Leases are
+ * granted with their original IDs and kept alive during the replay; the expiry of a lease appears
+ * as the deletion of its keys. A watch reports neither leases without keys nor compactions, so a
+ * replay lacks them.
  */
 package sh.crit.e2d.etcd.client.internal.changes;

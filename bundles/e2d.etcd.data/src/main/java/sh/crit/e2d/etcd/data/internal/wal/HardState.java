@@ -3,14 +3,15 @@ package sh.crit.e2d.etcd.data.internal.wal;
 import java.io.IOException;
 
 /**
- * raft's hard state of a member: {@code HardState{1: term, 2: vote, 3: commit}}.
+ * A member's Raft hard state, stored as the protobuf message {@code HardState{1: term, 2: vote, 3:
+ * commit}}.
  *
- * @param term the latest term it has seen
- * @param vote whom it voted for in that term, 0 for nobody
- * @param commit the index of the last entry that it knows to be committed
+ * @param term the latest term that the member has seen
+ * @param vote the ID of the candidate that the member voted for in that term, 0 for none
+ * @param commit the index of the last entry that the member knows to be committed
  */
 public record HardState(long term, long vote, long commit) {
-  /** The state of a log that has none. */
+  /** The value for a log that contains no hard state. */
   static final HardState NONE = new HardState(0, 0, 0);
 
   static HardState parse(byte[] message) throws MalformedMessageException {
@@ -24,10 +25,11 @@ public record HardState(long term, long vote, long commit) {
   }
 
   /**
-   * Returns the same state with a higher commit index. A vote is only valid in its own term.
+   * Returns this state with a higher commit index. If the entry's term is newer, the term is raised
+   * too and the vote is cleared, because a vote is only valid in its own term.
    *
-   * @param index the last committed entry
-   * @param entryTerm its term; a crash may have lost the record of it
+   * @param index the index of the last committed entry
+   * @param entryTerm the term of that entry. It can be newer if a crash lost the latest hard state
    */
   public HardState committedUpTo(long index, long entryTerm) {
     return entryTerm > term ? new HardState(entryTerm, 0, index) : new HardState(term, vote, index);

@@ -1,8 +1,8 @@
 package sh.crit.e2d.etcd.data.internal.wal;
 
 /**
- * An entry of the raft log: {@code Entry{1: type, 2: term, 3: index, 4: data}}. Immutable; a class
- * because records do not suit arrays.
+ * An entry of the Raft log, stored as the protobuf message {@code Entry{1: type, 2: term, 3: index,
+ * 4: data}}. Immutable. It is a class, because Java records handle array components poorly.
  */
 public final class LogEntry {
   /** A request of a client or of etcd itself. */
@@ -11,7 +11,7 @@ public final class LogEntry {
   /** One membership change. */
   public static final int CONF_CHANGE = 1;
 
-  /** Several membership changes in one. */
+  /** Several membership changes in one entry. */
   public static final int CONF_CHANGE_V2 = 2;
 
   private final int type;
@@ -22,11 +22,11 @@ public final class LogEntry {
   /**
    * Creates an entry.
    *
-   * @param type see the constants
-   * @param term the term in which it was proposed
-   * @param index its index in the log
-   * @param data its content; neither copied nor to be changed, because large requests pass through
-   *     here
+   * @param type one of this class's constants
+   * @param term the term in which the entry was proposed
+   * @param index the entry's index in the log
+   * @param data the content. It is not copied, because requests can be large, so the caller must
+   *     not change it
    */
   public LogEntry(int type, long term, long index, byte[] data) {
     this.type = type;
@@ -53,7 +53,7 @@ public final class LogEntry {
     return index;
   }
 
-  /** Returns its content, which must not be changed. */
+  /** Returns the entry's content, which the caller must not change. */
   public byte[] data() {
     return data;
   }

@@ -9,16 +9,17 @@ import java.util.zip.CRC32C;
 import sh.crit.e2d.common.files.DurableFile;
 
 /**
- * Makes a log continue at a higher index, as after a snapshot from a leader. The database must
- * already have that index, and no etcd may run on the files.
+ * Makes a write-ahead log continue at a higher index, as if the member had received a snapshot from
+ * a leader. The database must already have that index, and etcd must not be running.
  *
  * @param snapshot the file of a Raft snapshot with the current members
  */
 public record LogJump(LogEnd end, Path snapshot) {
   /**
-   * Writes the jump durably. After a crash the log has all of it or nothing.
+   * Durably moves the log to the target's index and term. After a crash, the log has either all of
+   * the new records or none.
    *
-   * @param requests are appended after the jump as committed entries
+   * @param requests the requests to append as committed entries after the target's index
    */
   public void to(LogSnapshot target, List<byte[]> requests)
       throws IOException, MalformedMessageException {
@@ -47,8 +48,8 @@ public record LogJump(LogEnd end, Path snapshot) {
   }
 
   /**
-   * Copies the snapshot to the target's index and term. Returns the members from {@code Metadata{1:
-   * members, 2: index, 3: term}}.
+   * Writes a copy of the snapshot file with the target's index and term. Returns the encoded
+   * members, from the snapshot's protobuf message {@code Metadata{1: members, 2: index, 3: term}}.
    */
   private byte[] copySnapshot(LogSnapshot target) throws IOException, MalformedMessageException {
     MessageFields previous =

@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.function.Predicate;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 
-/** Reads a whole log. It needs memory for one record and for the entries that are kept. */
+/**
+ * Reads a whole write-ahead log. It holds only one record in memory at a time, plus the entries
+ * that the caller asks to keep.
+ */
 public final class LogReader {
   private LogReader() {}
 
   /**
-   * Reads all segments. A half-written record at the end is ignored, as etcd does.
+   * Reads all segments. Like etcd, it ignores a half-written record at the end.
    *
-   * @param segments in order, at least one
-   * @param keep which entries the summary contains
+   * @param segments the log's files in order, at least one
+   * @param keep selects the entries to include in the summary
    * @throws CorruptDataException if etcd would refuse the log
    * @throws IOException if a segment cannot be read
    */
@@ -32,7 +35,7 @@ public final class LogReader {
         : state.summary(last, ((WalFrame.End) end).offset(), crc.value(), false);
   }
 
-  /** Reads a segment to its end and returns the frame that ends it. */
+  /** Reads a segment's records into {@code state}, and returns how the segment ends. */
   private static WalFrame readSegment(Segment segment, RollingCrc crc, boolean last, LogState state)
       throws IOException, CorruptDataException {
     try (SegmentReader reader = new SegmentReader(segment.file(), crc, last)) {

@@ -1,9 +1,9 @@
 package sh.crit.e2d.etcd.data.internal.wal;
 
 /**
- * A log record that states that a snapshot contains everything up to an index.
+ * A write-ahead log record which states that a snapshot covers all entries up to an index.
  *
- * @param index the last raft index in the snapshot; 0 in the record with which every log begins
+ * @param index the last Raft index in the snapshot; 0 in the record with which every log begins
  * @param term the term of that index
  */
 public record LogSnapshot(long index, long term) {

@@ -22,8 +22,8 @@ final class LogState {
   /**
    * Starts with an empty state.
    *
-   * @param first the oldest segment; its name gives the index before it
-   * @param keep which entries the summary contains
+   * @param first the oldest segment, whose file name gives the index at which the log starts
+   * @param keep selects the entries to include in the summary
    */
   LogState(Segment first, Predicate<LogEntry> keep) {
     this.first = first;
@@ -88,11 +88,12 @@ final class LogState {
   }
 
   /**
-   * Returns the summary, with the identity in {@code Metadata{1: member, 2: cluster}}.
+   * Returns the summary of the log. The member and cluster IDs come from the log's protobuf message
+   * {@code Metadata{1: member, 2: cluster}}.
    *
    * @param last the newest segment
-   * @param offset where its records end
-   * @param crc the running checksum there
+   * @param offset the byte offset at which that segment's records end
+   * @param crc the running checksum at that offset
    * @param torn whether a half-written record follows
    */
   LogSummary summary(Segment last, long offset, int crc, boolean torn) throws CorruptDataException {

@@ -4,7 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
-/** Encodes a message of etcd's files, for which jetcd has no generated classes. */
+/** Encodes the protobuf messages in etcd's files, for which jetcd has no generated classes. */
 public final class MessageBuilder {
   private final ByteArrayOutputStream message = new ByteArrayOutputStream();
   private final CodedOutputStream out = CodedOutputStream.newInstance(message);

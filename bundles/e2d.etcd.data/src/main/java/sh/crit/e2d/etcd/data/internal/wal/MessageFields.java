@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The fields of a message in etcd's files, for which jetcd has no generated classes. A missing
- * field is zero or empty. A field of another type than expected is an error, as it is for etcd.
+ * Decodes the protobuf messages in etcd's files, for which jetcd has no generated classes. A
+ * missing field reads as zero or empty. A field with an unexpected wire type is an error, as it is
+ * for etcd.
  */
 public final class MessageFields {
   private final List<Field> fields = new ArrayList<>();
@@ -50,7 +51,8 @@ public final class MessageFields {
             });
       }
     } catch (IOException e) {
-      // Do not rethrow the IOException: callers take that for a disk failure, and this is bad data.
+      // Do not rethrow the IOException: callers would treat it as a disk failure, but the cause is
+      // bad data.
       throw new MalformedMessageException("a field is cut off or invalid");
     }
   }
@@ -72,7 +74,7 @@ public final class MessageFields {
     return last(id, WIRETYPE_LENGTH_DELIMITED).content().toStringUtf8();
   }
 
-  /** Returns all values of a repeated field of texts or messages. */
+  /** Returns all values of a repeated string or message field. */
   public List<ByteString> repeated(int id) throws MalformedMessageException {
     List<ByteString> values = new ArrayList<>();
     for (Field field : fields) {

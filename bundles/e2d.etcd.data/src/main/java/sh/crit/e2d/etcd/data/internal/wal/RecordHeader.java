@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The header of a record: {@code Record{1: type, 2: crc, 3: data}}.
+ * The fields that precede the data in a write-ahead log record, which is the protobuf message
+ * {@code Record{1: type, 2: crc, 3: data}}.
  *
- * @param type see the constants
- * @param crc the running checksum, this record's data included
- * @param dataOffset bytes before the data
- * @param dataLength bytes of data
+ * @param type one of the record types below
+ * @param crc the running checksum, including this record's data
+ * @param dataOffset the number of bytes before the data
+ * @param dataLength the number of bytes of data
  */
 record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
   static final long METADATA = 1;
@@ -20,7 +21,7 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
   static final long CRC = 4;
   static final long SNAPSHOT = 5;
 
-  /** The longest header: three tags, a number of ten bytes, one of five, and a length of ten. */
+  /** The maximum header size in bytes: three tags, and varints for type, checksum and length. */
   static final int MAX = 3 + 10 + 5 + 10;
 
   private static final int TYPE_TAG = (1 << 3) | WireFormat.WIRETYPE_VARINT;
@@ -28,11 +29,11 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
   private static final int DATA_TAG = (3 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
   /**
-   * Reads a header without its data.
+   * Parses a record's header, without reading its data.
    *
    * @param head the first bytes of the record, {@link #MAX} of them if there are that many
-   * @param length of the whole record according to its frame
-   * @return empty when the bytes are no record of this length
+   * @param length the length of the whole record, according to the length field before it
+   * @return the header; empty if the bytes are not the start of a record of this length
    */
   static Optional<RecordHeader> parse(byte[] head, long length) {
     CodedInputStream in = CodedInputStream.newInstance(head);

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.List;
 
-/** Appends committed requests to the log of a temporary etcd. This is not safe against a crash. */
+/** Appends requests as committed entries to the log of a temporary etcd. Not crash-safe. */
 public final class RequestAppender {
   private RequestAppender() {}
 
-  /** Returns the index of the last appended entry. */
+  /** Appends the requests, and returns the index of the last new entry. */
   public static long append(LogSummary log, List<byte[]> requests) throws IOException {
     RollingCrc crc = new RollingCrc();
     crc.set(log.end().crc());

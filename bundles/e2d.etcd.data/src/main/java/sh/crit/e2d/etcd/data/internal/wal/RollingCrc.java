@@ -3,12 +3,13 @@ package sh.crit.e2d.etcd.data.internal.wal;
 import java.util.zip.CRC32C;
 
 /**
- * The running checksum (CRC-32C) of all records in all segments. Unlike the JDK's class it can
- * start from the value that a segment declares.
+ * The running checksum (CRC-32C) of all records in a write-ahead log. Unlike the JDK's class, it
+ * can start from a given value, such as the one stored at the start of a WAL file.
  */
 final class RollingCrc {
   /**
-   * The polynomial with its bits reversed; the highest bit is set, which makes a step reversible.
+   * The CRC-32C polynomial with its bits reversed. Its highest bit is set, which lets {@code set}
+   * undo a shift of the CRC register.
    */
   private static final int POLYNOMIAL = 0x82F63B78;
 
@@ -23,8 +24,9 @@ final class RollingCrc {
   }
 
   /**
-   * Continues as if the data so far had this checksum. Feeds in the four bytes that produce this
-   * value from the initial state, which it finds by running the register's 32 shifts backwards.
+   * Sets the checksum to a given value. The JDK's class has no setter, so this resets it and feeds
+   * in four bytes that produce the value. They are found by running the CRC register's 32 shifts
+   * backwards.
    */
   void set(int value) {
     crc.reset();

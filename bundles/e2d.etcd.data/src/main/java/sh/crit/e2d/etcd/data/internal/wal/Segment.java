@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One file of the log.
+ * One file of etcd's write-ahead log.
  *
- * @param file its path
- * @param sequence counts the segments from 0
- * @param firstIndex the raft index of its first entry
+ * @param file the file's path
+ * @param sequence the segment's sequence number, starting at 0
+ * @param firstIndex the Raft index of the segment's first entry
  */
 public record Segment(Path file, long sequence, long firstIndex) {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.wal");
@@ -27,7 +27,7 @@ public record Segment(Path file, long sequence, long firstIndex) {
         : Optional.empty();
   }
 
-  /** Whether this is the first segment of a log from which nothing was purged. */
+  /** Whether this is the first segment that etcd ever wrote for this log. */
   public boolean isFirst() {
     return sequence == 0;
   }

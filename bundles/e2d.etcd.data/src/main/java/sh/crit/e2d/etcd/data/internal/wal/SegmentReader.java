@@ -11,18 +11,22 @@ import java.util.Optional;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /**
- * Reads the records of one segment. A frame is a length of 8 bytes (little-endian; the top byte
- * says how many bytes pad the record to a multiple of 8), the record, the padding.
+ * Reads the records of one segment (file) of the write-ahead log. Each record is stored in a frame:
+ * an 8-byte little-endian length, the record, and padding to a multiple of 8 bytes. The top byte of
+ * the length gives the size of the padding.
  *
- * <p>The distinction between torn and damaged records follows etcd's own reader, with one
- * exception: if a length reaches beyond the file, some versions of etcd cut the log there without a
- * check. Here it is torn only if the record itself agrees with that length; a length that was
- * damaged in the middle of the log would otherwise pass for the log's end.
+ * <p>Torn (half-written) records are distinguished from damaged ones as in etcd's own reader, with
+ * one exception. If a length reaches beyond the file, some versions of etcd cut the log there
+ * without a check. This reader treats the record as torn only if its header confirms that length.
+ * Otherwise a damaged length in the middle of the log would be mistaken for the log's end.
  */
 final class SegmentReader implements AutoCloseable {
   private static final int FRAME = Long.BYTES;
 
-  /** Disks write whole sectors, so a crash leaves a missing part as a sector of zeros. */
+  /**
+   * The sector size. Disks write whole sectors, so the part of a record that a crash left unwritten
+   * reads as a sector of zeros.
+   */
   private static final int SECTOR = 512;
 
   /** The maximum length of a record, far above any request that etcd accepts. */
@@ -43,8 +47,8 @@ final class SegmentReader implements AutoCloseable {
   /**
    * Opens a segment.
    *
-   * @param path the segment
-   * @param crc continues from segment to segment
+   * @param path the segment's file
+   * @param crc the running checksum, which continues from segment to segment
    * @param last whether this is the newest segment
    */
   SegmentReader(Path path, RollingCrc crc, boolean last) throws IOException {
@@ -158,9 +162,7 @@ final class SegmentReader implements AutoCloseable {
     return new CorruptDataException(path, "the record at offset " + position + " " + problem);
   }
 
-  /**
-   * Reads bytes through the buffered window; the caller has checked that they are within the file.
-   */
+  /** Reads bytes through a buffer. The caller must have checked that they are within the file. */
   private byte[] read(long offset, int length) throws IOException {
     byte[] bytes = new byte[length];
     if (length > WINDOW) {

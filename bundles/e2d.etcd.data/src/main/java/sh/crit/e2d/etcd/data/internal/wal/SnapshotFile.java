@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
-/** The files of raft snapshots: {@code Snapshot{1: crc, 2: data}}. */
+/** Reads Raft snapshot files, each a protobuf message {@code Snapshot{1: crc, 2: data}}. */
 public final class SnapshotFile {
   private static final int CRC_TAG = (1 << 3) | WireFormat.WIRETYPE_VARINT;
   private static final int DATA_TAG = (2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -27,17 +27,18 @@ public final class SnapshotFile {
   }
 
   /**
-   * Returns the name of the database that a leader sent with a snapshot, until etcd puts it in
-   * place.
+   * Returns the file name that a database from the leader has until etcd moves it into place. The
+   * leader sends the database together with a snapshot.
    */
   public static String databaseName(LogSnapshot snapshot) {
     return String.format("%016x.snap.db", snapshot.index());
   }
 
   /**
-   * Whether a file is complete; otherwise etcd falls back to an older one.
+   * Whether a snapshot file is complete and matches its checksum. If not, etcd falls back to an
+   * older snapshot.
    *
-   * @throws IOException if it cannot be read
+   * @throws IOException if the file cannot be read
    */
   public static boolean isValid(Path file) throws IOException {
     long size = Files.size(file);
@@ -56,8 +57,9 @@ public final class SnapshotFile {
   }
 
   /**
-   * Returns the state in a valid file, without raft's metadata: {@code Snapshot{1: content, 2:
-   * metadata}}. The caller closes it.
+   * Opens a stream of the snapshot's content, which the caller must close. The file must be valid.
+   * Its data field holds Raft's message {@code Snapshot{1: content, 2: metadata}}, and the stream
+   * starts at the content field.
    */
   public static InputStream content(Path file) throws IOException {
     SeekableByteChannel channel = Files.newByteChannel(file);

@@ -9,11 +9,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Appends a hard state to a log, over the zeros with which etcd preallocates a segment. No etcd may
- * run on it.
+ * Appends a Raft hard state to a write-ahead log, overwriting the zeros with which etcd
+ * preallocates a segment. etcd must not be running.
  *
- * <p>The length field, which makes the bytes a record, is written last, after the rest is on disk.
- * It is within one sector, so after a crash the log has either the whole record or none of it.
+ * <p>The record's length field is written last, after the rest is on disk, and until then readers
+ * see no record. The field fits within one sector, so after a crash the log has either the whole
+ * record or none of it.
  */
 public final class StateAppender {
   private static final int LENGTH = Long.BYTES;
@@ -23,9 +24,9 @@ public final class StateAppender {
   private final byte[] frame;
 
   /**
-   * Writes nothing yet.
+   * Prepares the record without writing it.
    *
-   * @param end of the log as it is
+   * @param end the current end of the log
    * @param state the state to append
    */
   public StateAppender(LogEnd end, HardState state) throws IOException {
@@ -44,7 +45,7 @@ public final class StateAppender {
     this.frame = frames;
   }
 
-  /** Encodes a record, and adds it to the checksum. */
+  /** Encodes a record with its length field and padding, and adds its data to the checksum. */
   static byte[] frame(RollingCrc crc, long type, byte[] data) throws IOException {
     crc.update(data);
     ByteArrayOutputStream message = new ByteArrayOutputStream();
@@ -91,7 +92,8 @@ public final class StateAppender {
   /**
    * Writes the record and makes it durable.
    *
-   * @throws IOException if that failed; the log is then unchanged, or {@link #undo} restores it
+   * @throws IOException if writing failed; the log is then either unchanged or can be restored with
+   *     {@link #undo}
    */
   public void append() throws IOException {
     try (FileChannel file = FileChannel.open(end.segment().file(), StandardOpenOption.WRITE)) {
