@@ -18,25 +18,25 @@ final class RepeatedStates {
   private static final byte[] HEAD =
       ("{\"schema\":" + GossipMessage.SCHEMA + ",\"sequence\":").getBytes(StandardCharsets.UTF_8);
 
-  /** One state for each node of the largest cluster, plus a few outdated ones. */
+  /** The cache size: one state for each node of the largest cluster, plus a few outdated ones. */
   private static final int KEPT = 12;
 
   /** The largest state that is cached, in bytes, so that peers cannot use up this node's memory. */
   private static final int MAX = 16 << 10;
 
-  /** The newest comes first. */
+  /** The cached states, newest first. */
   private final Deque<Known> known = new ArrayDeque<>();
 
   /**
-   * A state with its bytes.
+   * A node state with its encoded form.
    *
-   * @param rest what follows the sequence number
+   * @param rest the bytes of the message after the sequence number
    */
   @SuppressWarnings("ArrayRecordComponent") // The records are never compared, so an array component
   // is harmless.
   private record Known(NodeInfo node, byte[] rest) {}
 
-  /** The same bytes as {@link GossipMessage#encode}. */
+  /** Returns the same bytes as {@link GossipMessage#encode}. */
   byte[] encode(long sequence, NodeInfo node) {
     Optional<Known> before = find(node);
     if (before.isEmpty()) {
@@ -53,7 +53,7 @@ final class RepeatedStates {
         .array();
   }
 
-  /** The same message as {@link GossipMessage#decode}. */
+  /** Returns the same message as {@link GossipMessage#decode}. */
   GossipMessage decode(byte[] bytes, int offset, int length) throws IOException {
     int end = offset + length;
     int rest = afterSequence(bytes, offset, end);

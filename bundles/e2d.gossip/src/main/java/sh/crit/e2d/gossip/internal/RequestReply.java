@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Sends requests and replies between the nodes of a group.
+ * Sends requests and replies between the nodes of a JGroups group.
  *
- * <p>They use the gossip connections, so that no other port needs certificates. The JGroups
+ * <p>The messages use the gossip connections, so that no other port needs certificates. The JGroups
  * dispatcher is unsuitable, because it uses Java serialization.
  */
 final class RequestReply implements Questions, AutoCloseable {
@@ -32,7 +32,7 @@ final class RequestReply implements Questions, AutoCloseable {
   private final AtomicLong lastId;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-  /** The peers that sent a message most recently, by instance; guarded by its own lock. */
+  /** Routes to the most recently active peers, by instance ID. Synchronize on the map to use it. */
   private final Map<String, Route> routes =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -48,9 +48,9 @@ final class RequestReply implements Questions, AutoCloseable {
   /** How a peer is reached, and the last message that was received from it. */
   private record Route(Group.Peer peer, GossipMessage last) {}
 
-  /** Carries questions and replies. */
+  /** Carries requests and replies. */
   interface Transport {
-    /** Whether a peer is in view. */
+    /** Whether a peer is in the group's current view. */
     boolean reaches(Group.Peer peer);
 
     /**

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.gossip.Questions.Responder;
 
 /**
  * Answers the requests of peers on dedicated threads. When all threads are busy, a request is
- * refused, unless its topic was registered to use the queue.
+ * refused, unless its topic was registered as one whose requests wait in a queue.
  */
 final class Responders implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Responders.class);
@@ -37,9 +37,9 @@ final class Responders implements AutoCloseable {
   private static final int MAX_QUEUED = 256;
 
   /**
-   * The maximum age of a request. Peers receive a message from this node every second. An older
-   * request was held up in a queue because this process or its machine was stalled, and the sender
-   * has given up since.
+   * The maximum age of a request. Age is measured from the last gossip message of this node that
+   * the sender had received, and those are sent every second. An older request was held up in a
+   * queue because this process or its machine was stalled, and the sender has given up since.
    */
   static final Duration MAX_AGE = Duration.ofSeconds(20);
 
@@ -111,10 +111,10 @@ final class Responders implements AutoCloseable {
   }
 
   /**
-   * Answers a question. Returns at once: a responder runs on another thread, a refusal is sent on
-   * this one.
+   * Handles a request and returns at once. The responder runs on another thread, while a request
+   * that cannot be accepted is refused on the calling thread.
    *
-   * @param from the asker's last known state
+   * @param from supplies the last known state of the requesting node
    */
   void take(PeerMessage question, Supplier<Optional<NodeInfo>> from, Consumer<Reply> reply) {
     Entry entry = entries.get(question.topic());

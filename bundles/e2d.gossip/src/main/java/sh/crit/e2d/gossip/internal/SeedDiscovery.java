@@ -22,12 +22,12 @@ import org.jgroups.util.NameCache;
 import org.jgroups.util.Responses;
 
 /**
- * Finds the group through addresses that change at run time.
+ * Finds the JGroups group by querying seed addresses, which may change at run time.
  *
  * <p>One seed is enough, and it need not be the coordinator: every response lists all members in
- * its sender's view, and those are queried as well. Only a member's data about itself counts as its
- * response. So the coordinator has been queried, and knows this node's address, before it gets the
- * join request, which it could not answer otherwise.
+ * its sender's view, and those are queried as well. A member counts as having responded only when
+ * it has sent its own entry. This ensures that the coordinator has been queried before it gets this
+ * node's join request. Otherwise it would not know the address to reply to.
  */
 final class SeedDiscovery extends Discovery {
   private static final short PROTOCOL_ID = 2080;
@@ -44,7 +44,7 @@ final class SeedDiscovery extends Discovery {
   private final Set<Address> askedThisRound = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param seeds resolved addresses, this node's own may be among them
+   * @param seeds supplies the resolved seed addresses, which may include this node's own
    * @param onListening called when {@link #send} begins to work, which is before this node is in
    *     any group; must return at once
    */
@@ -73,7 +73,7 @@ final class SeedDiscovery extends Discovery {
   public void stop() {
     open = false;
     super.stop();
-    // Empty if the stack is stopped because it could not start.
+    // The senders are absent if JGroups stops the protocol stack after a failed start.
     requests.ifPresent(ProbeSenders::close);
     messages.ifPresent(ProbeSenders::close);
   }
@@ -110,7 +110,8 @@ final class SeedDiscovery extends Discovery {
   }
 
   /**
-   * Queries the changed seeds. Their responses are used if this node is still looking for a group.
+   * Queries the seeds again after a change. The responses are used if this node is still looking
+   * for a group.
    */
   void seedsChanged() {
     if (open) {
@@ -119,8 +120,8 @@ final class SeedDiscovery extends Discovery {
   }
 
   /**
-   * Sends to an address that may have a node, whether or not that node is in the group's view.
-   * Returns at once; does nothing before this node listens.
+   * Sends a message to an address, whether or not a node in the group's view is there. Returns at
+   * once, and does nothing until this node has started to listen.
    */
   void send(InetSocketAddress to, byte[] bytes) {
     IpAddress address = new IpAddress(to);

@@ -9,16 +9,15 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Selects the addresses that this node sends its state to directly, without being in a group with
- * the nodes there. After a power cycle groups take seconds to find each other, and no etcd starts
- * before a majority of nodes is known. Used by one thread.
+ * Selects the addresses to which this node sends its state directly, without sharing a JGroups
+ * group with the nodes there. This speeds up the start after a power cycle: groups take seconds to
+ * find each other, and no etcd starts before a majority of nodes is known. Used by one thread.
  *
- * <p>These messages are as reliable as those within a group: each is dated by its arrival, its
- * sequence number must be above the last one of that instance, and no third node forwards it. Only
- * a queue could delay one: what is sent to a process that is stopped collects in its socket, and
- * would look new when the process continues. So an address gets messages for {@link #PERIOD} after
- * it became known, and after that only while messages arrive from its node; all others are reached
- * through the group.
+ * <p>Direct messages are as trustworthy as those within a group: each is timestamped on arrival,
+ * its sequence number must exceed the sender's previous one, and no third node forwards it. The
+ * only risk is a suspended receiver: messages collect in its socket, and would look new when it
+ * resumes. So an address gets messages for {@link #PERIOD} after it became known, and after that
+ * only while messages arrive from its node. All other nodes are reached through the group.
  */
 final class UnjoinedPeers {
   static final Duration PERIOD = Duration.ofSeconds(10);
@@ -42,10 +41,10 @@ final class UnjoinedPeers {
   }
 
   /**
-   * The addresses that get a message now.
+   * Returns the addresses to send a message to now.
    *
-   * @param known addresses of all possible nodes
-   * @param active addresses of nodes whose messages have arrived within {@link #PERIOD}
+   * @param known the addresses of all possible nodes
+   * @param active the addresses of nodes whose messages have arrived within {@link #PERIOD}
    */
   List<InetSocketAddress> select(Set<InetSocketAddress> known, Set<InetSocketAddress> active) {
     long now = clock.getAsLong();

@@ -17,7 +17,7 @@ final class Worker {
 
   /**
    * @param name the name of the thread
-   * @param work what the thread does, as the subject of a sentence
+   * @param work describes the thread in log messages, such as "the gossip sender"
    * @param timeout the time after which a task counts as stalled
    */
   Worker(String name, String work, Duration timeout) {

@@ -6,16 +6,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a node knows about the backups that it can read itself. It checks them and informs its peers
- * only while its etcd is not running, because then a backup may be needed.
+ * What a node knows about the backups that it can read itself. The node checks them and informs its
+ * peers only while its etcd is not running, which is when a restore may be needed.
  *
- * @param kind what is known
+ * @param kind the result of reading the backup store
  * @param newest the newest usable backup, if there is one
- * @param store a digest of the store's address if all nodes with this address use the same store;
- *     otherwise empty
+ * @param store a digest of the backup store's address if that address means the same store on every
+ *     node; otherwise empty
  * @param rejected backups that turned out to be unusable, or that this node cannot get from any
  *     node
- * @param choice present if the operator has to choose the state that is restored, or has done so
+ * @param choice present if the operator has to choose which backup to restore, or has done so
  */
 public record BackupState(
     Kind kind,
@@ -26,23 +26,22 @@ public record BackupState(
   /** The store was not read yet, or does not answer. */
   public static final BackupState UNKNOWN = BackupState.of(Kind.UNKNOWN, Optional.empty());
 
-  /** The store is being read, and has not failed. */
+  /** The store is being read, and no error has occurred so far. */
   public static final BackupState READING = BackupState.of(Kind.READING, Optional.empty());
 
   /** The status text of a node that only waits for its own store to be read. */
   public static final String STILL_READ = "it is still being read";
 
-  /**
-   * The status text for waiting until another node has read its store. Follows that node's name.
-   */
+  /** The status text for waiting until another node has read its store; appended to its name. */
   public static final String TO_FINISH_READING = " to finish reading its backup store";
 
   /**
-   * The status text for waiting until the cluster that owns the store answers. Follows its name.
+   * The status text for waiting until the cluster that owns the store answers; appended to that
+   * cluster's name.
    */
   public static final String TO_ANSWER = " to answer through the store";
 
-  /** The backup status text for changes that are not stored yet, which is not a failure. */
+  /** The status text while incremental backups wait for the first full backup. Not a failure. */
   public static final String FIRST_BACKUP_AWAITED =
       "waiting for the first backup of this cluster, which the changes follow";
 
@@ -70,7 +69,7 @@ public record BackupState(
     return new BackupState(kind, newest, "", List.of(), Optional.empty());
   }
 
-  /** Returns a copy for a store that other nodes use too. */
+  /** Returns a copy with the digest of a store that other nodes use too. */
   public BackupState in(String sharedStore) {
     return new BackupState(kind, newest, sharedStore, rejected, choice);
   }
@@ -90,17 +89,17 @@ public record BackupState(
     return choice.filter(asked -> asked.required() && !asked.made()).isPresent();
   }
 
-  /** Whether the operator has chosen what is offered as the newest backup. */
+  /** Whether the backup offered as {@code newest} is the one that the operator has chosen. */
   public boolean isChosen() {
     return choice.filter(Choice::made).isPresent();
   }
 
   /**
-   * The operator's choice of the state to restore.
+   * A request that the operator choose which backup to restore.
    *
-   * @param newest the state that would be restored otherwise
-   * @param why the objection to that state, with the commands for choosing; one line
-   * @param required whether the nodes wait for the choice; otherwise they try the newest state
+   * @param newest the backup that would be restored by default
+   * @param why the objection to that backup, with the commands for choosing; one line
+   * @param required whether the nodes wait for the choice; otherwise they try the default backup
    *     meanwhile
    * @param made whether the operator has chosen
    */
@@ -111,7 +110,7 @@ public record BackupState(
     }
   }
 
-  /** What a node can know about its backups. */
+  /** The result of reading the backup store. */
   public enum Kind {
     UNKNOWN,
     READING,
@@ -121,7 +120,7 @@ public record BackupState(
     DISREGARDED
   }
 
-  /** The store was reached and has at least this backup. */
+  /** Returns the state of a store that was reached and has at least this backup. */
   public static BackupState holds(Offer newest) {
     return BackupState.of(Kind.HOLDS, Optional.of(newest));
   }
@@ -134,14 +133,15 @@ public record BackupState(
   /**
    * A backup that can be restored.
    *
-   * @param id its permanent name, in any store
-   * @param revision etcd's revision in it, 0 if it is not known
-   * @param clusterId its cluster, 0 if it is not known
-   * @param term a raft term that it includes, 0 if it is not known
-   * @param index a raft index of that term up to which it is complete, 0 if it is not known
+   * @param id the backup's permanent name, the same in any store
+   * @param revision the etcd revision of the backup, 0 if it is not known
+   * @param clusterId the cluster that it was taken from, 0 if it is not known
+   * @param term a raft term that the backup includes, 0 if it is not known
+   * @param index a raft index in that term up to which the backup is complete, 0 if it is not known
    * @param time when it was made, in milliseconds since 1970; 0 if it is not known
    * @param verified whether it was read back and verified
-   * @param follows the cluster from whose backup its own was restored, 0 if none is known
+   * @param follows the earlier cluster from which this backup's cluster was restored, 0 if none is
+   *     known
    */
   public record Offer(
       String id,
@@ -153,9 +153,9 @@ public record BackupState(
       boolean verified,
       long follows) {
     /**
-     * Orders the backups of one cluster. The term comes first, because revisions may repeat after a
-     * recovery. The revision comes before the index, because recorded changes may reach beyond the
-     * last index that they are known to include.
+     * Orders the backups of one cluster. The term is compared first, because revisions may repeat
+     * after a recovery from quorum loss. The revision is compared before the index, because an
+     * incremental backup may contain changes beyond its last known index.
      */
     private static final Comparator<Offer> BY_POSITION =
         Comparator.comparingLong(Offer::term)

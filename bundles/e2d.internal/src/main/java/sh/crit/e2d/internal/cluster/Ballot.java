@@ -8,12 +8,14 @@ import java.util.List;
  *
  * @param number grows with each proposal; a node never votes for a lower number than before
  * @param token unique to the proposal; becomes etcd's initial cluster token
- * @param founders the agreed members, sorted by peer URL
- * @param backup the id of the backup that every initial member restores before it starts; empty to
- *     start without data. With the same store and id all initial members get the same content
- * @param instead the cluster that the backup replaces at the operator's request; 0 for none
- * @param time when it was proposed, in milliseconds since 1970. This time decides which leases in a
- *     backup have expired, so that all initial members agree on them. 0 if no lease may expire
+ * @param founders the initial members, sorted by peer URL
+ * @param backup the ID of the backup that every initial member restores before it starts; empty to
+ *     start without data. With the same store and ID all initial members get the same content
+ * @param instead the ID of the cluster that this restore replaces at the operator's request; 0 for
+ *     none
+ * @param time when the ballot was proposed, in milliseconds since 1970. This time decides which
+ *     leases in a backup have expired, so that all initial members agree on them. 0 if no lease may
+ *     expire
  * @param terms the other parameters that determine the restored database
  */
 public record Ballot(
@@ -24,11 +26,11 @@ public record Ballot(
     long instead,
     long time,
     RestoreTerms terms) {
-  /** The prefix of a backup ID that refers to the store which a standby follows. */
+  /** Marks the ID of a backup that is in the store from which a standby cluster replicates. */
   public static final String FOLLOWED = "followed:";
 
   /**
-   * One agreed member.
+   * An initial member of the proposed cluster.
    *
    * @param name the etcd member name
    * @param peerUrl the advertised peer URL
@@ -48,8 +50,8 @@ public record Ballot(
   }
 
   /**
-   * Whether the ballot that another node has voted for is this one. The terms are compared only if
-   * they bind all initial members, because a vote saved by a build before 1.0.0 has no terms.
+   * Whether the ballot that another node has voted for is this one. The restore terms are compared
+   * only if either ballot has decided terms, because a vote saved by a build before 1.0.0 has none.
    */
   public boolean isSame(Ballot other) {
     return (terms.bindAll() || other.terms.bindAll())
@@ -68,8 +70,8 @@ public record Ballot(
   }
 
   /**
-   * How many of these initial members are also in the other ballot. They are compared by name,
-   * because votes belong to the name and not to the address.
+   * Counts the initial members that are also in the other ballot. They are compared by name,
+   * because a vote belongs to a member's name and not to its address.
    */
   public long overlap(Ballot other) {
     return founders.stream().filter(f -> other.names(f.name())).count();

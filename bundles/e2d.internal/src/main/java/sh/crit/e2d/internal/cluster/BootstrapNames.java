@@ -4,11 +4,11 @@ import java.util.regex.Pattern;
 
 /**
  * Makes the name of a bootstrap (its ballot's token) safe to display. Names proposed by a build
- * before 1.0.0 begin with {@code cluster.token}, which must not be shown. They occur in ballots, in
- * texts from other nodes, and in this node's files.
+ * before 1.0.0 begin with the value of {@code cluster.token}, which must not be shown. Such names
+ * occur in ballots, in texts from other nodes, and in this node's files.
  */
 public final class BootstrapNames {
-  /** The beginning of a name. The proposer's instance and the ballot's number follow it. */
+  /** The prefix of a bootstrap name. The proposer's instance ID and the ballot's number follow. */
   public static final String PREFIX = "e2d";
 
   private static final Pattern CLUSTER_TOKEN =

@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * A node's votes for bootstrapping a cluster. They are on disk before any other node receives them.
  *
- * @param votes all ballots that this node has voted for, oldest first; the last one is valid
- * @param committed whether etcd was, or was about to be, started with the valid ballot
+ * @param votes all ballots that this node has voted for, oldest first; only the last vote counts
+ * @param committed whether etcd was, or was about to be, started with the last ballot
  */
 public record BootstrapRecord(List<Ballot> votes, boolean committed) {
-  /** A node that never voted. */
+  /** The record of a node that has never voted. */
   public static final BootstrapRecord NONE = new BootstrapRecord(List.of(), false);
 
   public BootstrapRecord {

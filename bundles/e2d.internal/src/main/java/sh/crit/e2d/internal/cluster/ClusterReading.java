@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a cluster with quorum. It is only created after a linearizable read, so it proves
- * that there was a quorum at that moment.
+ * The state of a cluster with quorum. An instance is only created after a linearizable read, so it
+ * proves that there was a quorum at that moment.
  *
  * @param clusterId etcd's cluster id
  * @param members the membership, read linearizably
  * @param leaderId the leader's member id, 0 if unknown
  * @param term the raft term
- * @param revision the store's revision
+ * @param revision the etcd revision
  * @param endpoint the client URL that answered
  */
 public record ClusterReading(
@@ -38,7 +38,7 @@ public record ClusterReading(
     return members.stream().filter(m -> !m.learner()).count();
   }
 
-  /** Returns the same reading with other descriptions of its members. */
+  /** Returns a copy with the given member list. */
   public ClusterReading with(List<Member> described) {
     return new ClusterReading(clusterId, described, leaderId, term, revision, endpoint);
   }

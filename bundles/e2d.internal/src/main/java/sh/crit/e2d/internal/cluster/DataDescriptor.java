@@ -3,17 +3,17 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * The content of a node's etcd data directory.
+ * Describes a node's etcd data directory.
  *
- * @param state whether the other fields are valid
+ * @param state the condition of the directory, which determines the fields that are valid
  * @param clusterId valid if {@link State#INTACT}
  * @param memberId valid if {@link State#INTACT}
  * @param memberName the name of the member, empty if not known
- * @param term the last raft term found in database or log
- * @param lastTerm the term of the last entry in the log, 0 if a running etcd does not show it. The
+ * @param term the last raft term found in the database or the log
+ * @param lastTerm the term of the last log entry; 0 if etcd is running and does not report it. The
  *     newer of two logs has the higher last term, or the higher index in the same term
  * @param index the last raft index found in the log
- * @param revision the database's revision as last applied; the log may hold more
+ * @param revision the last revision applied to the database; the log may hold later writes
  * @param members the membership as last applied, empty if it could not be read
  * @param detail for CORRUPT and UNKNOWN: the problem in one line; otherwise empty
  */
@@ -68,12 +68,12 @@ public record DataDescriptor(
     return state == State.INTACT;
   }
 
-  /** Whether it is intact data of a member of this cluster. */
+  /** Whether the directory holds intact data of a member of the given cluster. */
   public boolean isOf(long cluster) {
     return isIntact() && clusterId == cluster;
   }
 
-  /** Whether it is intact data of this member of this cluster. */
+  /** Whether the directory holds intact data of the given member of the given cluster. */
   public boolean isOf(long cluster, long member) {
     return isOf(cluster) && memberId == member;
   }

@@ -3,32 +3,32 @@ package sh.crit.e2d.internal.cluster;
 /**
  * How an etcd process exited.
  *
- * @param reason the reason, from its exit code and its log
- * @param exitCode the exit code, -1 if not known (an adopted process)
+ * @param reason the reason, derived from etcd's exit code and log
+ * @param exitCode the exit code; -1 if it is not known, because an earlier e2d process started etcd
  * @param detail the log line with the reason, or empty
  */
 public record EtcdExit(Reason reason, int exitCode, String detail) {
   /** Exit reasons that lead to different decisions. */
   public enum Reason {
-    /** e2d has stopped it. */
+    /** e2d stopped etcd. */
     STOPPED,
-    /** It was removed from the cluster and will never serve with this data again. */
+    /** The member was removed from the cluster and will never serve with this data again. */
     REMOVED,
-    /** It rejects its data directory. */
+    /** etcd rejects its data directory. */
     CORRUPT,
-    /** Another process listens on one of its addresses. */
+    /** Another process listens on one of etcd's addresses. */
     PORT_TAKEN,
     /** The disk is full. */
     DISK_FULL,
-    /** Its directory or files cannot be opened. */
+    /** etcd cannot open its directory or files. */
     PERMISSION,
     /** A peer belongs to another cluster. */
     CLUSTER_MISMATCH,
-    /** It was started to bootstrap a cluster in which this member was already started before. */
+    /** etcd was started to bootstrap a cluster in which this member has already run. */
     ALREADY_BOOTSTRAPPED,
-    /** It rejects its flags. */
+    /** etcd rejects its flags. */
     BAD_FLAGS,
-    /** It was killed by a signal that e2d did not send. */
+    /** etcd was killed by a signal that e2d did not send. */
     KILLED,
     /** Anything else. */
     CRASHED

@@ -13,7 +13,9 @@ import sh.crit.e2d.api.service.MemberView;
  */
 public record HealthProblem(String member, Cause cause, String summary, String remedy) {
 
-  /** The causes. An earlier one is more urgent than a later one, or explains it. */
+  /**
+   * The possible causes, ranked: each is more urgent than those listed after it, or explains them.
+   */
   public enum Cause {
     DATA_DIFFERS,
     CRASH_LOOP,
@@ -30,7 +32,7 @@ public record HealthProblem(String member, Cause cause, String summary, String r
     PORT_UNREACHABLE,
     CLOCK_SKEW;
 
-    /** Whether the member serves its clients badly now. The other causes are warnings. */
+    /** Whether this cause degrades the member's service to clients. The others are warnings. */
     public boolean impairs() {
       return compareTo(BEHIND) <= 0;
     }

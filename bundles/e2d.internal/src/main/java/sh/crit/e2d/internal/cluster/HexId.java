@@ -1,6 +1,6 @@
 package sh.crit.e2d.internal.cluster;
 
-/** etcd's 64-bit identifiers in the form in which etcd's data tools print them. */
+/** Formats and parses etcd's 64-bit IDs in the form that etcd's data tools print. */
 public final class HexId {
   private HexId() {}
 

@@ -3,18 +3,18 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * The operator's request to restore a running cluster from a backup, as a node stores it. It is on
- * disk before the node acts on it and before other nodes receive it.
+ * The operator's request to restore a running cluster from a backup, as a node stores it. The
+ * record is on disk before the node acts on it and before other nodes receive it.
  *
  * <p>The restore begins as a proposal. The other nodes accept the proposal by stopping their etcd.
  * Only the node that received the command decides to restore. That decision is final.
  *
- * @param mark the unique id of the operation
+ * @param mark the unique ID of this restore
  * @param initiator the peer URL of the node that received the command
  * @param clusterId the cluster whose data is replaced
- * @param members the peer URLs of all its members
- * @param backup the id of the backup
- * @param decided whether the replacement of the data is final
+ * @param members the peer URLs of all members of that cluster
+ * @param backup the ID of the backup
+ * @param decided whether the initiator has made the final decision to restore
  */
 public record InPlaceRestoreRecord(
     String mark,
@@ -37,7 +37,7 @@ public record InPlaceRestoreRecord(
     return MemberUrls.isSame(initiator, peerUrl);
   }
 
-  /** Whether the node with this peer URL is one of the members, with or without TLS. */
+  /** Whether the node with this peer URL is one of the members. The URL's scheme is ignored. */
   public boolean concerns(String peerUrl) {
     return MemberUrls.contain(members, peerUrl);
   }

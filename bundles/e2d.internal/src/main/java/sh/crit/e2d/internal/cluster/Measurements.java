@@ -17,7 +17,7 @@ public record Measurements(
     Crashes crashes,
     List<Link> links,
     Comparison comparison) {
-  /** Stands for a value that could not be measured. Such a value never counts as unhealthy. */
+  /** Represents a value that could not be measured. Such a value never counts as unhealthy. */
   public static final int UNKNOWN = -1;
 
   /** The measurements of a node that has measured nothing. */
@@ -56,17 +56,17 @@ public record Measurements(
    * The CPU time of etcd, over about five seconds.
    *
    * @param waitPercent the share of the time in which etcd was waiting for a CPU
-   * @param slowdown the time that it ran or waited, divided by the time that it ran
-   * @param throttled whether the limit of its cgroup caused most of the waiting
+   * @param slowdown the time that etcd ran or waited, divided by the time that it ran
+   * @param throttled whether the limit of etcd's cgroup caused most of the waiting
    */
   public record Cpu(long waitPercent, long slowdown, boolean throttled) {
     public static final Cpu NONE = new Cpu(UNKNOWN, UNKNOWN, false);
   }
 
   /**
-   * The memory of etcd's cgroup, or of the machine if that has less left.
+   * The memory of etcd's cgroup, or of the machine if the machine has less available.
    *
-   * @param usedPercent the share of the limit that the kernel cannot reclaim
+   * @param usedPercent the share of the limit that is in use and that the kernel cannot reclaim
    * @param databaseBytes the size of etcd's database file
    */
   public record Ram(long limitBytes, long usedPercent, long databaseBytes) {
@@ -78,17 +78,18 @@ public record Measurements(
    * example because the whole machine was suspended, does not count.
    *
    * @param pid the process that was measured; 0 if none runs
-   * @param silentMillis for how long etcd has not answered a status request, or has applied none of
-   *     the entries that wait in its log
-   * @param idleMillis the most recent unbroken part of that time in which etcd has neither used nor
-   *     waited for a CPU or a disk, apart from what its log and its connections need
-   * @param served whether this process has begun to serve clients
-   * @param answersPeers whether its peer port answers requests, as it does while etcd waits for a
-   *     quorum
-   * @param behindMillis for how long it has not reached a revision that another member had
-   * @param behindRevisions how many revisions it lacks
-   * @param reachedFileLimit its limit of open files, if that keeps it from accepting more clients;
-   *     else 0
+   * @param silentMillis how long etcd has not answered a status request, or has applied none of the
+   *     entries that wait in its log
+   * @param idleMillis the most recent unbroken part of {@code silentMillis} in which etcd has
+   *     neither used nor waited for a CPU or a disk, apart from what its log and its connections
+   *     need
+   * @param served whether this etcd process has begun to serve clients
+   * @param answersPeers whether etcd's peer port answers requests, as it does while etcd waits for
+   *     a quorum
+   * @param behindMillis how long etcd has been behind a revision that another member had reached
+   * @param behindRevisions how many revisions etcd is behind
+   * @param reachedFileLimit etcd's limit of open files, if that keeps it from accepting more
+   *     clients; otherwise 0
    */
   public record Progress(
       long pid,
@@ -117,10 +118,10 @@ public record Measurements(
    * The network path from this node to another.
    *
    * @param peerUrl identifies the other node
-   * @param unreachable its ports to which several consecutive connections have failed
+   * @param unreachable the other node's ports to which several consecutive connections have failed
    * @param roundTripMillis the shortest of the recent round trips
-   * @param clockAheadMillis by how much the other node's clock is at least ahead, or behind if this
-   *     is negative; 0 if that is not known
+   * @param clockAheadMillis the minimum by which the other node's clock is ahead (positive) or
+   *     behind (negative); 0 if that is not known
    */
   public record Link(
       String peerUrl, List<Port> unreachable, long roundTripMillis, long clockAheadMillis) {
@@ -138,9 +139,9 @@ public record Measurements(
 
   /**
    * This node's last complete comparison of the members' data. A difference is reported only after
-   * the etcds themselves have confirmed it.
+   * the members' etcd processes have confirmed it.
    *
-   * @param versions the IDs of the members that took part, grouped by equal data
+   * @param versions the IDs of the compared members, in groups whose data is equal
    */
   public record Comparison(long clusterId, long revision, List<List<Long>> versions) {
     public static final Comparison NONE = new Comparison(0, 0, List.of());

@@ -23,12 +23,12 @@ public record Member(
     return new Member(id, name, peerUrls, urls, learner);
   }
 
-  /** Whether the member has this peer URL, with or without TLS. */
+  /** Whether the member has this peer URL. The URL's scheme is ignored. */
   public boolean isAt(String peerUrl) {
     return MemberUrls.contain(peerUrls, peerUrl);
   }
 
-  /** Whether the member has this client URL, with or without TLS. */
+  /** Whether the member has this client URL. The URL's scheme is ignored. */
   public boolean isServedAt(String clientUrl) {
     return MemberUrls.contain(clientUrls, clientUrl);
   }

@@ -3,8 +3,8 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * Compares the URLs of members without their scheme. While a cluster changes to TLS, its member
- * list and its nodes may have different schemes.
+ * Compares the URLs of members and ignores their scheme. While a cluster changes to TLS, a URL in
+ * etcd's member list may have another scheme than the URL that the node is configured with.
  */
 public final class MemberUrls {
   private MemberUrls() {}
@@ -28,7 +28,7 @@ public final class MemberUrls {
     return url.replaceAll("^\\w+://|(:\\d+)?/?$", "");
   }
 
-  /** Whether two URLs have the same address. */
+  /** Whether two URLs are equal apart from their scheme. */
   public static boolean isSame(String one, String other) {
     int begin = address(one);
     int length = one.length() - begin;

@@ -9,27 +9,28 @@ import sh.crit.e2d.api.model.Stance;
  * The state that a node sends to its peers by gossip.
  *
  * @param name the etcd member name
- * @param instance random, new at each start of e2d; distinguishes nodes of the same name
+ * @param instance a random ID, new at each start of e2d; distinguishes nodes of the same name
  * @param peerUrl advertised etcd peer URL
  * @param clientUrl advertised etcd client URL
  * @param gossip advertised gossip address
  * @param requiredClusterSize the size this node is configured with
  * @param clusterToken the token this node is configured with
- * @param status what it is doing
- * @param reason why, one line
- * @param etcdRunning whether its etcd process is alive
- * @param data what its data directory holds
- * @param founding its votes for bootstrapping a cluster
- * @param recovery its vote for the recovery of a cluster that has lost its majority
- * @param recoveries the recoveries that its data includes
- * @param stance the mode that its operator has set
- * @param rewind an operation to restore the running cluster from a backup
- * @param letGoBy the cluster that has removed this node; 0 for none. It is set until the node has
- *     new data, and meanwhile the node neither bootstraps nor restores another cluster
- * @param backup the backups that it can read; empty while its etcd is running
- * @param vitals its measurements; empty if they cannot be read
- * @param machine what it knows about its own machine and those of its peers
- * @param owner what it knows about the cluster that owns the backup store; empty only before 1.1.0
+ * @param status what the node is doing
+ * @param reason the reason for the status, in one line
+ * @param etcdRunning whether the node's etcd process is alive
+ * @param data what the node's data directory holds
+ * @param founding the node's votes for bootstrapping a cluster
+ * @param recovery the node's vote for the recovery of a cluster that has lost its majority
+ * @param recoveries the completed recoveries that the node's data includes
+ * @param stance the mode that the operator has set
+ * @param rewind the operator's request to restore the running cluster from a backup
+ * @param letGoBy the ID of the cluster that has removed this node; 0 for none. It is set until the
+ *     node has new data, and meanwhile the node neither bootstraps nor restores another cluster
+ * @param backup the backups that the node can read; empty while its etcd is running
+ * @param vitals the node's health measurements; empty if they cannot be read
+ * @param machine what the node knows about its own machine and those of its peers
+ * @param owner what the node knows about the cluster that owns the backup store; empty only if its
+ *     e2d is older than 1.1.0
  */
 public record NodeInfo(
     String name,
@@ -53,7 +54,7 @@ public record NodeInfo(
     Optional<Measurements> vitals,
     Optional<MachineInfo> machine,
     Optional<OwnerInfo> owner) {
-  /** Absent fields are left out of a message, and nodes before 1.1.0 do not know all of them. */
+  /** Fills in missing fields. Messages omit empty fields, and nodes before 1.1.0 lack some. */
   public NodeInfo {
     reason = reason == null ? null : BootstrapNames.withoutClusterToken(reason);
     recovery = recovery == null ? Optional.empty() : recovery;
@@ -67,8 +68,8 @@ public record NodeInfo(
   }
 
   /**
-   * Returns why this version does not work with the node; empty if it runs 1.1.0 or later. Such a
-   * node still counts as present, because it may have a cluster.
+   * Returns why this e2d version cannot work with the node; empty if the node runs 1.1.0 or later.
+   * An older node still counts as present, because it may belong to a cluster.
    */
   public Optional<String> versionConflict() {
     return owner.isPresent()

@@ -1,8 +1,8 @@
 package sh.crit.e2d.internal.cluster;
 
-/** What a node is doing, for its peers and its operator. */
+/** What a node is doing, as reported to its peers and its operator. */
 public enum NodeStatus {
-  /** Reading the current state; nothing is decided yet. */
+  /** What a node is doing, as reported to its peers and its operator. */
   STARTING,
   /** Cannot continue at the moment; the reason says what the node waits for. */
   WAITING,

@@ -1,14 +1,15 @@
 package sh.crit.e2d.internal.cluster;
 
 /**
- * What a node reports to its peers about its cluster's ownership of the backup store.
+ * What a node reports to its peers about its cluster's ownership of the backup store. The store
+ * records one cluster as its owner.
  *
- * @param address the node's address in the record of the store's owner
- * @param fingerprint distinguishes its machine from another one with that address; may be empty
- * @param replacedBy the cluster that has replaced this node's, for display; empty if the node has
- *     saved none
- * @param takeover identifies an {@code e2d takeover} that the node has received, until its cluster
- *     serves; or empty
+ * @param address the address that identifies the node in that ownership record
+ * @param fingerprint distinguishes the node's machine from another with that address; may be empty
+ * @param replacedBy the cluster that has replaced this node's cluster, for display; empty if the
+ *     node has saved none
+ * @param takeover the ID of an {@code e2d takeover} command that the node has received, kept until
+ *     its cluster serves; otherwise empty
  */
 public record OwnerInfo(
     String address, String fingerprint, State state, String replacedBy, String takeover) {
@@ -17,18 +18,24 @@ public record OwnerInfo(
     state = state == null ? State.NONE : state;
   }
 
-  /** What the node knows. */
+  /** How the node's cluster relates to the owner of the backup store. */
   public enum State {
     NONE,
-    /** The node's store records the node's cluster as its owner. */
+    /** The backup store records the node's cluster as its owner. */
     OWNER,
-    /** The node's cluster runs on a copy of the owner's data, and the owner has answered. */
+    /**
+     * The node's cluster runs on a copy of the owner's data, and the owner has confirmed that it is
+     * alive.
+     */
     COPY,
-    /** The node started etcd with neither a running quorum nor an answer from the store. */
+    /**
+     * The node started etcd without an ownership check: no quorum was running, and the store did
+     * not answer.
+     */
     UNCHECKED,
     /**
-     * The node's cluster had been replaced before an unchecked start, and the successor has
-     * answered.
+     * The node's cluster had already been replaced when it started without an ownership check, and
+     * the replacing cluster has confirmed that it is alive.
      */
     OUTDATED
   }

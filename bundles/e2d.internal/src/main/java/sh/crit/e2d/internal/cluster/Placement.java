@@ -3,8 +3,8 @@ package sh.crit.e2d.internal.cluster;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * The machine on which a node was seen. A terminated machine has no address, and its platform soon
- * forgets it, so the nodes save this record and share it.
+ * The machine on which a node was seen. The nodes save and share this record, because a terminated
+ * machine has no address, and its cloud platform soon forgets it.
  *
  * @param instance the node's {@link NodeInfo#instance}
  * @param memberId the member whose data the node had; 0 for none

@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The StatefulSet in which the nodes run. A node and its member have the name of their pod.
+ * The StatefulSet in which the nodes run. A node and its etcd member have the name of their pod.
  *
- * @param replicas how many pods are wanted; they are numbered from 0
- * @param pods those that exist
+ * @param replicas the desired number of pods; they are numbered from 0
+ * @param pods the pods that exist
  */
 public record PodSet(String name, int replicas, List<Pod> pods) {
   public PodSet {
@@ -19,10 +19,10 @@ public record PodSet(String name, int replicas, List<Pod> pods) {
   /**
    * One of the pods.
    *
-   * @param uid distinguishes it from earlier and later pods of the same name
-   * @param outdated whether it was made from an earlier template, and it is up to e2d to replace it
-   * @param running whether all its containers run
-   * @param terminating whether it was deleted; its etcd may still serve for a while
+   * @param uid distinguishes the pod from earlier and later pods of the same name
+   * @param outdated whether the pod was made from an earlier template, and e2d has to replace it
+   * @param running whether all containers of the pod run
+   * @param terminating whether the pod was deleted; its etcd may still serve for a while
    */
   public record Pod(
       String name,
@@ -42,8 +42,8 @@ public record PodSet(String name, int replicas, List<Pod> pods) {
   }
 
   /**
-   * Whether the StatefulSet was scaled down below this pod. Zero replicas count as switched off,
-   * not as scaled down.
+   * Whether a scale-down has made this pod surplus. A StatefulSet with zero replicas counts as
+   * switched off, not as scaled down.
    */
   public boolean isSurplus(String podName) {
     return replicas > 0
@@ -51,7 +51,7 @@ public record PodSet(String name, int replicas, List<Pod> pods) {
         && !wanted().contains(podName);
   }
 
-  /** Whether a pod is still to be replaced. */
+  /** Whether any of the wanted pods is outdated and still has to be replaced. */
   public boolean isUpdating() {
     return pods.stream().anyMatch(pod -> pod.outdated() && wanted().contains(pod.name()));
   }

@@ -1,19 +1,19 @@
 package sh.crit.e2d.internal.cluster;
 
 /**
- * An agreement on the node whose data a cluster continues with after losing its majority. The
- * candidate acts only if all present nodes, itself included, have voted for the ballot and for no
- * other one since; only the last vote of a node counts.
+ * A proposal that a cluster which has lost its majority continue with the data of one node, the
+ * candidate. The candidate acts only if this ballot is the latest vote of every present node,
+ * including itself.
  *
- * @param number higher than that of all ballots that the proposer knew
- * @param proposal unique; equal numbers of two proposals are different ballots
+ * @param number higher than the number of every ballot that the proposer knew
+ * @param proposal a unique ID, which distinguishes ballots with the same number
  * @param candidate the candidate's member name
  * @param peerUrl the candidate's peer URL
- * @param clusterId the cluster whose data it is
+ * @param clusterId the cluster that the candidate's data belongs to
  * @param lastTerm the term of the last entry in the candidate's log
  * @param lastIndex the index of that entry
- * @param backup the id of a backup that contains more than all remaining data and replaces it;
- *     empty to continue with the candidate's data
+ * @param backup the ID of a backup that is restored instead, because it contains more than any
+ *     surviving member's data; empty to continue with the candidate's data
  */
 public record RecoveryBallot(
     long number,
@@ -25,14 +25,14 @@ public record RecoveryBallot(
     long lastIndex,
     String backup) {
   /**
-   * Accepts ballots without a backup field, as builds before 1.0.0 send them. The messages of such
-   * nodes must be readable, so that the nodes can be refused.
+   * Accepts ballots without a backup field, as builds before 1.0.0 send them. Such nodes are
+   * refused, but their messages must be readable for that.
    */
   public RecoveryBallot {
     backup = backup == null ? "" : backup;
   }
 
-  /** Whether a backup replaces the remaining data. */
+  /** Whether a backup is restored in place of the surviving members' data. */
   public boolean restores() {
     return !backup.isEmpty();
   }

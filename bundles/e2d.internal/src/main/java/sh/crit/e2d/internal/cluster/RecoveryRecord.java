@@ -3,13 +3,14 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * A completed recovery: a cluster has continued with the data of one member, without the others.
- * Entries of the others up to that point are part of the cluster's history; later ones are not.
+ * A completed recovery from quorum loss: a cluster has continued with the data of one member, and
+ * removed the others. Their log entries up to {@code term} and {@code index} are part of the
+ * cluster's history; later ones are not.
  *
- * @param clusterId the cluster; a recovery keeps its id
- * @param term the term of the last common entry
+ * @param clusterId the cluster's ID, which a recovery does not change
+ * @param term the term of the last log entry that the recovery kept
  * @param index the index of that entry
- * @param givenUp the ids of the members that the cluster has continued without
+ * @param givenUp the IDs of the members that the recovery removed
  */
 public record RecoveryRecord(long clusterId, long term, long index, List<Long> givenUp) {
   public RecoveryRecord {
@@ -32,9 +33,9 @@ public record RecoveryRecord(long clusterId, long term, long index, List<Long> g
   }
 
   /**
-   * Whether a member's data includes the recovery. If the node failed before the recovery was
-   * complete, its data still lists the voters that would have been removed. Learners are ignored,
-   * because some versions of etcd leave them in the list.
+   * Whether a member's data includes the recovery, meaning that it lists none of the removed
+   * voters. It still lists them if the node failed before the recovery was complete. Learners are
+   * ignored, because some versions of etcd leave them in the list.
    */
   public boolean tookPlaceIn(DataDescriptor copy) {
     return copy.isIntact()

@@ -5,17 +5,17 @@ package sh.crit.e2d.internal.cluster;
  * once for a {@link Ballot}, so that all initial members get the same database regardless of what
  * each of them knows.
  *
- * @param replay how recorded changes are applied
- * @param revision the revision of the restored cluster. It is 0 in a proposal without terms, and in
- *     a vote that 1.1.0 or older saved when an initial member did not support the request for
+ * @param replay how incremental backups are applied
+ * @param revision the revision of the restored cluster. It is 0 if the terms are undecided, as in
+ *     an old vote: one that e2d 1.1.0 or older saved when an initial member could not negotiate
  *     terms. Revision and age are then derived from the ballot's time
  * @param ageMillis the time that counts as elapsed for the leases; {@link #DERIVED} if each initial
  *     member derives it from the ballot's time
  * @param leases the SHA-256 of what is known about individual leases; empty if nothing is known
- * @param index the Raft index at which the cluster begins; 0 in such an old vote, and in a state
- *     file of schema 3. Leases are not restored strictly then
- * @param login the SHA-256 of the etcd user that the nodes log in as, which replaces that user in
- *     the backup; empty for none
+ * @param index the Raft index at which the cluster begins; 0 in an old vote, and in a state file of
+ *     schema 3. With 0, the strict check of each lease's keys is skipped
+ * @param login the SHA-256 of the etcd user entry that the nodes log in with. That entry replaces
+ *     the same user in the backup. Empty for none
  */
 public record RestoreTerms(
     Replay replay, long revision, long ageMillis, String leases, long index, String login) {
@@ -24,7 +24,7 @@ public record RestoreTerms(
   /** The terms of a ballot that restores nothing, or whose terms are not decided yet. */
   public static final RestoreTerms NONE = new RestoreTerms(Replay.UNDECIDED, 0, DERIVED, "", 0, "");
 
-  /** The ways to apply recorded changes. The names are gossiped and stored. */
+  /** The ways to apply incremental backups. The constants' names are gossiped and stored. */
   public enum Replay {
     UNDECIDED,
     /** A lease whose ID was used again keeps its first time to live. */
@@ -33,14 +33,17 @@ public record RestoreTerms(
     LATEST_TTL
   }
 
-  /** Unknown values are read as undecided, such as {@code EVERYTHING} in an old state file. */
+  /**
+   * Fills in missing fields. An unknown replay mode, such as {@code EVERYTHING} in an old state
+   * file, is read as undecided.
+   */
   public RestoreTerms {
     replay = replay == null ? Replay.UNDECIDED : replay;
     leases = leases == null ? "" : leases;
     login = login == null ? "" : login;
   }
 
-  /** The same terms with a login, and with a Raft index that begins at the revision. */
+  /** Returns a copy with the given login, and with the Raft index set to the revision. */
   public RestoreTerms forClients(String agreedLogin) {
     return new RestoreTerms(replay, revision, ageMillis, leases, revision, agreedLogin);
   }

@@ -1,9 +1,12 @@
 package sh.crit.e2d.internal.cluster;
 
-/** The evidence in a backup store that a cluster was restored after its own last backup. */
+/**
+ * The evidence in a backup store that a cluster has been replaced by a restored cluster since its
+ * last backup.
+ */
 public enum RestoreTrace {
   NONE,
-  /** A restore was begun. It may have been given up, or have been a test. */
+  /** A restore was begun. It may have been abandoned, or may have been only a test. */
   BEGUN,
   /**
    * The restored cluster has made a backup. If the original cluster is alive, it responds with a

@@ -4,15 +4,16 @@ import java.util.Set;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * What a node has found out about which cluster owns the backup store.
+ * What a node has found out about which cluster owns the backup store. A node checks whether the
+ * owner is alive by asking it through the store.
  *
  * @param owner the cluster that the store records as its owner, for display
  * @param trace the store's evidence that another cluster was restored to replace this node's
- * @param replaced the clusters that the owner has replaced
+ * @param replaced the IDs of the clusters that the owner has replaced
  * @param machines the {@link CloudMachine#id}s of the owner's members, as far as they are known
- * @param asked whether this node has had to ask the owner
- * @param rival another cluster that serves concurrently with the same store, for display; or empty
- * @param finding what the node has to remember beyond the verdict
+ * @param asked whether this node has had to ask whether the owner is alive
+ * @param rival another running cluster that uses the same store, for display; empty for none
+ * @param finding additional evidence that the node has to remember
  */
 public record StoreStanding(
     Verdict verdict,
@@ -23,7 +24,7 @@ public record StoreStanding(
     boolean asked,
     String rival,
     Finding finding) {
-  /** For a node without a store, and for a store without a cluster's backups. */
+  /** The result if the node has no store, or if the store has no backups of any cluster. */
   public static final StoreStanding VACANT = of(Verdict.VACANT, "");
 
   /** There is no verdict yet, because the backups are still being listed. */
@@ -32,13 +33,13 @@ public record StoreStanding(
   /** The evidence behind a verdict, in the cases where that evidence has lasting consequences. */
   public enum Finding {
     NONE,
-    /** Only the owner's record was read. The listing of backups may still contradict it. */
+    /** Only the ownership record was read. The listing of backups may still contradict it. */
     UNLISTED,
     /** This cluster runs on a copy of an owner's data, and that owner has answered. */
     COPY,
-    /** This cluster was replaced while it served, so it may also restart. */
+    /** This cluster kept serving while another replaced it, so it is also allowed to restart. */
     SERVED_THROUGH,
-    /** This cluster had been replaced before it started, and its successor has answered. */
+    /** This cluster had been replaced before it started, and the replacing cluster has answered. */
     OUTDATED
   }
 
@@ -48,20 +49,20 @@ public record StoreStanding(
     VACANT,
     /** This cluster owns the store. */
     OWNER,
-    /** The owner is gone or does not answer, so this cluster may claim the store. */
+    /** The owner is gone or does not answer, so this cluster may take over the store. */
     FREE,
-    /** The owner still has time to answer. */
+    /** The owner has been asked whether it is alive, and still has time to answer. */
     ASKING,
     /**
      * The owner is alive or has replaced this cluster, so this node restores nothing and starts no
      * etcd.
      */
     TAKEN,
-    /** This cluster serves, and its backups are kept apart from those of the owner. */
+    /** This cluster may serve, but its backups are stored separately from the owner's. */
     APART
   }
 
-  /** A verdict without details. */
+  /** Returns a result that has only a verdict and an owner. */
   public static StoreStanding of(Verdict verdict, String owner) {
     return new StoreStanding(
         verdict,
@@ -74,7 +75,7 @@ public record StoreStanding(
         StoreStanding.Finding.NONE);
   }
 
-  /** Returns a copy that records that this node has had to ask this owner or an earlier one. */
+  /** Returns a copy that records that this node has had to ask whether an owner is alive. */
   public StoreStanding afterAsking() {
     return new StoreStanding(verdict, owner, trace, replaced, machines, true, rival, finding);
   }

@@ -7,14 +7,14 @@ import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The files of a cluster's own certificate authority and of the pairs that it signs.
+ * Creates the files of a cluster's own CA, and of the certificates and keys under that CA.
  *
  * <p><b>Lifecycle.</b> Stateless; also found by {@link java.util.ServiceLoader}, because it works
- * without an e2d process. <b>Threading.</b> Any thread; of two concurrent calls for one directory
- * one fails. <b>Errors.</b> {@link E2dException} with BAD_USAGE for invalid hosts,
- * BAD_CONFIGURATION for files that do not belong together, STORAGE_UNUSABLE for files that cannot
- * be read or written; the message names the file and never the content of a key.
- * <b>Cancellation.</b> Local work only.
+ * without an e2d process. <b>Threading.</b> May be called from any thread; of two concurrent calls
+ * for the same directory, one fails. <b>Errors.</b> {@link E2dException} with BAD_USAGE for invalid
+ * hosts, BAD_CONFIGURATION for files that do not belong together, STORAGE_UNUSABLE for files that
+ * cannot be read or written; the message includes the file's name, but never a private key.
+ * <b>Cancellation.</b> Not needed, as all work is local.
  */
 public interface CertificateFiles {
   /**
@@ -30,7 +30,7 @@ public interface CertificateFiles {
    *
    * @param directory the directory of the files; created if it is missing
    * @param keys the type of new keys
-   * @param hosts names and IP addresses of the server and the peer; not empty
+   * @param hosts the host names and IP addresses for the server and peer certificates; not empty
    * @param caLife how long a new CA is valid
    * @param life how long new certificates are valid, but never longer than their CA
    */
@@ -45,9 +45,9 @@ public interface CertificateFiles {
 
   /** The types of keys, in sizes that are considered safe for years. */
   enum KeyType {
-    /** On the curve P-256. */
+    /** An ECDSA key on the curve P-256. */
     ECDSA,
-    /** Of 3072 bits. */
+    /** An RSA key of 3072 bits. */
     RSA
   }
 

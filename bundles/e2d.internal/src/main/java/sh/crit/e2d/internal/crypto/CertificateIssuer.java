@@ -14,8 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface CertificateIssuer {
   /**
-   * Returns why a text is not a valid client name, as a phrase that follows the name; empty if it
-   * is valid.
+   * Returns why a client name is invalid, as a phrase to append to the name; empty if it is valid.
    */
   static Optional<String> problemOfName(String name) {
     if (name.equalsIgnoreCase("e2d-server") || name.equalsIgnoreCase("e2d-peer")) {
@@ -31,26 +30,27 @@ public interface CertificateIssuer {
   /**
    * Issues a certificate with a new key.
    *
-   * @param name its common name, which etcd takes as the user
-   * @param directory gets {@code NAME.crt} and {@code NAME.key}, which must not exist; if empty,
-   *     nothing is written
+   * @param name the certificate's common name, which etcd uses as the user name
+   * @param directory where to write {@code NAME.crt} and {@code NAME.key}, which must not exist; if
+   *     absent, nothing is written
    */
   Signed issue(Terms terms, String name, CertificateFiles.KeyType keys, Optional<Path> directory)
       throws E2dException;
 
   /**
-   * Replaces the certificate in each file atomically, by one with the same key, subject, names and
-   * usages. Nothing is written before all files were checked.
+   * Atomically replaces the certificate in each file with a new one that has the same key, subject,
+   * names and usages. Nothing is written until all files have been checked.
    */
   List<Signed> renew(Terms terms, List<Path> files) throws E2dException;
 
-  /** Renews the certificate in the content of a file, and writes nothing. */
+  /** Renews the certificate in the given file content, without writing any file. */
   Signed renew(Terms terms, byte[] content) throws E2dException;
 
   /**
    * The signing CA and the validity period.
    *
-   * @param life empty for one year, or for the previous validity period of a renewed certificate
+   * @param life the validity period; if empty, a new certificate gets one year, and a renewed one
+   *     gets its previous period
    * @param adopt whether certificates of a CA that is not in {@code caCert} are renewed too
    */
   record Terms(Path caCert, Path caKey, Optional<Duration> life, boolean adopt) {}
@@ -58,12 +58,12 @@ public interface CertificateIssuer {
   /**
    * A new certificate.
    *
-   * @param name its common name
+   * @param name the certificate's common name
    * @param files the files that were written, beginning with the certificate
-   * @param text the certificate in PEM, with everything else that the renewed content contained
+   * @param text the certificate in PEM; after a renewal, with the rest of the original content
    * @param key a new private key in PEM; empty after a renewal
-   * @param forClient false for the certificate of a node
-   * @param shortened whether it expires early, together with its CA
+   * @param forClient true for a client's certificate, false for a node's
+   * @param shortened whether the validity was shortened to end with that of the CA
    */
   record Signed(
       String name,

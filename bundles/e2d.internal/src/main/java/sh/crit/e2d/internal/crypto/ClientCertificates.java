@@ -15,20 +15,19 @@ public interface ClientCertificates {
    */
   String WARNING = "the client certificate ";
 
-  /** Returns the tracked certificates as of the last minute, ordered by expiry. Does not block. */
+  /** Returns the tracked certificates, ordered by expiry; up to a minute old. Does not block. */
   List<ClientCertificateView> remembered();
 
   /**
    * Queries etcd, and returns the tracked certificates and those that this node renews.
    *
-   * @param notes receives a message if this node could not synchronize with etcd, which it then
-   *     does later
+   * @param notes receives a message if synchronizing with etcd fails and has to be done later
    * @throws E2dException if this node's files cannot be used
    */
   List<ClientCertificateView> list(Consumer<String> notes) throws E2dException;
 
   /**
-   * Tracks a certificate, replacing any with the same key.
+   * Tracks a certificate, replacing any with the same public key.
    *
    * @param content the certificate, with its intermediate certificates
    * @return all certificates with the same name

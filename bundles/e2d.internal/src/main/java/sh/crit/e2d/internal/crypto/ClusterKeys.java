@@ -6,34 +6,35 @@ import javax.net.ssl.SSLContext;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Derives secrets from the cluster's CA key, the same for everybody who has that key.
+ * Derives secrets from the cluster's CA key. Everybody who has that key gets the same secrets.
  *
- * <p><b>Lifecycle.</b> Stateless. <b>Threading.</b> Any thread. <b>Errors.</b> {@link E2dException}
- * with BAD_CONFIGURATION for a file without a private key, STORAGE_UNUSABLE for one that cannot be
- * read; the message names the file and never its content. <b>Cancellation.</b> Local work only.
+ * <p><b>Lifecycle.</b> Stateless. <b>Threading.</b> May be called from any thread. <b>Errors.</b>
+ * {@link E2dException} with BAD_CONFIGURATION for a file without a private key, STORAGE_UNUSABLE
+ * for one that cannot be read; the message includes the file's name, but never its content.
+ * <b>Cancellation.</b> Not needed, as all work is local.
  */
 public interface ClusterKeys {
   /**
-   * Derives a secret from the CA's private key, the same whatever PEM encoding the key is in.
+   * Derives a secret from the CA's private key. The result does not depend on the key's encoding.
    *
-   * @param caKey PEM file, PKCS#1, SEC1 or PKCS#8, RSA or EC
-   * @param purpose separates the uses of the key, for example {@code gossip}
-   * @param length bytes wanted, 1 to 255 × 32
+   * @param caKey a PEM file with an RSA or EC key, in PKCS#1, SEC1 or PKCS#8
+   * @param purpose a label such as {@code gossip}; each purpose gets a different secret
+   * @param length the length of the secret in bytes, 1 to 255 × 32
    */
   byte[] derive(Path caKey, String purpose, int length) throws E2dException;
 
   /**
-   * Like {@link #derive}, for each private key of the file: the first one is in use, the others are
-   * accepted as well while the key is being replaced.
+   * Like {@link #derive}, but for each private key in the file. The first key is the one in use;
+   * the others are accepted as well during a key rotation.
    *
-   * @return at least one, in the order of the file
+   * @return at least one secret, in the order of the keys in the file
    */
   List<byte[]> deriveAll(Path caKey, String purpose, int length) throws E2dException;
 
   /**
-   * A mutual TLS 1.3 context that trusts the other side only if it proves that it has one of the CA
-   * keys in the file; this side uses the first key. Certificates issued by the CA are not accepted.
-   * A change of the file takes effect with the next connection.
+   * Returns a mutual TLS 1.3 context that trusts the other side only if it proves that it has one
+   * of the CA keys in the file; this side uses the first key. A certificate issued by the CA is not
+   * enough. A change of the file takes effect with the next connection.
    *
    * @param caKey as in {@link #derive}
    * @param purpose as in {@link #derive}

@@ -8,13 +8,14 @@ import sh.crit.e2d.api.error.E2dException;
  * The certificates that this node uses. If the node has the CA's key, it issues and renews
  * certificates itself. All certificates are monitored.
  *
- * <p><b>Lifecycle.</b> Registered from the start of the node if certificates are configured;
- * missing ones are issued in the background. <b>Threading.</b> Any thread. <b>Errors.</b> See the
- * methods. <b>Cancellation.</b> Local work only.
+ * <p><b>Lifecycle.</b> The service is registered from the start of the node if certificates are
+ * configured; missing ones are issued in the background. <b>Threading.</b> May be called from any
+ * thread. <b>Errors.</b> See the methods. <b>Cancellation.</b> Not needed, as all work is local.
  */
 public interface NodeCertificates {
   /**
-   * The subject of certificates that e2d issues, by which it recognizes them later.
+   * Returns the subject of a certificate that e2d issues. e2d recognizes its own certificates by
+   * it.
    *
    * @param use {@code server}, {@code peer} or {@code client}
    */
@@ -23,8 +24,8 @@ public interface NodeCertificates {
   }
 
   /**
-   * Returns when the certificates that this node issues exist, are valid and contain the node's
-   * addresses. This is fast, because it is local work.
+   * Waits until the certificates that this node issues exist, are valid and contain the node's
+   * addresses. The wait is short, because all work is local.
    *
    * @throws E2dException with the reason why a certificate is missing or unusable, and the solution
    */

@@ -2,9 +2,9 @@ package sh.crit.e2d.internal.crypto;
 
 import java.io.InputStream;
 
-/** The decrypted content of an object. One thread at a time. */
+/** The decrypted content of an object in the backup store. Not thread-safe. */
 public abstract class OpenedInputStream extends InputStream {
-  /** The id of the key that opens it, as in {@link SnapshotCipher#keyIds}. */
+  /** The ID of the key that decrypts the object, as in {@link SnapshotCipher#keyIds}. */
   public abstract String keyId();
 
   /** Whether {@link SnapshotCipher#sealPadded} wrote the object. The stream omits the padding. */

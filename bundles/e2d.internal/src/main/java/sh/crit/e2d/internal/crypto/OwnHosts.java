@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The names and addresses of this machine. Any thread. */
+/** Finds the host names and addresses of this machine, for certificates. Thread-safe. */
 public final class OwnHosts {
-  /** Every node is also reachable at these from its own machine. */
+  /** The name and addresses at which every node is reachable from its own machine. */
   public static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
 
   /**
-   * The first source of the host name, because Java's own lookup resolves it, which may be slow.
+   * The preferred source of the host name. Java's own lookup also resolves the name, which may be
+   * slow.
    */
   private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
 
@@ -25,8 +26,8 @@ public final class OwnHosts {
   private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 
   /**
-   * Matches a host name. Only digits and dots do not match: that is a mistyped address or a
-   * container ID.
+   * Matches a host name. A text of only digits and dots is excluded, because it is a mistyped
+   * address or a container ID.
    */
   private static final Pattern NAME =
       Pattern.compile("(\\*\\.)?(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*\\.?");
@@ -38,7 +39,10 @@ public final class OwnHosts {
     return host.length() <= MAX && NAME.matcher(host).matches();
   }
 
-  /** Loopback, the host name, and the addresses of interfaces that are up, as far as known. */
+  /**
+   * Returns the loopback entries, the host name, and the addresses of interfaces that are up, as
+   * far as they can be determined.
+   */
   public static Set<String> find() {
     Set<String> hosts = new TreeSet<>(LOOPBACK);
     String name = name();

@@ -28,12 +28,12 @@ public enum SealFormat {
     this.version = version;
   }
 
-  /** The version that is written without padding; 0 for a format without versions. */
+  /** The format version used for objects without padding; 0 for a format without versions. */
   public int version() {
     return version;
   }
 
-  /** The newest version that is read; 0 for a format without versions. */
+  /** The newest format version that e2d can read; 0 for a format without versions. */
   public int newestVersion() {
     return this == SEALED ? PADDED_VERSION : version;
   }

@@ -9,24 +9,26 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Encrypts backups with keys derived from the cluster's CA key, opens them again, and hashes them.
- * All work in one pass and in memory that does not depend on the size.
+ * Encrypts and decrypts backups with keys derived from the cluster's CA key, and hashes them. Each
+ * operation takes one pass and a constant amount of memory. An "object" is an encrypted file in the
+ * backup store.
  *
  * <p><b>Lifecycle.</b> Stateless; a key file is read at each call and not kept. <b>Threading.</b>
- * Any thread; each stream belongs to one thread at a time. <b>Errors.</b> {@link E2dException} for
- * a key file as in {@link ClusterKeys}; {@link UnusableObjectException} for an object: WRONG_KEY,
- * SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED; other {@link IOException}s are those of the stream
- * below. <b>Cancellation.</b> Close the stream.
+ * May be called from any thread; each stream belongs to one thread at a time. <b>Errors.</b> {@link
+ * E2dException} for a key file as in {@link ClusterKeys}; {@link UnusableObjectException} for an
+ * object: WRONG_KEY, SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED; other {@link IOException}s come from
+ * the underlying stream. <b>Cancellation.</b> Close the stream.
  */
 public interface SnapshotCipher {
   /**
-   * A new SHA-256 digest for verifying backups. It gives the same result as the JDK's, with the
-   * fastest implementation on this machine. For small data the JDK's is sufficient.
+   * Returns a new SHA-256 digest for verifying backups, using the fastest implementation on this
+   * machine. For small data the JDK's digest, which gives the same result, is sufficient.
    */
   MessageDigest sha256();
 
   /**
-   * An id of a key that reveals nothing about it. Equal keys have the same id in any encoding.
+   * Returns an ID for the CA key that reveals nothing about the key. Equal keys have the same ID in
+   * any encoding.
    *
    * @param caKey PEM file as in {@link ClusterKeys#derive}
    * @return 32 hexadecimal digits
@@ -34,8 +36,8 @@ public interface SnapshotCipher {
   String keyId(Path caKey) throws E2dException;
 
   /**
-   * The ids of all keys in a file, beginning with {@link #keyId}. Objects in {@link
-   * SealFormat#SEALED} can be opened if they were encrypted with any of them.
+   * Returns the IDs of all keys in a file, beginning with {@link #keyId}. An object in the format
+   * {@link SealFormat#SEALED} can be decrypted if it was encrypted with any of these keys.
    */
   List<String> keyIds(Path caKey) throws E2dException;
 
@@ -66,19 +68,19 @@ public interface SnapshotCipher {
       throws E2dException, IOException;
 
   /**
-   * Opens an object. The stream returns {@code -1} only at the end of a complete object; in every
-   * other case reading fails with an exception, also when it is repeated.
+   * Decrypts an object. The stream returns {@code -1} only at the end of a complete object. If the
+   * object is not complete, reading throws an exception, and so does every further read.
    *
-   * <p>All bytes from {@link SealFormat#SEALED} are authenticated. With {@link SealFormat#E2D}
-   * <b>nothing may be used before the end was reached</b>, because its only authentication code is
-   * at the end. Write to a temporary file and use that after {@code -1}.
+   * <p>With {@link SealFormat#SEALED}, every byte is authenticated before it is returned. With
+   * {@link SealFormat#E2D} <b>nothing may be used before the end was reached</b>, because its only
+   * authentication code is at the end. Write to a temporary file and use that after {@code -1}.
    *
-   * <p>{@link SealFormat#E2D} contains no key id: a damaged object also causes WRONG_KEY, and only
-   * the first key of a file is tried.
+   * <p>{@link SealFormat#E2D} contains no key ID, so a damaged object also causes WRONG_KEY, and
+   * only the first key of a file is tried.
    *
    * @param format the result of {@link SealFormat#of} for the object's first bytes
    * @param caKey PEM file as in {@link ClusterKeys#derive}
-   * @param object name for messages
+   * @param object the object's name, for messages
    * @param sealed the object from its first byte; read to its end, never closed
    */
   OpenedInputStream open(SealFormat format, Path caKey, String object, InputStream sealed)

@@ -14,21 +14,21 @@ public final class UnusableObjectException extends IOException {
   /**
    * @param code the kind of failure
    * @param object the backup's name, which begins the message
-   * @param what continues after the name: the problem and its solution, in one line
+   * @param what the rest of the message: the problem and its solution, in one line
    */
   public UnusableObjectException(ErrorCode code, String object, String what) {
     this(new E2dException(code, OPERATION, object, object + " " + what));
   }
 
   /**
-   * @param error the failure to pass through streams
+   * @param error the failure to wrap, so that a stream can throw it
    */
   public UnusableObjectException(E2dException error) {
     super(error.getMessage(), error);
     this.error = error;
   }
 
-  /** A backup whose content has changed since it was written. */
+  /** Returns the exception for a backup whose content has changed since it was written. */
   public static UnusableObjectException damaged(String object, String what) {
     return new UnusableObjectException(ErrorCode.SNAPSHOT_DAMAGED, object, what);
   }

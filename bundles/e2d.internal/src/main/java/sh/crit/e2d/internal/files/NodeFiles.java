@@ -43,12 +43,15 @@ public record NodeFiles(Path dataDir) {
     return member().resolve("snap").resolve("db");
   }
 
-  /** Which backup the member's data was made from; absent if this node did not restore it. */
+  /** Records which backup the member's data came from; absent if this node did not restore it. */
   public Path restoreMarker() {
     return member().resolve("restored.json");
   }
 
-  /** What a recovery has yet to change in the member's data; absent when it is done. */
+  /**
+   * The changes that a recovery from quorum loss has yet to make in the member's data; absent when
+   * the recovery is done.
+   */
   public Path pendingRecovery() {
     return member().resolve("recovering");
   }
@@ -58,7 +61,10 @@ public record NodeFiles(Path dataDir) {
     return member().resolve("recovered");
   }
 
-  /** Records which database is trusted to vote when the members' data differs; may be lost. */
+  /**
+   * Records that the database is not a copy of a leader's, so that it counts when the members' data
+   * is compared; may be lost.
+   */
   public Path trustedDatabase() {
     return member().resolve("trusted");
   }
@@ -73,12 +79,15 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("state.json");
   }
 
-  /** The URLs of {@code snapshot.file} at which this node has seen backups, one in each line. */
+  /** The {@code snapshot.file} URLs at which this node has seen backups, one per line. */
   public Path seenBackups() {
     return home().resolve("backups.seen");
   }
 
-  /** The members whose data differed from the others', and whose backups have yet to be marked. */
+  /**
+   * The members whose data differed from the majority's, and whose backups have yet to be marked as
+   * contradicted.
+   */
   public Path contradicted() {
     return home().resolve("contradicted");
   }
@@ -88,7 +97,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("store-traffic.json");
   }
 
-  /** The mass deletions that this node has seen. It holds names of keys, and may be lost. */
+  /** The mass deletions that this node has seen. The file holds names of etcd keys; may be lost. */
   public Path massDeletions() {
     return home().resolve("deletions.json");
   }
@@ -123,7 +132,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("address.discovered");
   }
 
-  /** Where builds before 1.0.0 stored etcd's version; {@link #etcdLaunch} has it now. */
+  /** Where builds before 1.0.0 stored etcd's version; later builds use {@link #etcdLaunch}. */
   public Path etcdVersion() {
     return home().resolve("etcd.version");
   }
@@ -143,34 +152,38 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.flags");
   }
 
-  /** The record from which the next e2d process starts etcd early; absent unless all is well. */
+  /** The record that lets the next e2d process start etcd early; absent unless all is well. */
   public Path etcdRestart() {
     return home().resolve("etcd.restart");
   }
 
-  /** What the node knows of standbys; absent if its cluster never had or was one. */
+  /** The node's state for standby replication; absent if its cluster never had or was a standby. */
   public Path standby() {
     return home().resolve("standby.json");
   }
 
-  /** The certificates with which only this node reaches an etcd that is read-only for clients. */
+  /**
+   * The certificates that give only this node direct access to an etcd that is read-only for
+   * clients.
+   */
   public Path readOnly() {
     return home().resolve("read-only");
   }
 
-  /** The machine on which the data was last used. */
+  /** Records the machine on which the data was last used. */
   public Path machine() {
     return home().resolve("machine");
   }
 
   /**
-   * The etcd that an operation has selected instead of the configured one; absent if there is none.
+   * Records the etcd binary that an operation such as an upgrade has selected instead of the
+   * configured one; absent if there is none.
    */
   public Path etcdInstead() {
     return home().resolve("etcd.instead");
   }
 
-  /** A copy of an etcd whose file was replaced while it was running. */
+  /** A copy of the etcd binary, kept if its file was replaced while etcd was running. */
   public Path previousEtcd() {
     return home().resolve("former").resolve("etcd");
   }
@@ -190,19 +203,21 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("revision-times");
   }
 
-  /** Backups that are unpacked while earlier keys are read from them; may be lost at any time. */
+  /** Backups that are unpacked to read the history of keys; may be lost at any time. */
   public Path past() {
     return home().resolve("past");
   }
 
-  /** The last read record of the backup store's owner, with a secret link to read it again. */
+  /**
+   * The backup store's ownership record as last read, with a secret signed link to read it again.
+   */
   public Path ownerBookmark() {
     return home().resolve("owner.bookmark");
   }
 
   /**
-   * A marker that exists from an early start of etcd, before the OSGi framework, until that etcd
-   * has a quorum.
+   * A marker that etcd was started early, before the OSGi framework. It exists until that etcd has
+   * a quorum.
    */
   public Path etcdFirst() {
     return home().resolve("etcd.first");
@@ -213,17 +228,23 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("owner");
   }
 
-  /** Which of the histories in its store a companion's cluster continues; may be lost. */
+  /**
+   * Records which backup history the cluster continues. Used by a companion, an e2d that runs
+   * alongside an externally managed etcd; may be lost.
+   */
   public Path companionHistory() {
     return home().resolve("companion-history.json");
   }
 
-  /** The members of the cluster that a companion accompanies; may be lost. */
+  /** The members of the external cluster that a companion runs alongside; may be lost. */
   public Path companionMembers() {
     return home().resolve("members.json");
   }
 
-  /** A companion's unpacked backup, if it reads no data directory; may be lost at any time. */
+  /**
+   * The backup that a companion unpacks if it reads no etcd data directory; may be lost at any
+   * time.
+   */
   public Path storedCopy() {
     return home().resolve("copy");
   }

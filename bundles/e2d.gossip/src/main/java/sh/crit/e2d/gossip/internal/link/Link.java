@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection between two nodes, with mutual TLS if gossip is secured.
  *
- * <p>It is not an {@link SSLSocket}, because closing that may wait for the other side, and its
+ * <p>This class is not an {@link SSLSocket}, whose close may wait for the other side and whose
  * handshake has no total timeout. Here the handshake is part of connecting and has a deadline,
  * however slowly the other side sends, and closing only closes the plain socket.
  */
@@ -41,7 +41,7 @@ final class Link extends Socket {
   private volatile OutputStream out;
 
   /**
-   * @param security how it is secured
+   * @param security how the connection is secured
    * @param mismatches records nodes that are secured differently
    */
   Link(Security security, MismatchedPeers mismatches) {
@@ -75,7 +75,7 @@ final class Link extends Socket {
     mismatches.reached(to);
   }
 
-  /** Records the mismatch, unless the next connection will be secured as the node expects it. */
+  /** Records a security mismatch with a node, unless the next connection will adapt to it. */
   private void mismatch(InetSocketAddress node, SecurityMismatch.Kind kind) {
     if (!security.learn(node, kind)) {
       mismatches.failed(node, kind);
@@ -83,12 +83,12 @@ final class Link extends Socket {
   }
 
   /**
-   * Completes an accepted connection up to the point where JGroups takes over: the TLS handshake,
-   * then the preamble.
+   * Completes an accepted connection up to the point where JGroups takes over: performs the TLS
+   * handshake, then reads the JGroups preamble.
    *
-   * @param timeout for all of it
+   * @param timeout the total time for both steps
    * @throws SecurityMismatch if the other side is a node that is secured differently
-   * @throws IOException if the other side is no trusted node; the caller closes the link
+   * @throws IOException if the other side is not a trusted node; the caller closes the link
    */
   void accept(Duration timeout) throws IOException {
     DeadlineInput raw = new DeadlineInput(super.getInputStream(), timeout);
@@ -148,7 +148,7 @@ final class Link extends Socket {
     }
   }
 
-  /** Closes the link, and only logs a failure. */
+  /** Closes the link. A failure to close is logged, not thrown. */
   void discard() {
     try {
       close();
@@ -158,8 +158,9 @@ final class Link extends Socket {
   }
 
   /**
-   * Checks the first bytes that a node without TLS receives from the node that it has connected to.
-   * If there are none, the other node has just stopped, which is no mismatch.
+   * Checks whether an outgoing connection without TLS is answered with a TLS alert, which means
+   * that the other node requires TLS. If no bytes arrive, that node has just stopped, which is not
+   * a mismatch.
    */
   private final class AlertDetector extends FilterInputStream {
     private final InetSocketAddress from;

@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jgroups.util.DefaultSocketFactory;
 
 /**
- * Creates the sockets of JGroups, secured in the same way in both directions. Only the sockets that
- * connect group members are created, so that gossip uses a single port.
+ * Creates the sockets of JGroups, and secures incoming and outgoing connections in the same way.
+ * Refuses all sockets except those that connect group members, so that gossip uses a single port.
  */
 public final class LinkFactory extends DefaultSocketFactory {
   private final Security security;
@@ -42,7 +42,7 @@ public final class LinkFactory extends DefaultSocketFactory {
     return link;
   }
 
-  /** Closes all connections, also those that a thread is writing to. */
+  /** Closes all connections, including those that a thread is writing to. */
   public void closeConnections() throws IOException {
     for (Link link : open) {
       link.close();

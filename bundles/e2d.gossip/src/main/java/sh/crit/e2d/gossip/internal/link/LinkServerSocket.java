@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * The listening socket. {@link #accept} returns only connections that have completed TLS (if gossip
- * is secured) and the preamble of a member, so that a port scanner or a hanging handshake never
- * blocks the only accepting thread of JGroups.
+ * The listening socket for gossip. {@link #accept} returns only connections that have completed the
+ * TLS handshake (if gossip is secured) and sent the JGroups preamble, so that a port scanner or a
+ * hanging handshake never blocks the only accepting thread of JGroups.
  *
- * <p>New connections are checked in parallel, each with a timeout. Their number is limited, also
- * for each address; further ones are closed, and a member tries again.
+ * <p>New connections are checked in parallel, each with a timeout. The number of concurrent checks
+ * is limited, in total and per address. Excess connections are closed, and a real member retries.
  *
- * <p>The listening thread also looks for stalled connections, because it never writes to one. Any
- * thread of JGroups can be blocked in a write, even while it closes the connection.
+ * <p>The listening thread also closes stalled connections, because it never writes and so cannot
+ * get stuck. Any thread of JGroups can block in a write, even while it closes the connection.
  */
 final class LinkServerSocket extends ServerSocket {
   private static final Logger LOG = LoggerFactory.getLogger(LinkServerSocket.class);
@@ -78,7 +78,7 @@ final class LinkServerSocket extends ServerSocket {
     thread.start();
   }
 
-  /** The next connection of a member. */
+  /** Waits for the next connection that has passed the checks. */
   @Override
   public Socket accept() throws IOException {
     try {

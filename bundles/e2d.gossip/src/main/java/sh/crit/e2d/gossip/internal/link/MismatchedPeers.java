@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 
 /**
- * Records for some minutes which nodes could not be connected because they are secured differently.
- * The number of addresses is limited; the one whose last attempt is the oldest is dropped first.
- * Thread-safe.
+ * Remembers for a few minutes which connections failed because the other node's TLS setup differs
+ * from this node's. The number of addresses is limited; the one whose last attempt is the oldest is
+ * dropped first. Thread-safe.
  */
 public final class MismatchedPeers {
   private static final Logger LOG = LoggerFactory.getLogger(MismatchedPeers.class);
@@ -81,9 +81,9 @@ public final class MismatchedPeers {
   }
 
   /**
-   * The mismatches in one line for the operator; empty if there are none.
+   * Describes the mismatches in one line for the operator; empty if there are none.
    *
-   * @param alone whether this node has no peers, so that the mistake is probably its own
+   * @param alone whether this node has no peers, so that its own configuration is probably wrong
    */
   public synchronized String problem(boolean alone) {
     long first = minute() - MINUTES + 1;
@@ -141,7 +141,7 @@ public final class MismatchedPeers {
     return Math.floorDiv(clock.getAsLong(), MINUTE);
   }
 
-  /** Logs each address once while it is recorded, with a minimum interval between log lines. */
+  /** Logs a mismatch at most once per entry, with a minimum interval between log lines. */
   private void log(Entry entry, String line) {
     long now = clock.getAsLong();
     if (!entry.logged && (!logged || now - loggedNanos >= LOG_INTERVAL)) {

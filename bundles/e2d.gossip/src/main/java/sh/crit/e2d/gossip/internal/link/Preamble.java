@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The first bytes that a JGroups member sends on a connection that it opens: a cookie, its version,
- * and its address with the length in front. They are read here before JGroups gets the connection,
- * because its only accepting thread would wait for them.
+ * and its length-prefixed address. They are read here before JGroups gets the connection, because
+ * JGroups would block its only accepting thread while waiting for them.
  */
 final class Preamble {
   private static final int COOKIE = 0x62656c61;
@@ -21,7 +21,7 @@ final class Preamble {
 
   private static final int FIXED = Integer.BYTES + 2 * Short.BYTES;
 
-  /** An IPv6 address with length, scope and port has 23 bytes. */
+  /** A generous limit: an IPv6 address with length, scope and port has 23 bytes. */
   private static final int MAX_ADDRESS_BYTES = 64;
 
   private Preamble() {}
@@ -39,7 +39,8 @@ final class Preamble {
   /**
    * Reads the preamble.
    *
-   * @throws IOException if the other side is no member, or closes or delays the connection
+   * @throws IOException if the other side is not a JGroups member, closes the connection, or is too
+   *     slow
    */
   static byte[] read(InputStream in) throws IOException {
     DataInputStream data = new DataInputStream(in);

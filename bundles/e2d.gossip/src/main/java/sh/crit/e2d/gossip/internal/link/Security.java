@@ -9,11 +9,14 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * How the connections of a node are secured. During a rolling change to TLS, nodes that already
- * have their key also accept nodes that have none yet. Thread-safe.
+ * Decides whether a node's gossip connections use TLS. During a rolling change to TLS, nodes that
+ * already have their key also accept nodes that have none yet. Thread-safe.
  */
 public final class Security {
-  /** How long a node is contacted without TLS. Then TLS is retried, as it may have got its key. */
+  /**
+   * How long a peer without TLS is contacted in plaintext. Then TLS is tried again, because the
+   * peer may have received its key.
+   */
   private static final Duration PLAIN_PERIOD = Duration.ofSeconds(20);
 
   private final Optional<SSLContext> tls;
@@ -22,9 +25,9 @@ public final class Security {
   private final Map<InetSocketAddress, Long> plain = new ConcurrentHashMap<>();
 
   /**
-   * @param tls mutual TLS; empty: nothing is secured
+   * @param tls the context for mutual TLS; empty if gossip is not secured
    * @param plaintext whether nodes without TLS are accepted as well
-   * @param clock monotonic, in nanoseconds
+   * @param clock a monotonic clock, in nanoseconds
    */
   public Security(Optional<SSLContext> tls, boolean plaintext, LongSupplier clock) {
     this.tls = tls;

@@ -35,13 +35,13 @@ final class SecurityMismatch extends IOException {
     return kind;
   }
 
-  /** The mismatch that a failed handshake shows; empty if it has another reason. */
+  /** Returns the mismatch that caused a handshake to fail; empty if the cause was different. */
   static Optional<SecurityMismatch> of(SSLException failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
     if (message.contains(TlsAlert.NOT_SECURED.platformName())) {
       return Optional.of(new SecurityMismatch(Kind.ONLY_THIS_SECURED, failure));
     }
-    // The names of all alerts that reject a certificate contain this word.
+    // The names of all TLS alerts that reject a certificate contain the word "certificate".
     return message.contains("certificate") || certificate(failure)
         ? Optional.of(new SecurityMismatch(Kind.OTHER_KEY, failure))
         : Optional.empty();

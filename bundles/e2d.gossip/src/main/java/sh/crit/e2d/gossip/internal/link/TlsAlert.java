@@ -6,13 +6,13 @@ import java.io.OutputStream;
 import java.util.Arrays;
 
 /**
- * Sent when a node with TLS connects to one without, or the other way round: a TLS alert in
- * plaintext. Both sides understand it, so that the rejected node can report the reason.
+ * A plaintext TLS alert that rejects a connection when only one of the two nodes uses TLS. Both
+ * kinds of node understand it, so the rejected node can report the reason.
  */
 enum TlsAlert {
-  /** To a node with TLS, from one without. */
+  /** Sent by a node without TLS to a node with TLS. */
   NOT_SECURED(71, "insufficient_security"),
-  /** To a node without TLS, from one with. */
+  /** Sent by a node with TLS to a node without TLS. */
   SECURED(116, "certificate_required");
 
   private static final int MAX_DRAINED_BYTES = 64 * 1024;
@@ -28,7 +28,7 @@ enum TlsAlert {
     this.platformName = platformName;
   }
 
-  /** Its name in the messages of the JDK's exceptions. */
+  /** The alert's name as it appears in the JDK's exception messages. */
   String platformName() {
     return platformName;
   }
@@ -47,8 +47,8 @@ enum TlsAlert {
   }
 
   /**
-   * Whether these bytes begin like a TLS alert. A gossip message cannot be mistaken for one: it
-   * begins with its length, and no message is that long.
+   * Whether these bytes begin like a TLS alert. A gossip message cannot be mistaken for an alert:
+   * it begins with its length, and these bytes would mean a length that no message has.
    */
   static boolean begins(byte[] bytes, int offset, int length) {
     return length >= 2

@@ -11,7 +11,7 @@ import java.time.Duration;
  * JGroups sends to one peer after the other, so the live peers would receive nothing either.
  */
 final class WriteProgress {
-  /** Short, because each dead peer can delay the messages to the live ones by this time. */
+  /** The timeout is short, because each dead peer can delay messages to the live ones that long. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The timeout applies to each chunk, so that a slow network can carry a large message. */

@@ -13,17 +13,18 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 
 /**
- * Reads the changes of an etcd, revision by revision, and applies them to another one.
+ * Reads the changes of an etcd, revision by revision, and applies them to another etcd.
  *
- * <p><b>Lifecycle, errors, cancellation</b> as {@link EtcdCluster}. <b>Threading.</b> Any thread; a
- * feed or a replay is used by one thread at a time; only {@code close} may be called by any.
+ * <p><b>Lifecycle, errors, cancellation</b> as {@link EtcdCluster}. <b>Threading.</b> May be called
+ * from any thread. A feed or a replay is used by one thread at a time, except that any thread may
+ * call {@code close}.
  */
 public interface EtcdChanges {
   /**
    * Opens a feed of all changes of all keys, starting at a revision that may be in the future.
    *
    * @param from the first revision to return
-   * @param deadline for the member's confirmation
+   * @param deadline how long to wait for the member to confirm the watch
    * @throws E2dException COMPACTED if that revision no longer exists; also thrown by the feed
    */
   Feed watch(String endpoint, long from, Duration deadline) throws E2dException;
@@ -34,20 +35,21 @@ public interface EtcdChanges {
   OptionalLong grantedTtl(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
-   * Returns the leases that have not expired, with one request for each.
+   * Returns the leases that have not expired. This takes one request per lease.
    *
    * @param most the maximum number of leases
-   * @param deadline for each call
-   * @return empty if there are more, or if the provider cannot list them
+   * @param deadline the time limit for each request
+   * @return empty if there are more than {@code most}, or if this implementation cannot list them
    */
   Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
       throws E2dException;
 
-  /** Returns the fingerprint of a lease's keys, as {@link KnownLeases.Lease} has it. */
+  /** Returns the fingerprint of a lease's keys, as defined by {@link KnownLeases.Lease}. */
   long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
-   * Like {@link #leaseKeys}, but also streams the keys in any order, as they may not fit the heap.
+   * Like {@link #leaseKeys}, but also passes each key to the consumer, in any order. The keys are
+   * streamed because they may not fit in the heap.
    */
   long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
       throws E2dException;
@@ -61,10 +63,10 @@ public interface EtcdChanges {
   record LiveLease(long id, long ttlSeconds, Instant deadline) {}
 
   /**
-   * Starts to apply changes to an etcd that nobody else writes to. Its leases are kept alive until
-   * the replay is closed.
+   * Starts to apply changes to an etcd that nobody else writes to. That etcd's leases are kept
+   * alive until the replay is closed.
    *
-   * @param deadline for each call that follows
+   * @param deadline the time limit for each call on the replay
    */
   Replay replay(String endpoint, Duration deadline) throws E2dException;
 
@@ -94,8 +96,8 @@ public interface EtcdChanges {
     void grant(long lease, long ttlSeconds) throws E2dException;
 
     /**
-     * Grants a lease, and gives an existing lease with this ID the new time to live. A client may
-     * have revoked the lease and granted another one with the same ID.
+     * Grants a lease, or gives an existing lease with this ID the new time to live. This is needed
+     * because a client may have revoked a lease and granted another one with the same ID.
      */
     void regrant(long lease, long ttlSeconds) throws E2dException;
 
@@ -103,15 +105,15 @@ public interface EtcdChanges {
      * Applies all changes of a revision in one transaction.
      *
      * @return the new revision
-     * @throws E2dException PRECONDITION_FAILED if they do not fit the current state: a key to put
-     *     has a different history, or a key to delete is missing. If the mismatch shows only in the
-     *     number of keys in a deleted range, the changes have been applied nevertheless
+     * @throws E2dException PRECONDITION_FAILED if the changes do not match the current state: a key
+     *     to put has a different history, or a key to delete is missing. If the mismatch shows only
+     *     in the number of keys in a deleted range, the changes have been applied nevertheless
      */
     long apply(Revision revision) throws E2dException;
 
     /**
      * Whether a lease has expired despite its keep-alives, because etcd or this process was
-     * stalled. In that case a failure was not caused by the changes.
+     * stalled. If so, a failure of the replay does not mean that the changes are faulty.
      */
     boolean hasLostLease() throws E2dException;
 
@@ -123,9 +125,10 @@ public interface EtcdChanges {
    * All changes of one revision.
    *
    * @param number the revision
-   * @param observed when this machine received it, by its own clock
-   * @param changes in order, at least one. A key may be deleted, put, and deleted again. They may
-   *     not fit the heap ({@link SpooledChanges}), so iterate over them and do not copy them
+   * @param observed when this machine received the revision, by its own clock
+   * @param changes at least one change, in order. A key may be deleted, put, and deleted again. The
+   *     list may not fit in the heap ({@link SpooledChanges}), so iterate over it and do not copy
+   *     it
    */
   record Revision(long number, Instant observed, List<Change> changes) {
     public Revision {

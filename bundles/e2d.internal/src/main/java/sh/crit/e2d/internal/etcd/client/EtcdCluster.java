@@ -13,38 +13,38 @@ import sh.crit.e2d.internal.etcd.process.Defragmenter;
 /**
  * A client for the membership of etcd clusters.
  *
- * <p><b>Lifecycle.</b> Connections are made when first needed and shared. <b>Threading.</b> Any
- * thread, concurrently; calls block. <b>Errors.</b> {@link E2dException}: UNREACHABLE (no answer; a
- * change may have been made nevertheless), NO_QUORUM, REFUSED_FOR_NOW (etcd refuses at the moment:
+ * <p><b>Lifecycle.</b> Connections are made when first needed, and are shared. <b>Threading.</b>
+ * Thread-safe; calls block. <b>Errors.</b> {@link E2dException}: UNREACHABLE (no answer; a change
+ * may have been made nevertheless), NO_QUORUM, REFUSED_FOR_NOW (etcd refuses at the moment:
  * unhealthy cluster, learner not ready, too many learners), NOT_FOUND (no such member), FAILED.
- * <b>Cancellation.</b> Every call ends by its deadline; interrupting the thread ends it sooner.
+ * <b>Cancellation.</b> Every call returns by its deadline, or sooner if the thread is interrupted.
  */
 public interface EtcdCluster {
   /**
-   * Proves the quorum with a linearizable read and reads the membership. Of the client URLs that a
-   * member advertises, the reading has only the one that best reaches that member.
+   * Proves the quorum with a linearizable read and reads the membership. If a member advertises
+   * several client URLs, the result has only the one that best reaches that member.
    *
    * @param endpoints client URLs to try, in this order; not empty
-   * @param deadline for the whole call
+   * @param deadline the time limit for the whole call
    */
   ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException;
 
-  /** The status of one member, without quorum. */
+  /** Returns the status of one member. Needs no quorum. */
   MemberStatus status(String endpoint, Duration deadline) throws E2dException;
 
   /**
    * Whether a member that returns no status still takes part in its cluster, which is assumed if
-   * its peer port answers for that cluster. The result is false for a hung etcd, which accepts
-   * clients without answering them.
+   * its peer port answers with that cluster's ID. False if its client port accepts connections,
+   * because etcd is then hung.
    *
-   * @param proxied whether e2d serves the client ports of the cluster, so that they say nothing
-   *     about etcd
+   * @param proxied whether e2d proxies the cluster's client ports. They are then not checked,
+   *     because they say nothing about etcd
    */
   boolean answersPeers(Member member, long clusterId, boolean proxied);
 
   /**
-   * The members as one member knows them, without quorum; the latest changes may be missing. A new
-   * member gets its id from such a list.
+   * Returns the member list as one member knows it. Needs no quorum, so the latest changes may be
+   * missing. A new member gets its ID from such a list.
    */
   List<Member> known(String endpoint, Duration deadline) throws E2dException;
 
@@ -59,14 +59,14 @@ public interface EtcdCluster {
   void promote(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * Makes another voter the leader, and returns when it is. The request goes to the endpoint that
-   * is the leader.
+   * Makes another voter the leader, and waits until it leads. The request is sent to whichever
+   * endpoint is the current leader.
    */
   void moveLeader(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * Transfers leadership away from a leader that may return no status because its database is
-   * stalled. Such a leader still hands over, unless it has to look up a user first.
+   * Transfers leadership away from a leader whose database may be stalled, so that it returns no
+   * status. Such a leader can still do the transfer, unless it has to look up a user first.
    */
   void handOver(String leader, long memberId, Duration deadline) throws E2dException;
 
@@ -74,19 +74,19 @@ public interface EtcdCluster {
    * Releases the free space in a member's database. The member does not answer meanwhile, and keeps
    * defragmenting after the deadline. Fails with REFUSED_FOR_NOW while this node reads a snapshot
    * of the member, because the member would then not answer until the snapshot is complete. A
-   * learner refuses this call. A leader lets leases expire meanwhile, so e2d prefers a {@link
-   * Defragmenter}.
+   * learner refuses this call. Leases may expire while a leader defragments, so e2d prefers a
+   * {@link Defragmenter}.
    */
   void defragment(String endpoint, Duration deadline) throws E2dException;
 
-  /** Whether this node is reading a snapshot of that member. */
+  /** Whether this node is reading a snapshot from the member at the endpoint. */
   boolean isSendingSnapshot(String endpoint);
 
   /**
    * Returns the granted TTL of each short lease, by lease ID.
    *
    * @param longest leases with a longer TTL are left out
-   * @param deadline for each call; there is one call per lease
+   * @param deadline the time limit for each request; there is one request per lease
    */
   Map<Long, Duration> leases(String endpoint, Duration longest, Duration deadline)
       throws E2dException;
@@ -99,8 +99,8 @@ public interface EtcdCluster {
   boolean renewLease(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
-   * Disarms the alarm that makes a cluster refuse writes after a member's database has reached its
-   * quota. That member raises it again if the database is still too large.
+   * Disarms the NOSPACE alarm, which makes a cluster refuse writes after a member's database has
+   * reached its quota. That member raises the alarm again if its database is still too large.
    */
   void acceptWrites(List<String> endpoints, Duration deadline) throws E2dException;
 
@@ -114,8 +114,8 @@ public interface EtcdCluster {
   record KeysHash(long revision, long compactedRevision, long hash) {}
 
   /**
-   * Disarms all CORRUPT alarms, except those that e2d raised as fences to block writes for a
-   * standby.
+   * Disarms all CORRUPT alarms, except the fences: alarms that e2d's standby feature raises on
+   * purpose to block writes.
    */
   void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException;
 
@@ -123,41 +123,41 @@ public interface EtcdCluster {
   void remove(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * Writes a no-op entry to the log, so that earlier entries count as committed even after a power
-   * failure. {@link #remove} does this automatically; after a removal by another client, a single
-   * voter may lack such an entry.
+   * Writes a no-op entry to the Raft log, so that earlier entries count as committed even after a
+   * power failure. {@link #remove} does this automatically. If another client has removed a member,
+   * a sole remaining voter may still need such an entry.
    */
   void settle(String endpoint, Duration deadline) throws E2dException;
 
   /**
-   * Makes all members convert their data for the minor version before that of the cluster, so that
-   * members of that version can take part. Meanwhile no node can join. Repeating this changes
-   * nothing.
+   * Enables a downgrade: all members convert their data for the previous minor version, so that
+   * members of that version can take part. No node can join while the downgrade is enabled.
+   * Idempotent.
    *
-   * @param version that minor version, for example {@code 3.6}; empty to end this state
+   * @param version the target minor version, for example {@code 3.6}; empty to cancel the downgrade
    */
   void downgrade(List<String> endpoints, String version, Duration deadline) throws E2dException;
 
   /**
    * The status of a member.
    *
-   * @param clusterId etcd's cluster id
-   * @param memberId its own id
-   * @param leaderId the leader that it knows, 0 for none
-   * @param term its raft term
-   * @param index its raft index
-   * @param revision its store's revision
-   * @param dbSize bytes of its database file
-   * @param learner whether it has no vote
-   * @param version its etcd version
-   * @param problems the problems that it reports, in etcd's words: alarms of the cluster, no leader
-   * @param storage the minor version that can read its data, for example {@code 3.6}; empty if it
-   *     does not say, as before 3.6
-   * @param downgrade the minor version for which {@link #downgrade} is in effect; empty for none,
-   *     and if it does not say
-   * @param dbInUse bytes of its database that defragmentation would leave
-   * @param dbQuota the size of its database at which etcd accepts no more writes; 0 for none
-   * @param applied the index of the last entry that it has applied
+   * @param clusterId etcd's cluster ID
+   * @param memberId the member's own ID
+   * @param leaderId the leader that the member knows, 0 for none
+   * @param term the member's raft term
+   * @param index the member's raft index
+   * @param revision the member's revision
+   * @param dbSize the size of the database file in bytes
+   * @param learner whether the member is a learner
+   * @param version the member's etcd version
+   * @param problems the errors that etcd reports, verbatim: cluster alarms, or a missing leader
+   * @param storage the minor version that can read the member's data, for example {@code 3.6};
+   *     empty if not reported, as before 3.6
+   * @param downgrade the minor version for which {@link #downgrade} is in effect; empty if there is
+   *     none or it is not reported
+   * @param dbInUse the bytes of the database that would remain after defragmentation
+   * @param dbQuota the database size at which etcd accepts no more writes; 0 for none
+   * @param applied the index of the last entry that the member has applied
    */
   record MemberStatus(
       long clusterId,
@@ -179,7 +179,9 @@ public interface EtcdCluster {
       problems = List.copyOf(problems);
     }
 
-    /** Whether the member reports a CORRUPT alarm, other than a standby's fence against writes. */
+    /**
+     * Whether the member reports a CORRUPT alarm, other than one that e2d raised to block writes.
+     */
     public boolean reportsCorruption() {
       return problems.stream()
           .anyMatch(p -> p.contains("CORRUPT") && EtcdStandby.fences(List.of(p)).isEmpty());

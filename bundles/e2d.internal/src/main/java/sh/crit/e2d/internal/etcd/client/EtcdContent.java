@@ -25,23 +25,24 @@ public interface EtcdContent {
   Snapshot snapshot(String endpoint, Duration silence) throws E2dException;
 
   /**
-   * Counts and hashes the keys of one member, without quorum.
+   * Counts and hashes the keys of one member. Needs no quorum.
    *
-   * @param revision up to which revision; 0 for the newest
+   * @param revision the last revision to include; 0 for the newest
    * @throws E2dException NOT_FOUND if the revision was compacted, REFUSED_FOR_NOW if the member has
    *     not reached it yet or is a learner
    */
   Proof prove(String endpoint, long revision, Duration deadline) throws E2dException;
 
   /**
-   * Deletes all keys with a prefix and writes a marker key there, in one revision, unless the
-   * marker already has that value. A second call therefore changes nothing. Neither does a call in
-   * a cluster with a {@link EtcdStandby#fence}.
+   * Deletes all keys with a prefix and writes a marker key under it, in one revision. Does nothing
+   * if the marker already has the given value, so the call is idempotent. Also does nothing in a
+   * cluster with a {@link EtcdStandby#fence}.
    *
-   * @param prefix of the keys to delete. For {@code /_e2d} these are the key {@code /_e2d} and all
-   *     below {@code /_e2d/}, but not {@code /_e2dx}; with a slash at its end only those below
+   * @param prefix the prefix of the keys to delete. {@code /_e2d} matches the key {@code /_e2d} and
+   *     all keys below {@code /_e2d/}, but not {@code /_e2dx}. With a trailing slash, only the keys
+   *     below match
    * @param marker a key below the prefix
-   * @return whether this call has made the change, and not an earlier one
+   * @return whether this call, rather than an earlier one, made the change
    */
   boolean mark(
       List<String> endpoints, String prefix, String marker, String value, Duration deadline)
@@ -51,72 +52,71 @@ public interface EtcdContent {
   Optional<String> get(List<String> endpoints, String key, Duration deadline) throws E2dException;
 
   /**
-   * Returns a number that grows with each change of users, roles or passwords, and when
-   * authentication is enabled or disabled. It is read from the file of an etcd that may be running,
-   * so it needs no rights in etcd, and may be a moment behind.
+   * Returns the auth version: a number that grows with each change of users, roles or passwords,
+   * and when authentication is enabled or disabled. It is read from the database file, even while
+   * etcd runs, so it needs no permissions in etcd, but may be slightly out of date.
    *
-   * @return 1 if none of them was ever changed; 0 if it is unknown
+   * @return 1 if there was never such a change; 0 if the version is unknown
    */
   long authVersion(Path database) throws E2dException;
 
   /**
-   * Returns the authentication version from the file, after waiting briefly for the file to include
+   * Returns the auth version from the database file, after waiting briefly for the file to include
    * what etcd has applied.
    *
-   * @param revision the revision that the file must have
-   * @param index a raft index, which the file need not reach, because not every entry is written to
-   *     it
-   * @return 0 if the version is unknown, or if the file lacks the revision for too long
+   * @param revision the revision that the file must reach
+   * @param index a raft index to wait for briefly. The file need not reach it, because not every
+   *     entry is written to the file
+   * @return 0 if the version is unknown, or if the file does not reach the revision in time
    */
   long authVersion(Path database, long revision, long index) throws E2dException;
 
   /**
-   * Asks a member for the number that {@link #authVersion(Path)} reads from a file. The question
-   * changes no data, but etcd passes it through its log, so the answer includes all earlier
+   * Asks a member for the number that {@link #authVersion(Path)} reads from a file. The request
+   * changes no data, but etcd passes it through the Raft log, so the answer includes all earlier
    * changes.
    *
    * @return 0 if the member has no leader, or the cluster is older than etcd 3.5
-   * @throws E2dException PRECONDITION_FAILED if authentication is enabled and keeps this node out
+   * @throws E2dException PRECONDITION_FAILED if authentication is enabled and denies this node
+   *     access
    */
   long askAuthVersion(String endpoint, Duration deadline) throws E2dException;
 
   /**
-   * Whether the keys and values of the changes between two revisions exceed {@code bytes}. Reads
-   * about that many bytes from the file of an etcd that may be running, and sends no request to
+   * Whether the keys and values written between two revisions total more than {@code bytes}. Reads
+   * about that many bytes from the database file, even while etcd runs, and sends no request to
    * etcd.
    *
-   * @throws E2dException also if the file lacks most of these changes
+   * @throws E2dException if the file cannot be read, or lacks most of these revisions
    */
   boolean changesExceed(Path database, long after, long upTo, long bytes) throws E2dException;
 
   /** A snapshot that is being received; must be closed. */
   interface Snapshot extends AutoCloseable {
     /**
-     * The content. If the connection breaks, reading fails with an {@link java.io.IOException}; the
-     * stream never ends early.
+     * Returns the content. If the connection breaks, reading fails with an {@link
+     * java.io.IOException}, so a truncated snapshot never looks complete.
      */
     InputStream stream();
 
-    /** The total size with the hash, which is always known. */
+    /** The total size in bytes, including the hash. Always present. */
     OptionalLong bytes();
 
     /**
-     * Whether its member answers from its database within this time. It is asked over the
-     * snapshot's own connection, which needs neither a handshake nor a login. Any thread may call
-     * this.
+     * Whether the member that sends the snapshot answers from its database within this time. The
+     * request uses the snapshot's own connection, so it needs neither a handshake nor a login. Any
+     * thread may call this.
      */
     boolean memberAnswers(Duration time);
 
-    /**
-     * Closes the snapshot, which makes a reader fail. Any thread may call this, also repeatedly.
-     */
+    /** Closes the snapshot, which makes reads fail. Idempotent, and any thread may call it. */
     @Override
     void close();
   }
 
   /**
-   * The number and the hash of a member's keys. Two hashes are comparable only if both revisions
-   * are equal, because etcd hashes what a compaction has left.
+   * The count and the hash of a member's keys. Two hashes are comparable only if they have the same
+   * {@code revision} and {@code compactRevision}, because etcd hashes what a compaction has left.
    *
    * <ul>
    *   <li>Two members at one revision are comparable as soon as both have executed the same
@@ -124,8 +124,8 @@ public interface EtcdContent {
    *   <li>A backup in a temporary etcd is comparable with its source at the revision of the backup,
    *       until the source is compacted.
    *   <li>After a restore that has raised the revision, only the number of keys is comparable.
-   *   <li>etcd 3.5 keeps the hash of each compaction. For exactly that revision it returns the
-   *       compaction <em>before</em> it.
+   *   <li>etcd 3.5 caches the hash of each compaction. Asked for exactly a compaction's revision,
+   *       it reports the <em>previous</em> compaction as the compacted revision.
    * </ul>
    *
    * @param revision the revision that was hashed

@@ -6,7 +6,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * Reads single keys of a cluster through its quorum, and writes them under conditions.
+ * Reads individual keys of a cluster through its quorum, and writes them conditionally.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. Each call has its
  * own deadline, and may be repeated after any failure.
@@ -49,7 +49,7 @@ public interface EtcdKeys {
     WRITTEN,
     /** A key has changed, or a lease no longer exists. */
     CONFLICT,
-    /** The member does not accept so many keys or bytes in one request. */
+    /** The request has more keys or bytes than the member accepts. */
     TOO_LARGE
   }
 }

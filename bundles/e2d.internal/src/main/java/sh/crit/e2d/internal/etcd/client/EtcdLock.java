@@ -6,14 +6,16 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * One lock for the whole cluster, stored in the cluster itself, so that no two nodes change it at
- * the same time. It needs a quorum, and expires if its holder fails.
+ * A cluster-wide lock that keeps two nodes from changing the cluster at the same time. The lock is
+ * stored in etcd itself, so it needs a quorum. It expires if its holder fails.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. A call that fails
  * may have taken the lock nevertheless; then the lock expires.
  */
 public interface EtcdLock {
-  /** The lock's key in etcd. A key without a lease belongs to nobody and is replaced. */
+  /**
+   * The lock's key in etcd. If the key has no lease, the lock is free and the key is overwritten.
+   */
   String KEY = "/_e2d/lock/orders";
 
   /**
@@ -21,10 +23,9 @@ public interface EtcdLock {
    * waits.
    *
    * @param endpoints client URLs to try, in this order; not empty
-   * @param claim who takes the lock and why; shown to operators whose command is refused because of
-   *     it
-   * @param life when the lock expires unless it is renewed; whole seconds
-   * @param deadline for the whole call
+   * @param claim who takes the lock and why; shown to operators whose command the lock blocks
+   * @param life how long the lock lasts unless it is renewed, in whole seconds
+   * @param deadline the time limit for the whole call
    */
   Answer take(List<String> endpoints, String claim, Duration life, Duration deadline)
       throws E2dException;
@@ -32,12 +33,14 @@ public interface EtcdLock {
   /**
    * Returns who holds the lock and why, as far as one member knows. Needs no quorum.
    *
-   * @return empty if the lock is free, and always for a companion's lock
+   * @return empty if the lock is free. Always empty on a companion (an e2d that runs alongside an
+   *     externally managed etcd)
    */
   Optional<String> claim(String endpoint, Duration deadline) throws E2dException;
 
   /**
-   * Removes a lock that was taken in a full database, if nothing else blocks writes any more.
+   * Disarms leftover NOSPACE alarms that served as the lock while the database was full. Does
+   * nothing while another alarm blocks writes.
    *
    * @param endpoint the client URL of a voter
    */
@@ -48,17 +51,17 @@ public interface EtcdLock {
     /** The caller has the lock. */
     record Taken(Hold hold) implements Answer {}
 
-    /** Another node holds the lock. The claim says who holds it and why. */
+    /** Another node holds the lock. {@code claim} says who holds it and why. */
     record HeldBy(String claim) implements Answer {}
 
     /**
-     * The database is full or read-only, so that no lock can be written; nobody has it. Operations
-     * that free space must not be prevented by that.
+     * The database is full or read-only, so the lock cannot be written, and nobody holds it. This
+     * result must not prevent operations that free space.
      */
     record Full(String why) implements Answer {}
   }
 
-  /** The lock as its holder uses it; one thread at a time. */
+  /** A lock that the caller holds. Not thread-safe. */
   interface Hold extends AutoCloseable {
     /**
      * Resets the lock to its full lifetime.

@@ -14,17 +14,18 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
  */
 public interface EtcdRecords {
   /**
-   * Digests records in the file of this node's etcd, which may be running.
+   * Computes a digest of a range of records in the database file of this node's etcd, which may be
+   * running.
    *
-   * @param to the first position that is left out
-   * @param mostRecords the slice ends early when it has so many records
-   * @param mostBytes the slice ends early when it has at least so many bytes
+   * @param to the end of the range, exclusive
+   * @param mostRecords the slice ends early when it has this many records
+   * @param mostBytes the slice ends early when it has at least this many bytes
    */
   Slice slice(Position from, Position to, long mostRecords, long mostBytes) throws E2dException;
 
   /**
-   * Returns a digest of what one member serves for a key, without quorum. All undamaged members of
-   * a cluster return the same digest, regardless of their versions.
+   * Returns a digest of what one member serves for a key. Needs no quorum. All undamaged members of
+   * a cluster return the same digest, regardless of their etcd versions.
    *
    * @throws E2dException NOT_FOUND if the revision was compacted, REFUSED_FOR_NOW if the member has
    *     not reached it, PRECONDITION_FAILED if another member or cluster has answered

@@ -16,24 +16,27 @@ import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
  * The etcd requests that a standby cluster and its primary need: storing the cluster's role,
- * applying the changes of another cluster, and fencing a cluster against writes.
+ * applying the primary's changes to the standby, and fencing a cluster against writes.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}; each call has a
- * deadline of some seconds. A {@link Mirror} or {@link Leases} belongs to one thread at a time.
+ * deadline of a few seconds. A {@link Mirror} or {@link Leases} belongs to one thread at a time.
  */
 public interface EtcdStandby {
 
-  /** The prefix of the keys for role and position. A restore keeps them, unlike {@code /_e2d/}. */
+  /**
+   * The prefix of the keys that store the role and the replication position. A restore keeps these
+   * keys, unlike those under {@code /_e2d/}.
+   */
   String PREFIX = "/_e2d.standby/";
 
   /**
-   * A fence is etcd's CORRUPT alarm, the only state in which all members refuse puts, deletions and
-   * lease changes. The alarm is raised for a nonexistent member, whose ID combines these bits with
-   * the ID of the fence.
+   * The bits that mark an alarm as a fence. A fence is etcd's CORRUPT alarm, the only state in
+   * which all members refuse puts, deletions and lease changes. The alarm is raised for a
+   * nonexistent member, whose ID combines these bits with the ID of the fence.
    */
   long FENCE_MARK = 0xe2d0L << 48;
 
-  /** The IDs of fences are from 1 to this. */
+  /** The highest ID of a fence. The lowest is 1. */
   long HIGHEST_FENCE = (1L << 48) - 1;
 
   /** Reads the state of the cluster through its quorum. */
@@ -43,24 +46,25 @@ public interface EtcdStandby {
   State readLocally(String endpoint) throws E2dException;
 
   /**
-   * Replaces the role, unless it has changed since it was read.
+   * Replaces the cluster's role, unless the role has changed since {@code read} was obtained.
    *
-   * @param position replaces the position at the same time; empty to keep it
-   * @return whether it was replaced
+   * @param position the replication position to store at the same time; empty to keep the current
+   *     one
+   * @return whether the role was replaced
    */
   boolean setRole(String endpoint, State read, String role, Optional<Position> position)
       throws E2dException;
 
   /**
-   * Makes all members refuse every change of keys and leases, also after a restart. Nothing is
-   * acknowledged after this returns. Reads are served, and no lease expires.
+   * Makes all members refuse every change of keys and leases, even after a restart. No write is
+   * acknowledged after this returns. Reads are still served, and no lease expires.
    */
   void fence(String endpoint, long id) throws E2dException;
 
   /** Removes one fence; others stay. */
   void lift(String endpoint, long id) throws E2dException;
 
-  /** The fences among the problems in the status of a member. */
+  /** Returns the IDs of the fences among the problems that a member's status reports. */
   static Set<Long> fences(List<String> problems) {
     Set<Long> fences = new HashSet<>();
     for (String problem : problems) {
@@ -80,46 +84,52 @@ public interface EtcdStandby {
   }
 
   /**
-   * Drops the history before a revision; succeeds if that is gone already. By default the history
-   * is left to etcd's own compaction.
+   * Compacts the history before a revision, and succeeds if it is already compacted. By default,
+   * e2d leaves this to etcd's own compaction.
    *
    * @param wait whether to return only when the space is free again
    */
   void compact(String endpoint, long revision, boolean wait) throws E2dException;
 
-  /** Begins to apply changes of another cluster; connects when it is used. */
+  /**
+   * Returns a mirror that applies the primary's changes to this endpoint; connects on first use.
+   */
   Mirror mirror(String endpoint);
 
-  /** Begins to keep leases alive; connects when it is used. */
+  /** Returns an object that keeps the leases at this endpoint alive; connects on first use. */
   Leases leases(String endpoint);
 
-  /** Revokes the leases that were granted for at most this time, unless the role has changed. */
+  /**
+   * Revokes the leases whose granted TTL is at most {@code age}, unless the role has changed since
+   * {@code read} was obtained.
+   */
   void expireLeases(String endpoint, State read, Duration age) throws E2dException;
 
   /**
-   * Removes the keys that their leases had released on the primary, unless the role has changed.
+   * Revokes the leases whose keys differ from those last seen on the primary, so that no client
+   * regains a lock that it had released there. Does nothing if the role has changed.
    */
   void releaseLocks(String endpoint, State read, LastSessions sessions) throws E2dException;
 
   /**
-   * Lists the keys that were changed after a revision, without those of e2d: first the existing
-   * ones, then the deleted ones, each in order.
+   * Lists the keys that were changed after a revision, except e2d's own: first the existing keys,
+   * then the deleted ones, each group in order.
    *
-   * @return false if deleted keys are missing, because that revision was compacted
+   * @return false if the deleted keys are incomplete, because that revision was compacted
    */
   boolean changedAfter(String endpoint, long revision, Consumer<EtcdChanges.Change> each)
       throws E2dException;
 
-  /** The revision of a database that no etcd uses. */
+  /** Returns the revision of a database file, which no etcd may be using. */
   long revision(Path database) throws E2dException;
 
   /**
    * The state of a cluster.
    *
-   * @param revision its revision; final if there is a fence
+   * @param revision the cluster's revision; it cannot grow while there is a fence
    * @param leads whether the member that answered is the leader
-   * @param role the text of {@link #setRole}; empty for none
-   * @param roleRevision the revision at which that was written; 0 for none
+   * @param role the text stored by {@link #setRole}; empty for none
+   * @param roleRevision the revision at which the role was written; 0 for none
    */
   record State(
       long clusterId,
@@ -139,7 +149,7 @@ public interface EtcdStandby {
    * The replication progress of a standby.
    *
    * @param revision the last revision of the primary that was applied
-   * @param millis when the primary made it, since 1970
+   * @param millis when the primary wrote that revision, in milliseconds since 1970
    */
   record Position(long revision, long millis) {
 
@@ -148,32 +158,38 @@ public interface EtcdStandby {
   }
 
   /**
-   * A change that did not come from the primary.
+   * A change on a standby that did not come from the primary.
    *
-   * @param key one of its keys
+   * @param key one of the changed keys
    * @param expired whether the change was a lease expiry, and not a client's write
    */
   record LocalChange(Bytes key, long revision, boolean expired) {}
 
-  /** Applies changes. Several nodes may do so at once: each revision is applied once, in order. */
+  /**
+   * Applies the primary's changes to a standby. Several nodes may do so concurrently; each revision
+   * is still applied once, in order.
+   */
   interface Mirror {
 
     /**
-     * Applies revisions in transactions that also set the new position; several in one if time is
-     * short. Stops when the role changes. Keys of e2d are left out.
+     * Applies revisions in transactions that also set the new position. If time is short, several
+     * revisions share a transaction. Stops when the role changes. e2d's own keys are left out.
      *
-     * @param revisions without a gap; those up to the position are skipped
-     * @param ttls the seconds that leases were granted for; 0 if unknown
-     * @throws E2dException PRECONDITION_FAILED if a revision does not fit the keys
+     * @param revisions consecutive revisions; those up to the current position are skipped
+     * @param ttls the granted TTL in seconds, by lease ID; 0 if unknown
+     * @throws E2dException PRECONDITION_FAILED if a revision does not match the standby's keys
      */
     void apply(State read, List<EtcdChanges.Revision> revisions, Map<Long, Long> ttls)
         throws E2dException;
 
-    /** Whether the revision after the position is applied in part: some of its keys are deleted. */
+    /**
+     * Whether the next revision is partly applied: some of its deletions have already been made.
+     */
     boolean hasBegunNext() throws E2dException;
 
     /**
-     * Returns the first local change since the last call, or else since the last applied revision.
+     * Returns the first local change since the previous call. The first call searches from the last
+     * applied revision.
      */
     Optional<LocalChange> localChange(State read) throws E2dException;
 
@@ -184,7 +200,9 @@ public interface EtcdStandby {
   /** Keeps the leases of a standby alive, because only the primary may expire or revoke them. */
   interface Leases extends AutoCloseable {
 
-    /** Finds new leases, and connects again after a failure. Called about once a second. */
+    /**
+     * Finds new leases to keep alive, and reconnects after a failure. Called about once a second.
+     */
     void keep() throws E2dException;
 
     @Override

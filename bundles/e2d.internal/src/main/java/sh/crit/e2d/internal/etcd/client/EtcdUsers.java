@@ -13,11 +13,11 @@ import sh.crit.e2d.api.error.E2dException;
 public interface EtcdUsers {
   /**
    * Whether etcd lets the owner of a certificate read all keys. This is true while authentication
-   * is disabled. It is also true if the common name is a user with the role root, or with a role
-   * that has a single permission to read everything. It is never true for a certificate that etcd's
-   * flags reject.
+   * is disabled. It is also true if the common name is a user with the role root, or with a role in
+   * which one permission covers reading all keys. It is never true for a certificate that etcd is
+   * configured to reject.
    *
-   * @param client a certificate of the cluster's CA, which the caller has verified
+   * @param client a certificate issued by the cluster's CA, which the caller has verified
    */
   boolean readsAllKeys(String endpoint, X509Certificate client, Duration deadline)
       throws E2dException;

@@ -25,7 +25,7 @@ public final class Bytes {
     return new Bytes(Arrays.copyOfRange(bytes, offset, offset + length));
   }
 
-  /** A text in UTF-8. */
+  /** Returns the UTF-8 encoding of a text. */
   public static Bytes of(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }
@@ -35,7 +35,7 @@ public final class Bytes {
     return content.length;
   }
 
-  /** A copy. */
+  /** Returns a copy of the bytes. */
   public byte[] toArray() {
     return content.clone();
   }
@@ -55,7 +55,7 @@ public final class Bytes {
     return Arrays.hashCode(content);
   }
 
-  /** Only the length, because a value may be a secret. */
+  /** Shows only the length, because a value may be a secret. */
   @Override
   public String toString() {
     return content.length + " bytes";

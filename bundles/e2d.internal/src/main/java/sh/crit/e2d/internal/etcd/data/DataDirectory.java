@@ -8,44 +8,46 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 /**
  * Reads and moves the local etcd's data directory without using etcd.
  *
- * <p><b>Lifecycle.</b> One per e2d process. <b>Threading.</b> Any thread, one caller at a time.
- * <b>Errors.</b> If the directory cannot be read, the descriptor has the state CORRUPT or UNKNOWN;
- * there is no exception. <b>Cancellation.</b> None; the time for reading grows with the log files.
+ * <p><b>Lifecycle.</b> One per e2d process. <b>Threading.</b> May be called from any thread, one
+ * caller at a time. <b>Errors.</b> If the directory cannot be read, {@code inspect} returns the
+ * state CORRUPT or UNKNOWN and does not throw. <b>Cancellation.</b> None; reading takes longer the
+ * larger the WAL files are.
  */
 public interface DataDirectory {
   /**
-   * Describes the directory. While etcd is using it, the parts of the answer may be from different
-   * moments, so that an undamaged directory may appear corrupt; then only the ids of an INTACT one
-   * may be used.
+   * Describes the directory. While etcd is running, the files may be read at different moments, so
+   * an undamaged directory may appear corrupt. In that situation, rely only on the IDs of an INTACT
+   * result.
    */
   DataDescriptor inspect();
 
   /**
-   * Whether the log proves that this member was bootstrapped empty, was always alone, and never
-   * accepted a write of any kind. False if in doubt. No etcd may be using the directory.
+   * Whether the WAL proves that this member was bootstrapped empty, was always the only member, and
+   * never accepted a write of any kind. False if in doubt. etcd must not be running on the
+   * directory.
    */
   boolean isUnused();
 
   /**
-   * Moves the member data aside within the same file system, to a name with the time and the
-   * reason, and makes that durable. Only the oldest of such directories are deleted, beyond the
-   * number that is kept.
+   * Durably moves the member data aside within the same file system, to a directory named after the
+   * time and the reason. If there are more such directories than are retained, the oldest are
+   * deleted.
    *
-   * @param reason a short word for the name, letters, digits and hyphens
-   * @return the new place
-   * @throws E2dException PRECONDITION_FAILED if there is none or etcd is using it; STORAGE_UNUSABLE
-   *     if it cannot be moved (then nothing has changed)
+   * @param reason a short label for the directory name, made of letters, digits and hyphens
+   * @return the new location
+   * @throws E2dException PRECONDITION_FAILED if there is no member data or etcd is using it;
+   *     STORAGE_UNUSABLE if it cannot be moved (then nothing has changed)
    */
   Path moveAside(String reason) throws E2dException;
 
   /**
-   * Deletes data that was moved aside if etcd needs the space, but keeps the newest directory for
+   * If etcd needs the space, deletes data that was moved aside, but keeps the newest directory for
    * each reason. May be called concurrently with the other methods.
    *
-   * @return a warning if too little space is left, with the same text while that lasts
+   * @return a warning if too little space is left; its text stays the same while the shortage lasts
    */
   Optional<String> freeUpSpace();
 
-  /** Whether a copy of so many bytes would fill the disk so far that a kubelet evicts pods. */
+  /** Whether writing a copy of this size would fill the disk enough for a kubelet to evict pods. */
   boolean copyWouldEvict(long bytes);
 }

@@ -8,22 +8,23 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
- * Reads keys and their history from a database file. The service reads the file of this node's
- * etcd, which may be running. It takes no lock and sends no request to etcd, so it needs neither a
- * quorum nor a login. The file is up to 100 ms behind what etcd serves.
+ * Reads keys and their history from a database file. A record is one change of one key. The
+ * registered service reads the file of this node's etcd, which may be running. It takes no lock and
+ * sends no request to etcd, so it needs neither a quorum nor a login. The file is up to 100 ms
+ * behind what etcd serves.
  *
- * <p>The file has every record after the last compaction. From before it, the file has at least the
- * last record of each key that existed then. A compaction may remove records during a read; a
- * caller that cannot tolerate this must check {@link #extent} afterwards.
+ * <p>The file has every record after the last compaction. Of the older records, it has at least the
+ * last one of each key that existed at that compaction. A compaction may remove records during a
+ * read; a caller that cannot tolerate this must check {@link #extent} afterwards.
  *
- * <p><b>Lifecycle.</b> Nothing stays open, not even while a visitor is called.
+ * <p><b>Lifecycle.</b> No file stays open, not even while a visitor is called.
  *
- * <p><b>Threading.</b> Any thread may call. Visitors run on that thread, and may be slow.
+ * <p><b>Threading.</b> Any thread may call. Visitors run on the calling thread, and may be slow.
  *
  * <p><b>Errors.</b> NOT_FOUND if there is no database yet, and STORAGE_UNUSABLE if it cannot be
  * read or is damaged. A visitor's exceptions are propagated.
  *
- * <p><b>Cancellation.</b> An interrupt ends a call with CANCELLED.
+ * <p><b>Cancellation.</b> An interrupt makes a call fail with CANCELLED.
  */
 public interface DatabaseRecords {
   /** Returns a reader of another file, such as an unpacked backup. */
@@ -38,7 +39,7 @@ public interface DatabaseRecords {
   /** Returns the IDs of the members that the file lists; none if they are not known. */
   Set<Long> members() throws E2dException;
 
-  /** Visits the records of these revisions, both included, in the order of their writing. */
+  /** Visits the records from revision {@code first} to {@code last}, inclusive, in write order. */
   void oldestFirst(long first, long last, Visitor visitor) throws E2dException;
 
   /** Visits the same records as {@link #oldestFirst}, in the opposite order. */
@@ -55,20 +56,20 @@ public interface DatabaseRecords {
   void leases(LongConsumer visitor) throws E2dException;
 
   /**
-   * The revisions of a file.
+   * The range of revisions in a file.
    *
    * @param revision the last revision
    * @param compacted the revision of the last compaction that has begun; 0 for none
-   * @param settled whether that compaction has removed all its records
+   * @param settled whether that compaction has finished removing records
    */
   record Extent(long revision, long compacted, boolean settled) {}
 
   /** Takes records one by one. */
   interface Visitor {
     /**
-     * Handles a record, and returns whether it wants the next.
+     * Handles a record, and returns whether to continue with the next one.
      *
-     * @param value valid only during this call
+     * @param value the record's value, which can be read only during this call
      */
     boolean take(KeyRecord record, Value value) throws E2dException;
   }

@@ -3,13 +3,13 @@ package sh.crit.e2d.internal.etcd.data;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
- * One change of one key as etcd keeps it, without the value. Of a deletion, etcd keeps only the
- * position and the key, so its other numbers are 0.
+ * One change of one key as etcd stores it, without the value. For a deletion, etcd stores only the
+ * position and the key, so the numeric fields are 0.
  *
  * @param created the revision that created the key
  * @param version 1 if this change created the key, and one more for each later change
- * @param lease 0 for none
- * @param valueSize in bytes
+ * @param lease the ID of the key's lease; 0 for none
+ * @param valueSize the size of the value in bytes
  */
 public record KeyRecord(
     Position position,

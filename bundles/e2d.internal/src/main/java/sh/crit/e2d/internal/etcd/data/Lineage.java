@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks which version of etcd may follow another on the same data, by etcd's own rules. Any
- * thread.
+ * Checks which etcd version may follow another on the same data, by etcd's own rules. A "line" is a
+ * minor version, such as 3.6. Thread-safe.
  */
 public final class Lineage {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4}).*");
@@ -17,8 +17,8 @@ public final class Lineage {
   /**
    * For each minor version, the lowest version that all members must run before they upgrade to it.
    * The values come from etcd's upgrade guides. An upgrade from a lower version causes problems
-   * later. etcd 3.6 treats a voter as a learner if an early 3.5 did not record its promotion. Only
-   * late versions of 3.6 are prepared for 3.7.
+   * later: etcd 3.6 treats a voter as a learner if an early 3.5 did not record its promotion, and
+   * only late versions of 3.6 are prepared for 3.7.
    */
   private static final Map<String, Version> MIN =
       Map.of("3.6", new Version(3, 5, 26, "3.5.26"), "3.7", new Version(3, 6, 11, "3.6.11"));
@@ -73,7 +73,7 @@ public final class Lineage {
     return parse(one).map(Version::line).equals(parse(other).map(Version::line));
   }
 
-  /** Whether a version has a later minor version than another. */
+  /** Whether {@code one} has a later minor version than {@code than}. */
   public static boolean isLaterLine(String one, String than) {
     Optional<Version> before = parse(than);
     return parse(one)
@@ -88,7 +88,7 @@ public final class Lineage {
   }
 
   /**
-   * Why a member must not change to a version.
+   * Returns why a member must not change to the version {@code next}.
    *
    * @param members the current versions of all members
    * @return one line; empty if there is no objection
@@ -176,8 +176,8 @@ public final class Lineage {
   }
 
   /**
-   * Whether etcd forgets that a member is a learner when its peer URL is changed. It is then listed
-   * as a voter, does not vote, and cannot be promoted any more.
+   * Whether this etcd version forgets that a member is a learner when its peer URL is changed. The
+   * member is then listed as a voter, does not vote, and cannot be promoted any more.
    */
   public static boolean forgetsLearners(String version) {
     return parse(version)
@@ -187,8 +187,8 @@ public final class Lineage {
   }
 
   /**
-   * Returns what etcd's guide asks for before a change of the minor version; empty if that is
-   * already met.
+   * Returns the advice of etcd's upgrade guide for this change of version; empty if there is none
+   * or it has been followed.
    */
   public static Optional<String> advice(String now, String next) {
     return parse(now)
@@ -201,10 +201,10 @@ public final class Lineage {
   }
 
   /**
-   * The upgrade that a cluster needs most.
+   * Returns a recommendation for the cluster's next upgrade.
    *
    * @param members the current versions of all members
-   * @return one line; empty if none is known to be due
+   * @return one line; empty if no upgrade is known to be due
    */
   public static Optional<String> due(List<String> members) {
     List<Version> all =

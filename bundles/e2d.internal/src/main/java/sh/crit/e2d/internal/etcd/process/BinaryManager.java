@@ -8,14 +8,14 @@ import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * The binary and settings that the local etcd was started with, and those that it would be started
- * with now.
+ * Manages the binary and settings of the local etcd: those that it was started with, and those that
+ * it would be started with now.
  *
- * <p>A changed file or setting never changes the minor version: the previous binary is used until
- * {@link #replace} is called.
+ * <p>Replacing the binary's file or changing a setting never changes etcd's minor version: the
+ * previous binary stays in use until {@link #replace} is called.
  *
  * <p><b>Lifecycle, threading, errors</b> as {@link EtcdProcess}, whose {@link EtcdProcess#start}
- * executes this binary. <b>Cancellation.</b> Every method returns within seconds.
+ * executes the selected binary. <b>Cancellation.</b> Every method returns within seconds.
  */
 public interface BinaryManager {
   /**
@@ -41,8 +41,8 @@ public interface BinaryManager {
   }
 
   /**
-   * Remembers the flags of the running etcd once it serves, and tests changed flags before {@link
-   * #difference} leads to a restart for them. Called periodically.
+   * Remembers the flags of the running etcd once it serves. Also tests changed flags before {@link
+   * #difference} reports them, which would lead to a restart. Called periodically.
    *
    * @param serves checks whether the local etcd serves at this moment
    * @throws E2dException ETCD_MISSING, or FAILED if the flags cannot be tested
@@ -50,30 +50,30 @@ public interface BinaryManager {
   void reviewFlags(BooleanSupplier serves) throws E2dException;
 
   /**
-   * Runs the part of {@link #check} that selects flags for the next start, which may be previous
-   * flags.
+   * Runs only the part of {@link #check} that selects the flags for the next start. It may fall
+   * back to previous flags.
    *
    * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if there are no usable flags
    */
   void checkFlags() throws E2dException;
 
   /**
-   * Why etcd does not get the configured flags, and what it gets instead, in one line. Returns at
-   * once.
+   * Explains in one line why etcd does not get the configured flags, and what it gets instead;
+   * empty if it gets them. Returns at once.
    */
   Optional<String> refusedFlags();
 
   /**
-   * Whether the running etcd was started with a CA in {@code caCert}, and so trusts its
-   * certificates. Also true if none is running, or one without certificates.
+   * Whether {@code caCert} already contained this CA when etcd was started, so that etcd trusts its
+   * certificates. Also true if etcd is not running, or runs without certificates.
    *
-   * @param ca one that {@code caCert} contains now
+   * @param ca a CA that {@code caCert} contains now
    */
   boolean trusts(X509Certificate ca);
 
   /**
-   * The configured binary, or the one that was found if none is configured, even if {@link
-   * #replace} has selected another one.
+   * Returns the configured binary, or the one that was found if none is configured. Ignores a
+   * selection made with {@link #replace}.
    *
    * @throws E2dException ETCD_MISSING
    */
@@ -87,11 +87,10 @@ public interface BinaryManager {
   Path bundled(String version) throws E2dException;
 
   /**
-   * The version with which this node would join a cluster.
+   * Returns the etcd version with which this node would join a cluster.
    *
-   * @param clusterVersion as {@link EtcdLaunch#clusterVersion}
-   * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if that etcd refuses a flag that it
-   *     cannot do without
+   * @param clusterVersion see {@link EtcdLaunch#clusterVersion}
+   * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if that version rejects a required flag
    */
   String versionToJoin(String clusterVersion) throws E2dException;
 
@@ -112,7 +111,7 @@ public interface BinaryManager {
   String version(Path binary) throws E2dException;
 
   /**
-   * Checks that a binary can succeed the running one on this node's data, and can stay in use.
+   * Checks that a binary can replace the running one on this node's data, and can stay in use.
    *
    * @return what the operator has to do afterwards, one line each
    * @throws E2dException PRECONDITION_FAILED with the cause and the remedy
@@ -128,8 +127,8 @@ public interface BinaryManager {
   void check() throws E2dException;
 
   /**
-   * Returns a path from which the running binary can be executed again. This is a copy if its file
-   * was replaced.
+   * Returns a path from which the running binary can be executed again. If the binary's file was
+   * replaced, the path is that of a copy.
    *
    * @throws E2dException PRECONDITION_FAILED if no etcd is running, STORAGE_UNUSABLE if there is no
    *     space for a copy
@@ -137,9 +136,9 @@ public interface BinaryManager {
   Path keep() throws E2dException;
 
   /**
-   * Keeps what the running etcd needs: copies of the certificates that it reads at each connection,
-   * and a copy of its binary if the file was replaced by another minor version. A node that
-   * restarts before the upgrade is requested needs that binary. Called periodically.
+   * Keeps copies of files that the running etcd needs: the certificates that it reads at each
+   * connection, and its binary if the file was replaced by another minor version. The node needs
+   * the old binary if it restarts before the upgrade is requested. Called periodically.
    *
    * @throws E2dException STORAGE_UNUSABLE if there is no space for a copy
    */
@@ -169,16 +168,16 @@ public interface BinaryManager {
   Defragmenter defragmenter() throws E2dException;
 
   /**
-   * Checks a start on adopted data, which e2d has never run. The start must change neither the
-   * minor version nor whether the data is writable, unless the operator has confirmed the change.
+   * Checks whether etcd may start on adopted data, which comes from an etcd that e2d did not run.
+   * The start must change neither the minor version nor whether the data is writable, unless the
+   * operator has confirmed the change.
    *
    * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING with the cause and the remedies
    */
   void checkAdoption() throws E2dException;
 
   /**
-   * The effects that {@link #checkAdoption} wants confirmed, one line each; empty if there are
-   * none.
+   * Returns the effects for which {@link #checkAdoption} requires confirmation, one line each.
    *
    * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING if etcd cannot start on the data
    */
@@ -191,7 +190,7 @@ public interface BinaryManager {
    */
   void confirmAdoption(List<String> plan) throws E2dException;
 
-  /** Whether etcd gets no default compaction, because the cluster was adopted. */
+  /** Whether e2d's default compaction is turned off, because the cluster's data was adopted. */
   boolean keepsHistory();
 
   /**

@@ -12,11 +12,11 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface Defragmenter {
   /**
-   * Checks, while etcd may still run, that {@link #run} has all that it needs. Changes nothing.
+   * Checks that {@link #run} has all that it needs. Changes nothing, so etcd may still be running.
    *
    * @param inUse the bytes of the database that will remain
-   * @throws E2dException STORAGE_UNUSABLE without space for a copy, else ETCD_MISSING without the
-   *     tool
+   * @throws E2dException STORAGE_UNUSABLE if there is no space for a copy of the database;
+   *     otherwise ETCD_MISSING if the defragmentation tool is missing
    */
   void check(long inUse) throws E2dException;
 

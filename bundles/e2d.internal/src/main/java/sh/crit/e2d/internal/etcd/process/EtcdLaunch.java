@@ -12,8 +12,9 @@ import sh.crit.e2d.internal.cluster.Ballot;
  *     ignored by etcd if it has data
  * @param token the initial cluster token; ignored by etcd if it has data
  * @param readOnly whether only this e2d process may write. etcd then listens on a port that nobody
- *     else can use, and e2d passes the reads of clients on
- * @param clusterVersion for a join, the version of the oldest member; empty if it is unknown
+ *     else can use, and e2d forwards the clients' reads to it
+ * @param clusterVersion for a join, the lowest etcd version among the members; empty if it is
+ *     unknown
  */
 public record EtcdLaunch(
     String name,
@@ -33,7 +34,7 @@ public record EtcdLaunch(
     /** Continue with the existing data as the only member; all others are removed. */
     RECOVER;
 
-    /** Whether it needs an existing data directory. */
+    /** Whether this mode needs an existing data directory. */
     public boolean continues() {
       return this == RESTART || this == RECOVER;
     }

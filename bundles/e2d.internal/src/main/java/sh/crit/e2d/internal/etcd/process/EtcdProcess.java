@@ -8,28 +8,27 @@ import sh.crit.e2d.internal.cluster.EtcdProcessState;
 /**
  * The local etcd, a child process that outlives e2d.
  *
- * <p><b>Lifecycle.</b> When the service is registered, it has already adopted the process that an
- * earlier e2d process left running for this data directory, if there is one; it checks process id,
- * start time and command. When the service is unregistered, the process keeps running; only {@link
- * #stop} ends it.
+ * <p><b>Lifecycle.</b> If an earlier e2d process left an etcd running on this data directory, the
+ * service adopts it before being registered. It identifies that etcd by process ID, start time and
+ * command. When the service is unregistered, etcd keeps running; only {@link #stop} stops it.
  *
  * <p><b>Threading.</b> Methods may be called from any thread and are synchronized. Listeners are
- * called on the provider's own thread and must return at once.
+ * called on the service's own thread and must return at once.
  *
  * <p><b>Errors.</b> Problems that the user can solve (missing binary, address in use, unwritable
- * directory) cause an {@link E2dException} with that code. An exit of etcd is shown by {@link
- * #state}, never by an exception.
+ * directory) cause an {@link E2dException} with the matching code. An exit of etcd is shown by
+ * {@link #state}, never by an exception.
  *
- * <p><b>Cancellation.</b> {@link #start} returns as soon as the process is executed; {@link #stop}
- * ends by its timeout.
+ * <p><b>Cancellation.</b> {@link #start} returns as soon as the process is launched; {@link #stop}
+ * is bounded by its timeout.
  */
 public interface EtcdProcess {
   /**
-   * Executes etcd. Fails without starting anything if it is running.
+   * Starts etcd.
    *
-   * @throws E2dException PRECONDITION_FAILED if one is running, the data directory does not fit the
-   *     mode, or the only available version must not follow the last one; ETCD_MISSING,
-   *     STORAGE_UNUSABLE, ADDRESS_IN_USE
+   * @throws E2dException PRECONDITION_FAILED if etcd is already running, the data directory does
+   *     not fit the mode, or the only available version cannot follow the one that ran last;
+   *     ETCD_MISSING, STORAGE_UNUSABLE, ADDRESS_IN_USE
    */
   void start(EtcdLaunch launch) throws E2dException;
 
@@ -65,45 +64,49 @@ public interface EtcdProcess {
 
   /**
    * Sets the condition under which the clients of a {@link #isReadOnly read-only} etcd get data.
-   * They get none before the first call. If the condition is false at this call, their connections
-   * are closed.
+   * They get no data until this method has been called. If the condition is false at the time of
+   * the call, their connections are closed.
    *
    * @param admitted evaluated after etcd has sent data and before a client gets it, on any thread
    */
   void admitClients(BooleanSupplier admitted);
 
   /**
-   * The version of the running etcd, for example {@code 3.5.30}; if none is running, of the one
-   * that {@link #start} would execute.
+   * Returns the version of the running etcd, for example {@code 3.5.30}. If none is running,
+   * returns the version that {@link #start} would execute.
    *
-   * @throws E2dException ETCD_MISSING if there is none or it cannot be executed
+   * @throws E2dException ETCD_MISSING if there is no binary or it cannot be executed
    */
   String version() throws E2dException;
 
   /**
-   * Allows the next e2d process to start etcd again before anything else; replaces the last permit.
+   * Allows the next e2d process to start etcd before it does anything else. Replaces any earlier
+   * permit.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
   void permitRestart(RestartPermit permit) throws E2dException;
 
-  /** Returns a number that changes with the configuration. The permit must then be given again. */
+  /**
+   * Returns a number that changes with the configuration. After a change, the caller must call
+   * {@code permitRestart} again.
+   */
   int configurationStamp();
 
   /**
-   * Revokes the permit. When this returns, not even a power failure brings it back.
+   * Durably revokes the restart permit, so that not even a power failure brings it back.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
   void forbidRestart() throws E2dException;
 
-  /** The binary that {@link #start} executes, and how it differs from the running one. */
+  /** Returns the manager of the binary and settings that {@link #start} uses. */
   BinaryManager binaryManager();
 
   /**
-   * Calls back at each change of {@link #state}.
+   * Calls the listener at each change of {@link #state}.
    *
-   * @return ends the subscription when closed
+   * @return the subscription, which the caller closes to unsubscribe
    */
   Subscription onChange(Runnable listener);
 

@@ -22,29 +22,31 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
   /**
    * Another member of the cluster.
    *
-   * @param memberId its ID, by which members recognize that a cluster has split into diverged
-   *     copies
-   * @param peerUrl its peer URL in the member list
-   * @param gossip where its node is reachable
+   * @param memberId the member's ID, by which members recognize that a cluster has split into
+   *     diverged copies
+   * @param peerUrl the member's peer URL in the member list
+   * @param gossip the gossip address of the member's e2d process
    */
   public record Other(long memberId, String peerUrl, HostPort gossip) {}
 
-  /** What another member answers. */
+  /** The result of querying another member. */
   public enum Answer {
-    /** Its machine is off, or not reachable yet. */
+    /** The member's machine is off, or not reachable yet. */
     SILENT,
     /**
-     * Its etcd runs, and lists exactly these members of this cluster, with the local member at the
-     * same address.
+     * The member's etcd runs, and lists exactly the permit's cluster and members, with the local
+     * member at the same address.
      */
     LISTED,
-    /** Its etcd does not list the same members, or its node runs without an etcd. */
+    /** The member's etcd does not list the same members, or its e2d runs without an etcd. */
     DOUBTFUL,
-    /** Its machine is reachable, but neither its etcd nor its node runs. */
+    /** The member's machine is reachable, but neither its etcd nor its e2d runs. */
     REFUSED
   }
 
-  /** Whether the member may start after these answers, whatever discovery would say. */
+  /**
+   * Whether all answers confirm the membership, so the member may start regardless of discovery.
+   */
   public static boolean allows(List<Answer> answers) {
     return answers.stream().allMatch(answer -> answer == Answer.LISTED);
   }
@@ -52,14 +54,14 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
   /**
    * Whether the member may start after these answers.
    *
-   * @param closed whether discovery lists only the members
+   * @param closed whether discovery finds no nodes other than the cluster's members
    */
   public static boolean allows(List<Answer> answers, boolean closed) {
     if (!closed) {
       return !answers.isEmpty() && allows(answers);
     }
-    // Require a reachable majority, as the ordinary start does. Without one, no member could
-    // object.
+    // Require a reachable majority, as the ordinary start does. Otherwise the members that would
+    // object might all be unreachable.
     long reached = 1 + answers.stream().filter(answer -> answer != Answer.SILENT).count();
     return !answers.contains(Answer.DOUBTFUL) && 2 * reached > answers.size() + 1;
   }

@@ -12,11 +12,11 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.HexId;
 
 /**
- * The file from which the next e2d process starts etcd before anything else.
+ * The file that lets the next e2d process start etcd before it does anything else.
  *
- * @param permit lists the members to ask first
- * @param conditions the values that must not have changed, by name
- * @param commandLine the binary and its arguments, none with a line break
+ * @param permit lists the members to query before the start
+ * @param conditions named values that must be unchanged at the next start
+ * @param commandLine the binary and its arguments; none may contain a line break
  */
 public record RestartRecord(
     RestartPermit permit, Map<String, String> conditions, List<String> commandLine) {
@@ -33,7 +33,7 @@ public record RestartRecord(
   private static final String CONDITION = "condition ";
   private static final String WORD = "word ";
 
-  /** The last line, with a checksum of all others. */
+  /** The prefix of the last line, which holds a checksum of all other lines. */
   private static final String SUM = "sum ";
 
   public RestartRecord {
@@ -42,8 +42,9 @@ public record RestartRecord(
   }
 
   /**
-   * Returns the files whose replacement invalidates the record: the etcd binary and one file of
-   * e2d. Another e2d version may have executed operations without revoking the permit.
+   * Returns the files whose replacement invalidates the record: the etcd binary and one file of the
+   * e2d installation. The latter reveals a change of the e2d version, and another version may have
+   * run operations without revoking the permit.
    *
    * @param home the installation directory of e2d
    */

@@ -12,78 +12,80 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
- * Creates the data directory of a new cluster from a database, with etcd's own tool.
+ * Creates the data directory of a new cluster from a database file, with etcd's own restore tool.
  *
- * <p><b>Lifecycle.</b> One per e2d process. <b>Threading.</b> Any thread, concurrently on different
- * directories. <b>Errors.</b> {@link E2dException}: ETCD_MISSING without the tool; SNAPSHOT_DAMAGED
- * if the tool rejects the database; STORAGE_UNUSABLE for the disk; PRECONDITION_FAILED if the
- * target exists; FAILED if the tool fails for another reason. No files are left then.
- * <b>Cancellation.</b> Interrupt the thread: the tool is stopped, its output is removed, and the
- * error is CANCELLED.
+ * <p><b>Lifecycle.</b> One per e2d process. <b>Threading.</b> May be called from any thread, and
+ * concurrently for different directories. <b>Errors.</b> {@link E2dException}: ETCD_MISSING if the
+ * tool is missing; SNAPSHOT_DAMAGED if the tool rejects the database; STORAGE_UNUSABLE for disk
+ * errors; PRECONDITION_FAILED if the target exists; FAILED if the tool fails for another reason. A
+ * failure leaves no files behind. <b>Cancellation.</b> Interrupt the thread: the tool is stopped,
+ * its output is removed, and the error is CANCELLED.
  */
 public interface EtcdRestore {
-  /** Creates the data; it is durable when this returns. */
+  /** Creates the requested data directory, which is durable when this returns. */
   void restore(Request order) throws E2dException;
 
   /**
-   * Moves prepared data to this node's data directory in one step.
+   * Moves restored data into this node's data directory in one step.
    *
    * @param prepared the {@link Request#into} of a {@link #restore}
-   * @throws E2dException PRECONDITION_FAILED if there is member data here or no prepared data;
-   *     STORAGE_UNUSABLE, then nothing has changed
+   * @throws E2dException PRECONDITION_FAILED if this node has member data or the restored data is
+   *     missing; STORAGE_UNUSABLE, in which case nothing has changed
    */
   void adopt(Path prepared) throws E2dException;
 
   /**
-   * Starts a temporary etcd with one member on a database, with its own ports on loopback.
+   * Starts a temporary single-member etcd on a database, with its own ports on loopback.
    *
-   * @param workDir a directory for its files, which is removed at the end; must not exist, be
-   *     empty, or be left from a temporary etcd of an e2d process that was killed
+   * @param workDir a directory for that etcd's files, which is removed at the end. It must be
+   *     absent, empty, or left over from the temporary etcd of an e2d process that was killed
    */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException;
 
-  /** Starts a temporary etcd with the given pace (its timeouts), if the provider supports that. */
+  /**
+   * Starts a temporary etcd with the given pace (its timeouts), if the implementation supports it.
+   */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException;
 
   /**
-   * Reads a database, to add changes to it without an etcd. The writer keeps unnamed temporary
-   * files in the database's directory. They take the size of the changes, plus 200 bytes for each
-   * key.
+   * Reads a database and returns a writer that adds changes to it without running etcd. The writer
+   * keeps unnamed temporary files in the database's directory, which are as large as the changes,
+   * plus 200 bytes for each key.
    *
-   * @param database with or without etcd's hash, which is not checked. It is only read, and must
-   *     not change until the writer is closed
-   * @param gentle whether to write only as fast as the disk keeps up, because an etcd serves
-   *     concurrently
-   * @param progress receives the share of this call that is done, from 0 to 1
-   * @return empty if the provider does not understand all of this database; a {@link #temporary}
-   *     etcd still may
+   * @param database the file, with or without etcd's hash, which is not checked. It is only read,
+   *     and must not change until the writer is closed
+   * @param gentle whether to write only as fast as the disk keeps up, because an etcd is serving at
+   *     the same time
+   * @param progress receives the completed fraction of this call, from 0 to 1
+   * @return empty if the implementation does not understand everything in this database; a {@link
+   *     #temporary} etcd may still be able to use it
    */
   Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
       throws E2dException;
 
-  /** Opens the data of this node's own member; empty if it has none. */
+  /** Opens the data of this node's own member for reading; empty if there is no data. */
   Optional<MemberRemains> remains() throws E2dException;
 
   /** Returns the storage version of a database, such as 3.7.0; empty if none is known. */
   String storageVersion(Path database) throws E2dException;
 
   /**
-   * Checks that this node's etcd starts on a database of a {@link #storageVersion}.
+   * Checks that this node's etcd can start on a database with this {@link #storageVersion}.
    *
-   * @throws E2dException ETCD_MISSING, naming both versions
+   * @throws E2dException ETCD_MISSING, with both versions in the message
    */
   void requireSupported(String storageVersion) throws E2dException;
 
-  /** Returns the version of the etcd that this node has started last; empty if it is unknown. */
+  /** Returns the etcd version that this node last started; empty if it is unknown. */
   String lastVersion();
 
   /**
-   * Makes prepared data start with at least the minor version that its cluster ran. A configured
-   * binary takes precedence.
+   * Ensures that restored data is started with at least the etcd minor version that its original
+   * cluster ran. A configured binary takes precedence.
    *
    * @param prepared the {@link Request#into} of a {@link #restore}
-   * @param version such as 3.6.18; empty if it is unknown
+   * @param version the original cluster's version, such as 3.6.18; empty if it is unknown
    */
   void keepVersion(Path prepared, String version) throws E2dException;
 
@@ -94,8 +96,8 @@ public interface EtcdRestore {
   Optional<Bytes> login() throws E2dException;
 
   /**
-   * Makes the next start in the mode {@link EtcdLaunch.Mode#RECOVER} raise revision, Raft index and
-   * term before it serves clients, who may have seen higher ones.
+   * Prepares the next start in the mode {@link EtcdLaunch.Mode#RECOVER} to raise the revision, Raft
+   * index and term before etcd serves. Clients may have seen higher values than this member has.
    *
    * @param login see {@link Request#login}
    */
@@ -112,27 +114,30 @@ public interface EtcdRestore {
   }
 
   /**
-   * A data directory to create.
+   * A request to create a data directory.
    *
-   * @param database the file
-   * @param hashed whether the database has etcd's hash at its end, which is checked then
+   * @param database the database file to restore
+   * @param hashed whether the database ends with etcd's hash, which is then checked
    * @param into the etcd data directory to create; must not exist
    * @param name this node's member name
    * @param initialMembers all members of the new cluster, this node among them
-   * @param token a new one for each restore, so that members of two restores never connect
+   * @param token the cluster token; new for each restore, so that members of two restores never
+   *     connect
    * @param bumpRevision added to the revision, so that clients that watched the lost cluster never
-   *     see a revision twice; all older revisions are marked as compacted. 0 to keep the revision,
-   *     and if the tool does not support a bump
+   *     see a revision twice; all older revisions are marked as compacted. 0 keeps the revision,
+   *     and is required if the tool does not support a bump
    * @param age the age of the database. Leases with a shorter time to live count as expired: they
    *     are revoked, and their keys deleted, before the data is created. Zero keeps all leases,
    *     unless {@code leases} lists some. All initial members of a cluster need the same age
-   * @param revision the revision that the data gets, with any tool, and up to which it counts as
-   *     compacted. A database that has already reached it gets {@code bumpRevision} instead. 0 for
-   *     none
+   * @param revision the revision of the restored data, whichever tool is used; the history up to it
+   *     counts as compacted. If the database has already reached this revision, {@code
+   *     bumpRevision} applies instead. 0 for none
    * @param leases what is known about individual leases, which overrides {@code age} for them
-   * @param index the Raft index at which the member begins; 0 leaves it to the tool. etcd answers a
-   *     request with an old auth token only once it has reached the index in that token
-   * @param login replaces the user with the same name, if the database has authentication enabled
+   * @param index the Raft index at which the member begins; 0 lets the tool choose. It matters
+   *     because etcd answers a request with an old auth token only after reaching the index in that
+   *     token
+   * @param login an etcd user that replaces the user with the same name, if the database has
+   *     authentication enabled
    */
   record Request(
       Path database,
@@ -179,13 +184,13 @@ public interface EtcdRestore {
   }
 
   /**
-   * An etcd that runs until it is closed, which removes all its files. It is stopped when it has
-   * done no work for minutes.
+   * A temporary etcd. Closing it stops the process and removes all its files. It is also stopped if
+   * it does no work for several minutes.
    */
   interface TemporaryEtcd extends AutoCloseable {
     /**
-     * The deadline for calls to this etcd. They need no shorter one, because they fail when it is
-     * stopped for lack of progress.
+     * The deadline for calls to this etcd. No shorter one is needed, because the calls fail when
+     * etcd is stopped for lack of progress.
      */
     Duration NO_DEADLINE = Duration.ofDays(7);
 

@@ -13,8 +13,9 @@ import java.util.OptionalLong;
  * What a restore knows about individual leases. An unlisted lease survives if its time to live is
  * longer than the age of the database.
  *
- * @param leases sorted by ID
- * @param complete whether every live lease without keys is listed, so that unlisted ones have ended
+ * @param leases the known leases, sorted by ID
+ * @param complete whether every live lease without keys is listed, so that an unlisted lease
+ *     without keys is known to have ended
  * @param strict whether a lease loses its keys if they differ from its last known ones, regardless
  *     of its time to live. False if the saved restore terms have no Raft index. Not part of {@link
  *     #toBytes}
@@ -26,7 +27,10 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
 
   public static final KnownLeases NONE = new KnownLeases(List.of(), false, false);
 
-  /** What becomes of a lease. The order is part of {@link #toBytes}. */
+  /**
+   * What a restore does with a lease. The order of the constants is part of the {@link #toBytes}
+   * format.
+   */
   public enum Fate {
     /** The lease has expired. */
     EXPIRED,
@@ -40,7 +44,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
      * it.
      */
     YOUNG,
-    /** It is alive, and is granted if the database lacks it. */
+    /** The lease is alive, and is granted if the database lacks it. */
     ALIVE
   }
 
@@ -48,23 +52,24 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   public static final long ANY_KEYS = Long.MIN_VALUE;
 
   /**
-   * A lease, with the seconds that it was granted for.
+   * A lease with its granted TTL.
    *
-   * @param keys the fingerprint of its last known keys, which is the sum of their {@link #share}s.
-   *     If the database has other keys, a lock may have changed hands in the lost writes, and its
-   *     previous holder must not get it back. The lease then ends, or stays without keys if it had
-   *     none
-   * @param unrenewedKeys holds the fingerprint instead for a long lease that no client was seen to
-   *     renew. Its keys may be locks or data, so a mismatch never deletes them. See {@link #heir}
+   * @param keys the fingerprint of the lease's last known keys, which is the sum of their {@link
+   *     #share}s. If the lease has other keys in the database, a lock may have changed hands in the
+   *     lost writes, and its previous holder must not get it back. The lease then ends, or stays
+   *     without keys if it was last known to have none
+   * @param unrenewedKeys used instead of {@code keys} for a long lease that no client was seen to
+   *     renew. Such a lease's keys may be locks or data, so a mismatch never deletes them. See
+   *     {@link #heir}
    */
   public record Lease(long id, long ttlSeconds, Fate fate, long keys, long unrenewedKeys) {
 
-    /** Whether it may keep the keys with this fingerprint. */
+    /** Whether the lease may keep the keys with this fingerprint. */
     public boolean fits(long found) {
       return keys == ANY_KEYS || keys == found;
     }
 
-    /** Whether one of its fingerprints is known. */
+    /** Whether {@code keys} or {@code unrenewedKeys} holds a known fingerprint. */
     public boolean hasFingerprint() {
       return keys != ANY_KEYS || unrenewedKeys != ANY_KEYS;
     }
@@ -78,25 +83,25 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     }
 
     /**
-     * Returns the ID of the lease that takes over the keys with this fingerprint from an {@link
-     * #isOutdated outdated} one. No client knows the new ID, so data expires as it would have, and
-     * a released lock expires as if its holder had crashed. The old lease must end, because its
-     * client might otherwise renew it and believe that it still holds a lock.
+     * Returns the ID of a new lease that takes over the found keys if this lease is {@link
+     * #isOutdated outdated}. No client knows the new ID, so data expires as it would have, and a
+     * released lock expires as if its holder had crashed. The old lease must be revoked, because
+     * its client might otherwise renew it and believe that it still holds a lock.
      */
     public long heir(long found) {
       return ((((id * MIXER + ttlSeconds) * MIXER + found) * MIXER) >>> 1) | (1L << 62);
     }
 
     /**
-     * Whether the lease is granted again if the data lacks it, or has it with keys that it has
-     * since released.
+     * Whether the lease is alive and may have no keys. Such a lease is granted again if the
+     * database lacks it, or has it with keys that it has since released.
      */
     public boolean livesWithoutKeys() {
       return fate == Fate.ALIVE && fits(0);
     }
   }
 
-  /** Returns what a key adds to a fingerprint: the beginning of its SHA-256, made odd. */
+  /** Returns what a key adds to a fingerprint: the first 8 bytes of its SHA-256, made odd. */
   public static long share(MessageDigest sha256, byte[] key) {
     return ByteBuffer.wrap(sha256.digest(key)).getLong() | 1;
   }
@@ -105,16 +110,17 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     leases = leases.stream().sorted(BY_ID).toList();
   }
 
-  /** Returns the same knowledge, to be applied {@link #strict}ly. */
+  /** Returns a copy with {@link #strict} set, unless no leases are known. */
   public KnownLeases strictly() {
     return leases.isEmpty() ? this : new KnownLeases(leases, complete, true);
   }
 
   /**
-   * Returns the time to live with which a lease of the database is restored; 0 if it is not.
+   * Returns the time to live with which a lease in the database is restored; 0 if it is dropped.
    *
-   * @param keys the fingerprint of its keys there; 0 for none, and {@link #ANY_KEYS} if unknown
-   * @param ageSeconds of the database
+   * @param keys the fingerprint of the lease's keys in the database; 0 for none, and {@link
+   *     #ANY_KEYS} if unknown
+   * @param ageSeconds the age of the database
    */
   public long restoredTtl(long id, long ttlSeconds, long keys, long ageSeconds) {
     boolean hasKeys = keys != 0;
@@ -142,7 +148,8 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   }
 
   /**
-   * Returns the {@link Lease#heir} of a lease that has a {@link #restoredTtl}, if its keys move.
+   * Returns the {@link Lease#heir} that takes over a lease's keys; empty if the keys do not move.
+   * Applies only to a lease whose {@link #restoredTtl} is not 0.
    */
   public OptionalLong heir(long id, long ttlSeconds, long keys) {
     return find(id).stream()
@@ -169,8 +176,9 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   }
 
   /**
-   * Encodes the leases for exchange between initial members. A fingerprint of unrenewed keys
-   * precedes its lease as an expired lease with the ID 0, as 1.1.0 expects.
+   * Encodes the leases for exchange between initial members. For compatibility with e2d 1.1.0, a
+   * lease's {@code unrenewedKeys} is written as an extra entry before it: an expired lease with ID
+   * 0.
    */
   public byte[] toBytes() {
     List<Lease> entries = new ArrayList<>();
@@ -200,7 +208,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     };
   }
 
-  /** Reads the result of {@link #toBytes}, which the caller has checked to be unchanged. */
+  /** Decodes the result of {@link #toBytes}. The caller must have verified that it is intact. */
   public static KnownLeases of(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     boolean complete = in.get() != 0;

@@ -3,9 +3,9 @@ package sh.crit.e2d.internal.etcd.restore;
 import java.util.List;
 
 /**
- * The last known state of a lost cluster's leases that may hold locks. Data with a lower revision
- * must not keep such a lease with different keys, because its client would renew a lock that it has
- * released.
+ * The last known state of those leases of a lost cluster that may hold locks. If older data has
+ * such a lease with different keys, the lease must not be kept, because its client would go on
+ * renewing a lock that it has released.
  *
  * @param revision the revision at which the leases were seen
  */

@@ -7,9 +7,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
 /**
- * The data of a member that takes no more writes, because its etcd is stopped or has no quorum. It
- * is read from files, so it needs no login and works for a learner too. It holds only what the
- * cluster has committed, and the member's files are never changed.
+ * The data of a member that takes no more writes, because its etcd is stopped or has no quorum. The
+ * data is read from the member's files, so this needs no login and works for a learner too. Only
+ * committed data is included, and the files are never changed.
  *
  * <p><b>Lifecycle.</b> Must be closed. <b>Threading.</b> One thread at a time. <b>Errors and
  * cancellation</b> as {@link DatabaseRecords}.
@@ -24,14 +24,14 @@ public interface MemberRemains extends AutoCloseable {
   /** Returns the seconds that a lease was granted for; 0 if it has ended. */
   long grantedTtl(long lease) throws E2dException;
 
-  /** Opens the database as etcd would send it. The stream fails if the file changes meanwhile. */
+  /** Opens the database as an etcd snapshot. The stream fails if the file changes meanwhile. */
   EtcdContent.Snapshot snapshot() throws E2dException;
 
   /**
-   * Applies the committed requests that are only in the log to a copy of the database, which takes
-   * the time and the space of that copy. The member's etcd must be stopped.
+   * Copies the database, which takes time and disk space, and applies to the copy the committed
+   * requests that are only in the Raft log. The member's etcd must be stopped.
    *
-   * @return empty if the database lacks none
+   * @return the copy; empty if the database already includes all committed requests
    */
   Optional<MemberRemains> completed() throws E2dException;
 
@@ -41,12 +41,12 @@ public interface MemberRemains extends AutoCloseable {
   /**
    * The state of a database.
    *
-   * @param admitted whether it lists the member, as a present or a removed one
-   * @param term of the last entry of the log that it includes
-   * @param index of that entry
+   * @param admitted whether the database lists the member, as a current or a removed one
+   * @param term the term of the last log entry that the database includes
+   * @param index the index of that entry
    * @param authVersion see {@link EtcdContent#authVersion}
-   * @param clusterVersion such as 3.5.0; empty if the members had not agreed on one
-   * @param written when the member last wrote to it
+   * @param clusterVersion a version such as 3.5.0; empty if the members had not agreed on one
+   * @param written when the member last wrote to the database
    */
   record Applied(
       long clusterId,

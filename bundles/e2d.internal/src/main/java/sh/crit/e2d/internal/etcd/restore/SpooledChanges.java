@@ -34,13 +34,13 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
  * UncheckedIOException} if the disk fails.
  */
 public final class SpooledChanges extends AbstractSequentialList<Change> {
-  /** Changes that take more memory than this go to a file. */
+  /** A revision's changes go to a file if they take more than this many bytes of memory. */
   public static final int MOST_IN_MEMORY = 4 << 20;
 
   /** The memory that a change takes besides its key and value. */
   private static final int OVERHEAD = 64;
 
-  /** The free space is checked each time this many bytes were added. */
+  /** The free disk space is checked each time this many bytes have been added. */
   private static final int LOOK_BYTES = 1 << 20;
 
   private static final int BUFFER = 64 << 10;
@@ -53,12 +53,12 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     this.size = size;
   }
 
-  /** About how much memory a change takes. */
+  /** Estimates how many bytes of memory a change takes. */
   public static long weight(Change change) {
     return OVERHEAD + change.key().size() + (change instanceof Put put ? put.value().size() : 0L);
   }
 
-  /** Collects the changes of one revision, in memory while they are few. One thread at a time. */
+  /** Collects the changes of one revision, in memory until they grow too large. Not thread-safe. */
   public static final class Builder implements AutoCloseable {
     private final Path directory;
     private final List<Change> held = new ArrayList<>();
@@ -71,17 +71,17 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     private int size;
 
     /**
-     * Begins without changes.
+     * Creates an empty builder.
      *
-     * @param directory for the file, if one is needed
+     * @param directory where to create the file, if one is needed
      */
     public Builder(Path directory) {
       this(DiskReserve.of(directory, 0));
     }
 
     /**
-     * Creates a builder for a restore, which may use more of the disk space that is reserved for
-     * etcd.
+     * Creates a builder for a restore. Unlike other builders, it may use more of the disk space
+     * that is reserved for etcd.
      */
     public static Builder forRepair(Path directory) {
       return new Builder(DiskReserve.forRepair(directory));
@@ -110,7 +110,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
       }
     }
 
-    /** The sum of the weights of all changes. */
+    /** The estimated memory size of all added changes, in bytes. */
     public long weight() {
       return weight;
     }
@@ -217,7 +217,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     return cursor;
   }
 
-  /** Only the number, as the content might not fit the heap. */
+  /** Shows only the number of changes, as the content might not fit in the heap. */
   @Override
   public String toString() {
     return size + " changes";
