@@ -13,9 +13,9 @@ import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 
 /**
- * Reports which of the commands that plugins declare were accepted.
+ * Reports which of the shell commands that plugins declare were accepted.
  *
- * @param refused the commands that the shell leaves out
+ * @param refused the commands that e2d's shell rejects, because their names are taken or invalid
  */
 record DeclaredCommands(List<Declaration> refused) {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredCommands.class);
@@ -37,7 +37,7 @@ record DeclaredCommands(List<Declaration> refused) {
     return Declaration.in(bundle.getHeaders("").get(Declaration.HEADER));
   }
 
-  /** The commands that a bundle adds, such as {@code command endpoints}. */
+  /** The accepted commands that a plugin's bundle adds, each as {@code command NAME}. */
   List<String> provided(Bundle bundle) {
     return declaredBy(bundle).stream()
         .filter(each -> !each.isOwn() && !refused.contains(each))
@@ -45,7 +45,7 @@ record DeclaredCommands(List<Declaration> refused) {
         .toList();
   }
 
-  /** A remark for each command of a bundle that is left out. */
+  /** A message for each rejected command of a bundle. */
   List<String> leftOut(Bundle bundle) {
     return declaredBy(bundle).stream()
         .filter(refused::contains)

@@ -10,13 +10,13 @@ import java.time.Instant;
 /**
  * The metadata that shows whether a plugin's file has changed.
  *
- * @param size in bytes
+ * @param size the file's size in bytes
  * @param modified when the file was last written
  * @param key the file's identity in the file system, followed by its ctime
  * @param problem why the file cannot be a plugin; empty if there is no problem
  */
 record FileStamp(long size, Instant modified, String key, String problem) {
-  /** Reads the state of a file, and checks who may write to it and to its directory. */
+  /** Reads the metadata of a file, and checks who may write to it and to its directory. */
   static FileStamp of(Path file) {
     try {
       Path plugins = file.getParent();

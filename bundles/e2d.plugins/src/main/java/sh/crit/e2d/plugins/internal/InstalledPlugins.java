@@ -24,8 +24,9 @@ import sh.crit.e2d.plugins.internal.deploy.Deployer;
 import sh.crit.e2d.plugins.internal.deploy.Deployment;
 
 /**
- * The bundles that come from plugins: one for each symbolic name, each from one file. Used by the
- * reconciler's thread only, except for {@link #of} and {@link #all}.
+ * The OSGi bundles that were installed from plugin files: one for each symbolic name, each from one
+ * file. Only the thread of PluginReconciler uses this class, except for {@link #of} and {@link
+ * #all}.
  */
 final class InstalledPlugins {
   private static final Logger LOG = LoggerFactory.getLogger(InstalledPlugins.class);
@@ -34,7 +35,7 @@ final class InstalledPlugins {
   private final Map<String, Installed> installed = new TreeMap<>();
   private final Map<String, Deployment> byFile = new ConcurrentHashMap<>();
 
-  /** A file, and the bundle that was made from it. */
+  /** A plugin's file name, and the bundle that was installed from that file. */
   private record Installed(String file, Deployment deployment) {}
 
   InstalledPlugins(Deployer deployer) {
@@ -56,7 +57,7 @@ final class InstalledPlugins {
     return installed.values().stream().anyMatch(each -> each.deployment().isModified());
   }
 
-  /** The copies of the jars that the bundles were made from. */
+  /** Returns e2d's copies of the plugin jars, from which the bundles were installed. */
   Set<Path> copies() {
     return installed.values().stream()
         .map(each -> each.deployment().content().jar())
@@ -66,9 +67,9 @@ final class InstalledPlugins {
   /**
    * Installs, replaces and removes bundles until they match the files, as far as possible.
    *
-   * @param allowed tests whether an installed bundle may stay. It receives the copy of the jar,
-   *     because the file may have been replaced by a refused one, in which case the old bundle
-   *     keeps running
+   * @param allowed tests whether an installed bundle may stay. It receives the copy from which the
+   *     bundle was installed, because a bundle keeps running if its file is replaced by a refused
+   *     jar
    */
   void apply(Map<String, PluginFile> entries, Predicate<Path> allowed) {
     removeModified(entries);
@@ -114,7 +115,10 @@ final class InstalledPlugins {
     }
   }
 
-  /** Removes bundles without a file. A bundle stays if its file was replaced by a refused one. */
+  /**
+   * Removes bundles that are not allowed, or that have no file any more. A bundle stays if its file
+   * was replaced by a refused jar.
+   */
   private void removeUnwanted(Map<String, PluginFile> entries, Predicate<Path> allowed) {
     for (String name : List.copyOf(installed.keySet())) {
       Installed each = installed.get(name);
@@ -151,7 +155,10 @@ final class InstalledPlugins {
     return entry.accepted().filter(a -> a.identity().symbolicName().equals(name)).isPresent();
   }
 
-  /** Returns whether a bundle was installed, because other plugins may have been waiting for it. */
+  /**
+   * Deploys one file if necessary. Returns whether a bundle was installed, because other plugins
+   * may have been waiting for that bundle.
+   */
   private boolean apply(PluginFile entry) {
     if (entry.accepted().isEmpty()) {
       reportRefusal(entry);
@@ -199,8 +206,8 @@ final class InstalledPlugins {
   }
 
   /**
-   * Two bundles must not provide the same configuration value, because it would be undefined which
-   * of them is used.
+   * Describes a conflict if another bundle provides the same discovery type or storage scheme,
+   * because it would be undefined which of the two is used.
    */
   private Optional<String> conflict(BundleIdentity identity) {
     return deployer

@@ -32,7 +32,7 @@ final class PluginDirectory {
     return problem;
   }
 
-  /** Returns the jars by name; empty if the directory cannot be listed. */
+  /** Returns the metadata of the jars by file name; empty if the directory cannot be listed. */
   Optional<Map<String, FileStamp>> list() {
     if (!there && !Files.isDirectory(path)) {
       return Optional.of(Map.of());
@@ -41,7 +41,7 @@ final class PluginDirectory {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
       for (Path file : files) {
         String name = file.getFileName().toString();
-        // rsync and other tools write to a name with a leading dot until the copy is complete.
+        // Skip names with a leading dot, which rsync and other tools use until a copy is complete.
         if (name.endsWith(".jar") && !name.startsWith(".")) {
           found.put(name, FileStamp.of(file));
         }

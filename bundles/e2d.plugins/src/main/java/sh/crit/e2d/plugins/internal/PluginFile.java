@@ -11,7 +11,7 @@ import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.check.CheckResult;
 import sh.crit.e2d.plugins.internal.deploy.BundleContent;
 
-/** What the reconciler knows about one file. Used by the reconciler's thread only. */
+/** What PluginReconciler knows about one plugin file. Used by its thread only. */
 final class PluginFile {
   private static final Logger LOG = LoggerFactory.getLogger(PluginFile.class);
 
@@ -33,7 +33,7 @@ final class PluginFile {
     return file;
   }
 
-  /** Records the file's current state; returns whether it is the same as the last time. */
+  /** Records the file's metadata; returns whether it is unchanged since the last poll. */
   boolean seen(FileStamp now) {
     boolean same = now.equals(stamp);
     checked = checked && same;
@@ -42,7 +42,7 @@ final class PluginFile {
     return same;
   }
 
-  /** Records that the file is missing; returns whether it was missing the last time as well. */
+  /** Records that the file is missing; returns whether it was also missing at the last poll. */
   boolean missedTwice() {
     boolean before = missed;
     missed = true;
@@ -59,7 +59,7 @@ final class PluginFile {
     checked = false;
   }
 
-  /** Records the result of a check; returns whether it is a new one. */
+  /** Records the result of a check; returns whether the result is new. */
   boolean checked(CheckResult now) {
     boolean same = result.equals(Optional.of(now)) && !failed;
     result = Optional.of(now);
@@ -98,7 +98,7 @@ final class PluginFile {
     return last.filter(p -> p.state() == State.WAITING).isPresent();
   }
 
-  /** Whether this content was tried and does not work, so that it is not tried again. */
+  /** Whether the file's current content has failed to work, in which case it is not retried. */
   boolean hasFailed() {
     return failed;
   }

@@ -20,9 +20,9 @@ import sh.crit.e2d.plugins.internal.check.Signers;
 import sh.crit.e2d.plugins.internal.deploy.BundleContent;
 
 /**
- * Installs and removes bundles so that they match the files. A file is processed only once it is
- * unchanged between two runs, so that no partial copy is read. An invalid file never affects active
- * bundles.
+ * Installs and removes OSGi bundles so that they match the files in the plugin directory. A file is
+ * processed only once it is unchanged between two runs, so that no partial copy is read. An invalid
+ * file never affects active bundles.
  */
 final class PluginReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(PluginReconciler.class);
@@ -41,7 +41,7 @@ final class PluginReconciler {
   private volatile List<Plugin> plugins = List.of();
 
   /**
-   * @param signers the signers whose signature plugins need; empty if no signature is needed
+   * @param signers supplies the accepted signers of plugins; empty if no signature is needed
    */
   PluginReconciler(
       PluginDirectory directory,
@@ -95,8 +95,8 @@ final class PluginReconciler {
   }
 
   /**
-   * Whether the configured signers still allow the copy of an installed jar. A copy that cannot be
-   * read at the moment stays allowed.
+   * Whether an installed jar, given by e2d's copy of it, is still accepted under the currently
+   * configured signers. A copy that cannot be read at the moment stays allowed.
    */
   private boolean isAllowed(Path copy) {
     return !(jarCheck.check(copy, signers.get()) instanceof CheckResult.Refused refused
@@ -145,7 +145,7 @@ final class PluginReconciler {
     return !gone.isEmpty();
   }
 
-  /** Returns whether the check has a new result. */
+  /** Checks a file if it is new or has changed; returns whether there is a new result. */
   private boolean check(String file, FileStamp stamp) {
     PluginFile entry = files.computeIfAbsent(file, name -> new PluginFile(name, clock));
     boolean complete = entry.seen(stamp) || (first && stamp.olderThan(UNCHANGED, clock.instant()));

@@ -21,15 +21,18 @@ import sh.crit.e2d.plugins.internal.deploy.Deployer;
 import sh.crit.e2d.plugins.internal.deploy.ExitRecord;
 
 /**
- * Runs the reconciler at intervals, on its own thread. The start of e2d waits for the first run,
- * for a limited time.
+ * Polls the plugin directory on its own thread, and applies the changes with a PluginReconciler.
+ * The start of e2d waits for the first run, for a limited time.
  *
- * <p>It polls, because network mounts deliver no events.
+ * <p>Polling is used because network mounts deliver no file system events.
  */
 public final class PluginsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginsService.class);
 
-  /** Long, because each plugin in a run may be slow to start or stop. */
+  /**
+   * After this time a run counts as stalled. It is long, because each plugin in a run may be slow
+   * to start or stop.
+   */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
   /** How long the start waits for plugins. A slower plugin must not delay the start of etcd. */
@@ -49,12 +52,12 @@ public final class PluginsService implements AutoCloseable {
    * Creates the service; {@link #start} starts it.
    *
    * @param context the context of a bundle with a data area
-   * @param plugins the directory, which may be missing
+   * @param plugins the plugin directory, which may be missing
    * @param signers the file with the certificates of permitted signers; empty if no signature is
    *     needed
-   * @param trials the file that records for the next process which plugin was starting when this
-   *     process exited; the record of plugins that called {@code System.exit} is in the same
-   *     directory
+   * @param trials the file that records which plugin is being started, so that the next process can
+   *     detect an exit during that start. The record of plugins that called {@code System.exit} is
+   *     in the same directory
    */
   public PluginsService(BundleContext context, Path plugins, Optional<Path> signers, Path trials) {
     this(context, plugins, signers, trials, DeployTimeouts.USUAL);
@@ -117,7 +120,7 @@ public final class PluginsService implements AutoCloseable {
     }
   }
 
-  /** Sets the permitted signers, also for plugins that are active. */
+  /** Sets the permitted signers. Active plugins are also checked against them. */
   public void signers(Optional<Path> now) {
     if (!now.equals(signers)) {
       signers = now;

@@ -103,8 +103,8 @@ final class UnsatisfiedComponents {
   }
 
   /**
-   * Returns the innermost cause of a stack trace. The outer causes only describe calls by the
-   * runtime.
+   * Returns the innermost cause of a stack trace. The outer exceptions only describe calls by
+   * Declarative Services.
    */
   private static String cause(String trace) {
     return trace

@@ -15,10 +15,10 @@ final class WritePermissions {
   private WritePermissions() {}
 
   /**
-   * Describes which users could add code to the path although they cannot modify e2d itself, and
-   * how to prevent that. Returns "" if there are none.
+   * Describes which users could add code to the file or directory although they cannot modify e2d
+   * itself, and how to prevent that. Returns "" if there are none.
    *
-   * @param home e2d's directory, whose owner may change everything anyway
+   * @param home e2d's installation directory, whose owner may change everything anyway
    * @throws IOException if the permissions cannot be read
    */
   static String objection(Path place, Path home) throws IOException {
@@ -30,13 +30,14 @@ final class WritePermissions {
   }
 
   /**
-   * Files on a read-only mount, as in containers, can only be changed by the user who mounts it.
+   * Whether the path is on a read-only mount, as in containers. Only the user who mounts it can
+   * then change its files.
    */
   private static boolean isReadOnly(Path place) {
     try {
       return Files.getFileStore(place).isReadOnly();
     } catch (IOException e) {
-      // Some containers hide their mounts.
+      // Some containers hide their mounts, so assume that the path is writable.
       return false;
     }
   }

@@ -10,9 +10,9 @@ import sh.crit.e2d.internal.files.NodeFiles;
 /** Checks configurations before anything is started or changed. */
 public interface ConfigurationChecker {
   /**
-   * Reads a configuration.
+   * Reads and validates a configuration.
    *
-   * @throws E2dException BAD_CONFIGURATION, one line for each problem
+   * @throws E2dException BAD_CONFIGURATION, with one line for each problem
    */
   Checked check(ConfigurationChoice choice) throws E2dException;
 
@@ -25,7 +25,7 @@ public interface ConfigurationChecker {
 
   /** A valid configuration. */
   interface Checked {
-    /** The data directory. */
+    /** The files in the node's data directory. */
     NodeFiles files();
 
     /** Where the node's data was at the last start, and whether it is in place for this start. */
@@ -38,7 +38,7 @@ public interface ConfigurationChecker {
     Optional<InetSocketAddress> plainClient();
 
     /**
-     * Whether etcd may have to wait for the backup store, to get a backup or to learn of a
+     * Whether etcd's start may have to wait for the backup store, to get a backup or to learn of a
      * failover.
      */
     boolean needsBackups();

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The configuration of a call. If both components are empty, the built-in defaults and the
- * environment apply.
+ * The configuration that a command uses. If neither a file nor a text is given, the built-in
+ * defaults and the environment variables apply.
  *
- * @param file an absolute path
+ * @param file the absolute path of the configuration file
  * @param text the configuration from standard input
  */
 public record ConfigurationChoice(Optional<Path> file, Optional<String> text) {

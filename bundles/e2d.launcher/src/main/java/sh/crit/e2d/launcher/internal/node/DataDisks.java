@@ -17,13 +17,13 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * The disks that hold a node's data. A mount point without its disk looks like lost data, and all
- * the node's state is on these disks. The node therefore starts nothing and writes nothing there
- * until they are mounted.
+ * The disks that hold a node's data. All of the node's state is on these disks, so an unmounted
+ * disk looks like lost data. The node therefore starts nothing, and writes nothing to the mount
+ * points, until the disks are mounted.
  *
- * <p>A disk is expected at the data directory, at its subdirectories and at its ancestors, if
- * {@code /etc/fstab} lists one there (even with {@code noauto} or {@code nofail}), if systemd has a
- * mount unit for it, or if one was mounted there at the last start.
+ * <p>A disk is expected at the data directory, at one of its subdirectories or at one of its
+ * ancestors if {@code /etc/fstab} lists a disk there (even with {@code noauto} or {@code nofail}),
+ * if systemd has a mount unit for that path, or if a disk was mounted there at the last start.
  */
 final class DataDisks {
   private final NodeFiles files;
@@ -41,8 +41,8 @@ final class DataDisks {
 
   /**
    * Returns the disk that a start must wait for, with the remedy; empty if there is none. Data in
-   * the mount point of a listed but unmounted disk is ignored, because it may be an old copy,
-   * unless etcd is running on it.
+   * the mount point of an unmounted disk may be an old copy, so it does not end the wait unless
+   * etcd is running on that data.
    */
   Optional<Awaited> awaited() {
     boolean hasData = Files.exists(files.database());
@@ -58,9 +58,9 @@ final class DataDisks {
   }
 
   /**
-   * Whether the database is an old copy that was left in the mount point before the disks were
-   * recorded. Data that was moved off its disk afterwards has a later ctime, because copying never
-   * preserves the ctime.
+   * Whether the database is an old copy in the mount point, with a ctime from before the disks were
+   * recorded in the given file. Data that was moved off its disk after that time has a later ctime,
+   * because copying never preserves the ctime.
    */
   private boolean isOldCopy(Path note) {
     try {
@@ -94,8 +94,8 @@ final class DataDisks {
   Optional<String> remember() {
     List<Path> disks =
         places.stream().flatMap(place -> mounts.holding(place).stream()).distinct().toList();
-    // Two kinds of disk need no record: those in the machine's mount tables, and the disk of the
-    // configuration, without which e2d cannot start.
+    // Two kinds of disk need no record: a disk that the machine's mount tables list, and the disk
+    // with the configuration, because e2d cannot start without that disk.
     Optional<Path> ofConfiguration =
         memory.directories().stream().findFirst().flatMap(mounts::holding);
     List<Path> unprotected =
@@ -110,8 +110,8 @@ final class DataDisks {
   }
 
   /**
-   * Records the disks, and returns the reason if that fails. The record must be on another disk to
-   * be of any use.
+   * Records the disks, and returns the reason if that fails. The record must not be on an
+   * unprotected disk, because it is needed when that disk is not mounted.
    */
   private Optional<String> record(List<Path> disks, List<Path> unprotected) {
     List<Path> elsewhere =

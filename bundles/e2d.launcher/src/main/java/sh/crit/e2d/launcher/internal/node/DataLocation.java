@@ -28,7 +28,10 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
  * data is still in the previous {@code dataDir}, the node starts nothing and writes nothing.
  */
 public final class DataLocation {
-  /** systemd creates this directory for the service, whose home is its data directory. */
+  /**
+   * A directory for the node's memory, which systemd creates for the e2d service. The service's
+   * home directory cannot be used, because it is the data directory.
+   */
   private static final Path OF_SERVICE = Path.of("/var/lib/e2d-disks");
 
   private final NodeMemory memory;
@@ -39,7 +42,7 @@ public final class DataLocation {
   /**
    * Reads nothing yet.
    *
-   * @param identities the names under which the node remembers its data directory
+   * @param identities the node's identifiers, under each of which its data directory is recorded
    */
   DataLocation(NodeMemory memory, Mounts mounts, List<String> identities) {
     this.memory = memory;
@@ -49,9 +52,9 @@ public final class DataLocation {
   }
 
   /**
-   * Identifies the node by its configuration source. A file configures one node. With environment
-   * variables or standard input, several nodes can share a source, and are distinguished by their
-   * peer address.
+   * Creates the check for a node, which is identified by its configuration source. A file
+   * configures only one node. Nodes that are configured by environment variables or standard input
+   * can share a source, and are distinguished by their peer address.
    */
   public static DataLocation of(
       Configuration configuration,
@@ -72,9 +75,9 @@ public final class DataLocation {
   }
 
   /**
-   * The directories for the copy of the {@link NodeMemory} outside the data directory, in order of
-   * preference. A copy next to the configuration survives a reinstallation, and is deleted with the
-   * folder of a trial setup.
+   * The directories, in order of preference, where the {@link NodeMemory} may store its copy
+   * outside the data directory. A copy next to the configuration file survives a reinstallation,
+   * and is deleted together with the directory of a trial setup.
    */
   public static List<Path> memoryDirectories(
       Optional<Path> configuration, InstallLayout layout, Map<String, String> environment) {
@@ -92,7 +95,7 @@ public final class DataLocation {
     return memory;
   }
 
-  /** What a start must wait for, with the remedy; empty if nothing. */
+  /** Returns the disk or data that a start must wait for, with the remedy; empty if none. */
   public Optional<Awaited> awaited() {
     return new DataDisks(memory, mounts)
         .awaited()
@@ -151,7 +154,10 @@ public final class DataLocation {
     }
   }
 
-  /** Compares whole seconds, which is all that tar and some file systems keep. */
+  /**
+   * Compares sizes and modification times. Only whole seconds are compared, because tar and some
+   * file systems drop the fraction.
+   */
   private static boolean isCopyOf(File original, File copy) {
     return copy.length() == original.length()
         && TimeUnit.MILLISECONDS.toSeconds(copy.lastModified())
@@ -159,8 +165,9 @@ public final class DataLocation {
   }
 
   /**
-   * The previous data directory, if its etcd has outlived e2d. That directory stays in use until
-   * the node is stopped, so that an update of e2d does not leave this etcd without supervision.
+   * Returns the previous data directory if an etcd still runs on it. The node keeps using that
+   * directory until it is stopped, so that an update of e2d does not leave this etcd without
+   * supervision.
    */
   public Optional<Path> stillServing() {
     return lastDataDirs.stream()
@@ -170,7 +177,7 @@ public final class DataLocation {
         .findFirst();
   }
 
-  /** Records the directory and its disks, and returns a warning if that was not possible. */
+  /** Records the data directory and its disks, and returns a warning if that fails. */
   public Optional<String> remember() {
     Optional<String> warning = new DataDisks(memory, mounts).remember();
     try {

@@ -18,7 +18,7 @@ final class EndedThreads implements Thread.UncaughtExceptionHandler, WarningSour
 
   @Override
   public void uncaughtException(Thread thread, Throwable e) {
-    // Record the error first and without allocating, because logging may fail for the same reason.
+    // Record the error first and without allocating, because logging may also run out of memory.
     if (e instanceof VirtualMachineError) {
       atNanos = System.nanoTime();
       name = thread.getName();

@@ -44,9 +44,9 @@ import sh.crit.e2d.transport.tls.PemFile;
  * thus wait only for their database, and not for the OSGi framework.
  *
  * <p>This needs a {@link RestartRecord} from the last run, which shows that etcd was a healthy
- * member and that nothing else had been requested. {@link EarlyStart} then decides based on the
- * other members, the backup store and discovery. In all other cases, e2d starts etcd after it has
- * queried discovery and reached the other nodes.
+ * member and that no operation on it was pending. {@link EarlyStart} then decides whether etcd may
+ * start, based on the other members, the backup store and discovery. In all other cases, e2d starts
+ * etcd after it has queried discovery and reached the other nodes.
  *
  * <p>Every class that is loaded on this path delays clients, so nothing here logs before etcd
  * serves.
@@ -54,14 +54,14 @@ import sh.crit.e2d.transport.tls.PemFile;
 public final class EtcdFirst {
 
   /**
-   * The longest wait for etcd. It is limited, because a node whose cluster has no quorum must be
-   * able to report that.
+   * The longest wait for etcd to serve. Without a quorum etcd never serves, and the rest of e2d
+   * must then start in order to report that.
    */
   private static final Duration HEAD_START = Duration.ofSeconds(2);
 
   /**
-   * A pause after etcd serves: all waiting clients reconnect at once, and etcd needs the CPUs for
-   * them.
+   * How long e2d pauses once etcd serves. All waiting clients reconnect at that moment, and etcd
+   * needs the CPUs for them.
    */
   private static final Duration FOR_CLIENTS = Duration.ofMillis(300);
 
@@ -80,7 +80,7 @@ public final class EtcdFirst {
   /**
    * Does nothing yet.
    *
-   * @param home the directory of e2d
+   * @param home the installation directory of e2d
    * @param choice the configuration of e2d
    * @param environment the process environment
    * @param network the configured addresses
@@ -119,7 +119,7 @@ public final class EtcdFirst {
         result = "etcd is not started first: the last run has left no record for that";
       }
     } catch (IOException | E2dException | RuntimeException e) {
-      // If the problem also affects the normal start, it is reported there.
+      // If the problem also affects the normal start that follows, that start reports it.
       String why = e instanceof IOException file ? FileErrors.fileAndReason(file) : e.getMessage();
       result = "etcd could not be started first: " + why;
     }
@@ -132,7 +132,7 @@ public final class EtcdFirst {
     }
   }
 
-  @SuppressWarnings("try") // The lock only has to be held.
+  @SuppressWarnings("try") // The lock is held, but never referenced.
   private void start(NodeFiles files, byte[] configuration, Predicate<List<HostPort>> namesOnly)
       throws IOException, E2dException {
     try (ProcessLock lock = ProcessLock.acquire(files)) {
@@ -161,7 +161,8 @@ public final class EtcdFirst {
 
   private void run(List<String> commandLine, NodeFiles files, EtcdHeadStart head)
       throws IOException {
-    // A shutdown hook is used because signal handlers take as long to load as etcd takes to start.
+    // A shutdown hook handles stop signals until etcd serves, because loading the classes for
+    // signal handlers takes as long as etcd takes to start.
     Thread hook = new Thread(() -> stopBoth(files), "e2d-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     try {
@@ -251,9 +252,9 @@ public final class EtcdFirst {
   }
 
   /**
-   * Whether the recorded listen addresses differ from the configured ones. A record that was
-   * written while a change was pending matches the new configuration file, but has the old
-   * addresses.
+   * Whether the recorded listen addresses differ from the configured ones. If the record was
+   * written before an address change took effect, it matches the new configuration file but still
+   * has the old addresses.
    */
   private boolean hasOtherAddresses(RestartRecord record) {
     return differs(record, "--listen-client-urls=", network.client())
@@ -266,7 +267,7 @@ public final class EtcdFirst {
         && !urls.get().endsWith("/" + new HostPort(configured.bindHost(), configured.port()));
   }
 
-  /** The address in a URL of etcd. */
+  /** Returns the host and port of an etcd URL. */
   static HostPort address(String url) {
     return HostPort.parse(url.substring(url.indexOf("://") + 3), 0);
   }
@@ -284,8 +285,8 @@ public final class EtcdFirst {
   }
 
   /**
-   * Returns when etcd last ran. etcd writes its WAL with each change, and e2d touches the restart
-   * record while etcd runs.
+   * Returns the time at which etcd last ran. etcd writes its WAL with each change, and e2d updates
+   * the restart record's modification time while etcd runs.
    */
   private static Instant lastSignOfLife(NodeFiles files) throws IOException {
     try (Stream<Path> log = Files.list(files.member().resolve("wal"))) {
@@ -306,8 +307,8 @@ public final class EtcdFirst {
     Optional<ProcessRecord> process = ProcessRecord.of(etcd.pid());
     if (process.isPresent()) {
       process.get().write(files.etcdPid());
-      // Update the launch record: e2d compares its settings with those of the last launch, which
-      // this start repeats.
+      // Put the new process into the file with etcd's launch settings. e2d later compares the
+      // configured settings with that file, and this start has reused the same settings.
       List<String> launch = new ArrayList<>(Files.readAllLines(files.etcdLaunch()));
       if (!launch.isEmpty()) {
         launch.set(0, process.get().pid() + " " + process.get().started());

@@ -15,9 +15,9 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
- * Delays the rest of a start until etcd serves. After a power cycle all nodes of a cluster start at
- * once, often on few CPUs, and no client is served before a quorum of etcds runs. The shell and
- * other tools for operators are less urgent, so they start afterwards.
+ * Delays the rest of e2d's start until etcd serves. After a power cycle all nodes of a cluster
+ * start at once, often on few CPUs, and no client is served until a quorum of members runs. The
+ * shell and other tools for operators are less urgent, so they start afterwards.
  */
 final class EtcdHeadStart {
   /** The usual time until etcd serves. Used if etcd cannot be queried. */
@@ -51,7 +51,7 @@ final class EtcdHeadStart {
     this.over = etcdRuns();
   }
 
-  /** Whether etcd was already running. */
+  /** Whether etcd was already running when this object was created. */
   boolean isOver() {
     return over;
   }
@@ -72,8 +72,8 @@ final class EtcdHeadStart {
   }
 
   /**
-   * Whether etcd runs. An unreadable process record counts as not running here, and is reported by
-   * the code that needs the record.
+   * Whether etcd runs. If its PID file is unreadable, this returns false and leaves the error to be
+   * reported by other code that needs the file.
    */
   private boolean etcdRuns() {
     try {

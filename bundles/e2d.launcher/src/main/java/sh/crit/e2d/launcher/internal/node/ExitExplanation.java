@@ -16,7 +16,7 @@ final class ExitExplanation {
 
   private ExitExplanation() {}
 
-  /** The output of the process, without the name of the program in front of its lines. */
+  /** Reads the process's output from a file, and removes the "e2d: " prefix from each line. */
   static List<String> of(Path file) throws IOException {
     if (!Files.exists(file)) {
       return List.of();
@@ -26,7 +26,9 @@ final class ExitExplanation {
         .toList();
   }
 
-  /** Returns one line for a process that was terminated by a signal; empty otherwise. */
+  /**
+   * Returns a one-line explanation if the exit code means that a signal stopped e2d; otherwise "".
+   */
   static String ofSignal(int exitCode) {
     return switch (exitCode) {
       case SUCCESS, SIGNAL + 15 -> "e2d was stopped during startup (SIGTERM)";

@@ -15,12 +15,12 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Predicts whether an empty node will join a running cluster. Such a node needs the etcd client
- * first, and the OSGi bundles for backups only once it is a member. The forecast only changes the
- * order in which code is loaded, so a wrong one costs a few seconds at most.
+ * Predicts whether a node without data will join a running cluster. Such a node needs the etcd
+ * client first, and the OSGi bundles for backups only once it is a member. The forecast only
+ * changes the order in which code is loaded, so a wrong one costs a few seconds at most.
  *
- * <p>Only a static list of peers is used. Any other discovery provider would have to be loaded
- * twice, which would slow down a bootstrap and a restore.
+ * <p>A join is predicted only with a static list of peers. Any other discovery provider would have
+ * to be loaded twice, here and in the framework, which would slow down a bootstrap or a restore.
  */
 final class JoinForecast {
   private JoinForecast() {}
@@ -28,11 +28,12 @@ final class JoinForecast {
   /**
    * Whether this node has never run, and enough peers for a quorum listen on the peer port.
    *
-   * @param timeout for the peers that neither accept nor refuse the connection
+   * @param timeout how long to wait for peers that neither accept nor refuse the connection
    */
   static boolean isLikely(Configuration configuration, NodeFiles files, Duration timeout)
       throws InterruptedException {
-    // A node with saved state may have agreed to a restore that the others have finished.
+    // A node with a state file does not count as empty: it may have agreed to a restore that the
+    // other nodes have since finished.
     boolean empty = !Files.exists(files.member()) && !Files.exists(files.state());
     boolean primary = !configuration.isCompanion() && configuration.get(Keys.FOLLOW).isEmpty();
     if (!empty || !primary || !configuration.get(Keys.DISCOVERY_TYPE).equals("static")) {
@@ -45,7 +46,10 @@ final class JoinForecast {
         timeout);
   }
 
-  /** Each host has its own thread, because resolving a name has no timeout. */
+  /**
+   * Whether the needed number of hosts listen on the port. Each host is probed on its own thread,
+   * because resolving a name has no timeout.
+   */
   private static boolean atLeastListen(int needed, List<String> hosts, int port, Duration timeout)
       throws InterruptedException {
     BlockingQueue<PortState> answers = new LinkedBlockingQueue<>();

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
- * Remembers the configuration of the last start, so that the next command needs no {@code -c}. It
- * is stored in e2d's own directory or, if that is not writable (installed by a package, called by a
- * user), in the user's state directory.
+ * Remembers the configuration file of the last start, so that the next command needs no {@code -c}.
+ * The file's path is stored in e2d's own directory. If that is not writable, as when an ordinary
+ * user runs a packaged e2d, the path is stored in the user's state directory.
  */
 public final class LastConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(LastConfiguration.class);
@@ -27,7 +27,7 @@ public final class LastConfiguration {
   /**
    * Reads nothing yet.
    *
-   * @param layout of e2d
+   * @param layout the installation of e2d
    * @param environment the process environment
    */
   public LastConfiguration(InstallLayout layout, Map<String, String> environment) {
@@ -79,9 +79,9 @@ public final class LastConfiguration {
   }
 
   /**
-   * Remembers a file. If that fails, the next command needs {@code -c}.
+   * Stores the path of a configuration file. If that fails, the next command needs {@code -c}.
    *
-   * @return whether it was stored
+   * @return whether the path was stored
    */
   public boolean remember(Path file) {
     for (Path place : places) {

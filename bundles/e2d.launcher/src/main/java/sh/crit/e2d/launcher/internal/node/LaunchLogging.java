@@ -21,8 +21,8 @@ import sh.crit.e2d.internal.runtime.RecentLog;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
- * Decides where logs go. Logs from before the configuration is known are dropped; until then the
- * program reports on standard error.
+ * Decides where logs go. Until the configuration is known, log entries are dropped, and e2d prints
+ * its messages to standard error.
  */
 public final class LaunchLogging {
   private static final Duration BLOCKED = Duration.ofSeconds(10);
@@ -51,8 +51,8 @@ public final class LaunchLogging {
   }
 
   /**
-   * Queues standard output and error for a node, so that printing never waits for a reader. Returns
-   * the new standard error.
+   * Puts a queue in front of standard output and standard error, so that a node never blocks on a
+   * slow reader. Returns the new standard error.
    */
   public static PrintStream queueStandardStreams() {
     LogQueues queues = NodeLogState.QUEUES;
@@ -92,8 +92,8 @@ public final class LaunchLogging {
   }
 
   /**
-   * Disables logging for short commands: their output is their answer, and logging would slow down
-   * their start.
+   * Disables logging for short CLI commands. They print their results directly, and logging would
+   * slow down their start.
    */
   public static void none() {
     provider("org.slf4j.helpers.NOP_FallbackServiceProvider");
@@ -114,11 +114,12 @@ public final class LaunchLogging {
   }
 
   /**
-   * Sets up the logging of a node. Must be called before the framework starts, because the bundles
-   * share this instance.
+   * Sets up the logging of a node. Must be called before the OSGi framework starts, because its
+   * bundles share the launcher's logback instance.
    *
-   * @param directory the directory of the log files; null for standard output, for service managers
-   * @throws E2dException if the user's own configuration cannot be read
+   * @param directory the directory of the log files; null to log to standard output, as under a
+   *     service manager
+   * @throws E2dException if the user's logback configuration cannot be read
    */
   public static void e2d(InstallLayout layout, Path directory) throws E2dException {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();

@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.runtime.RecentLog;
 
 /**
  * Keeps the most recent log entries for reports and commands, because standard output cannot be
- * read back. Entries below INFO have their own buffer, so that they displace no others.
- * Thread-safe.
+ * read back. Entries below INFO have their own buffer, so that they do not displace more important
+ * ones. Thread-safe.
  */
 final class LogMemory implements RecentLog {
   private static final int SPACE = 256 << 10;

@@ -60,7 +60,7 @@ final class LogQueues implements WarningSource {
     };
   }
 
-  /** An appender that passes events to an appender of the user's own configuration. */
+  /** An appender that queues events for an appender from the user's logback configuration. */
   Appender<ILoggingEvent> to(Appender<ILoggingEvent> target) {
     SideChannel channel =
         channel("the log " + target.getName(), "check that appender of logback.xml");
@@ -98,7 +98,7 @@ final class LogQueues implements WarningSource {
     }
   }
 
-  /** A stream for what is printed instead of logged. */
+  /** Returns a queued stream for text that is printed directly instead of logged. */
   PrintStream printer(OutputStream out, String name) {
     SideChannel channel = channel(name, "check the process that reads it");
     OutputStream queued =
@@ -117,7 +117,7 @@ final class LogQueues implements WarningSource {
     return new PrintStream(queued, false, Charset.defaultCharset());
   }
 
-  /** Waits until all lines are written, but no longer than the limit; returns whether they are. */
+  /** Waits until all lines are written or the limit expires; returns whether all were written. */
   boolean flush(Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
     boolean all = true;

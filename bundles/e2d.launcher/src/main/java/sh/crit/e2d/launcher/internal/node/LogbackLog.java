@@ -14,7 +14,7 @@ final class LogbackLog implements NodeLog {
   private final LoggerContext context;
   private final LogMemory memory;
 
-  /** The levels that the changed loggers had at the start; null for one that had none. */
+  /** The original level of each logger whose level was changed; null if it had none. */
   private final Map<String, Level> original = new HashMap<>();
 
   LogbackLog(LoggerContext context, LogMemory memory) {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Configures the logging of e2d in Java, because reading XML costs start time.
+ * Configures the logging of e2d in Java, because reading XML would slow down the start.
  *
  * <p>{@code E2D_LOG_LEVEL} (error, warn, info, debug, trace) is the level of e2d's own loggers.
  */
@@ -45,7 +45,7 @@ final class LogbackSetup {
   /**
    * Sends all logs to files or to standard output.
    *
-   * @param directory of the files; null for standard output
+   * @param directory the directory of the log files; null for standard output
    */
   void apply(Path directory) {
     PatternLayoutEncoder encoder = encoder();
@@ -55,7 +55,8 @@ final class LogbackSetup {
     context.getLogger("sh.crit.e2d").setLevel(ownLevel());
     QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
     STOPPED.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-    // jetcd warns about each failed call, which its caller reports more clearly.
+    // Suppress jetcd's warning about each failed call, because the calling code reports the failure
+    // more clearly.
     context.getLogger("io.etcd.jetcd").setLevel(Level.ERROR);
     LevelChangePropagator propagator = new LevelChangePropagator();
     propagator.setContext(context);
@@ -84,8 +85,8 @@ final class LogbackSetup {
   }
 
   /**
-   * Does not use System.out, because the shell replaces it: logs of a command would appear in the
-   * terminal of its caller.
+   * Returns an appender for standard output. It bypasses System.out, which e2d's shell replaces,
+   * because a command's log entries would otherwise appear in its caller's terminal.
    */
   private Appender<ILoggingEvent> console(PatternLayoutEncoder encoder) {
     return queues.to(
@@ -99,7 +100,7 @@ final class LogbackSetup {
         new RotatingLog(directory, LARGEST), encoder, "check the disk of " + directory);
   }
 
-  /** Puts a queue before each appender that a user's configuration has made. */
+  /** Puts a queue in front of each appender from the user's logback configuration. */
   void queueAppenders() {
     Map<Appender<ILoggingEvent>, Appender<ILoggingEvent>> queued = new HashMap<>();
     for (Logger logger : context.getLoggerList()) {

@@ -32,12 +32,15 @@ import sh.crit.e2d.transport.http.EtcdPage;
 import sh.crit.e2d.transport.tls.ReloadingKeyManager;
 import sh.crit.e2d.transport.tls.TlsClient;
 
-/** Asks another member's etcd at its peer port whether it lists the same members. */
+/**
+ * Asks another member's etcd, at its peer port, whether it lists the same members as the local node
+ * recorded during its last run.
+ */
 final class MemberListCheck {
 
   /**
-   * Short, because most members are unreachable right after a power failure, and each start waits
-   * for this timeout.
+   * The connect timeout. It is short, because most members are unreachable right after a power
+   * failure, so each start has to wait this long.
    */
   private static final int CONNECT_MILLIS = 250;
 
@@ -54,7 +57,7 @@ final class MemberListCheck {
   private final RestartRecord record;
   private final RestartPermit.Other other;
 
-  /** Why an answer is doubtful, in one line. */
+  /** Why the other member has not confirmed the member list, in one line. */
   private volatile String doubt = "";
 
   MemberListCheck(RestartRecord record, RestartPermit.Other other) {
@@ -82,7 +85,8 @@ final class MemberListCheck {
   }
 
   /**
-   * Retries while the member lists differ, because a starting etcd loads its members one by one.
+   * Queries the member. Retries for a limited time while the member lists differ, because a
+   * starting etcd loads its members one by one.
    */
   Answer ask() {
     // Probe the port first, because a request timeout does not distinguish a machine that is off
@@ -166,7 +170,7 @@ final class MemberListCheck {
         .orElseThrow(() -> new IOException("etcd ran without " + flag));
   }
 
-  /** Returns the value of a flag. The flag's name is given with its equals sign. */
+  /** Returns the value of a flag, whose name must include the equals sign: "--cert-file=". */
   static Optional<String> flag(List<String> commandLine, String flag) {
     return commandLine.stream()
         .filter(word -> word.startsWith(flag))

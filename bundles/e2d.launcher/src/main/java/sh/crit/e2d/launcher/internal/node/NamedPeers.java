@@ -17,9 +17,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
 /**
- * Queries discovery before the OSGi framework runs, if that is quick: for a static list, a file, or
- * DNS. The bundle that the framework would use is loaded as a plain library. Cloud providers are
- * not queried, because they take as long to load as the framework.
+ * Queries discovery before the OSGi framework runs, but only if that is quick: for a static list, a
+ * file, or DNS. The provider's OSGi bundle is loaded as a plain library. Cloud providers are not
+ * queried, because they take as long to load as the framework.
  */
 public record NamedPeers(InstallLayout layout, String version, Configuration configuration) {
   static final Map<String, String> PROVIDERS =
@@ -50,7 +50,10 @@ public record NamedPeers(InstallLayout layout, String version, Configuration con
     return !named.isEmpty() && areAmong(named, known) && areAmong(members, named);
   }
 
-  /** Returns an empty list after a failure, which e2d reports when it queries discovery again. */
+  /**
+   * Queries the provider. Returns an empty list on failure; e2d reports the error later, when it
+   * queries discovery again.
+   */
   @SuppressWarnings("try") // The resource is declared only so that the provider is closed.
   private List<HostPort> ask(String type) {
     Path jar = layout.bundle("e2d.discovery." + type.split("/", 2)[0], version);

@@ -35,8 +35,8 @@ public final class NodeRun {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
 
   /**
-   * The longest wait for etcd. It is limited, because a node that waits for others must be able to
-   * report that.
+   * The longest wait for etcd to serve. If the node has to wait for other nodes, the remaining
+   * bundles must start in order to report that.
    */
   private static final Duration HEAD_START = Duration.ofSeconds(4);
 
@@ -53,7 +53,7 @@ public final class NodeRun {
    * @param layout the installation of e2d
    * @param version the version of e2d
    * @param memory the directories of the {@link NodeMemory}
-   * @param unremembered warnings about what could not be recorded there
+   * @param unremembered warnings about facts that could not be recorded in those directories
    */
   public NodeRun(
       InstallLayout layout, String version, List<Path> memory, List<String> unremembered) {
@@ -64,12 +64,13 @@ public final class NodeRun {
   }
 
   /**
-   * Runs until it is stopped. The configuration was checked before.
+   * Runs e2d with a checked configuration until it is stopped.
    *
-   * @return whether it was detached: its etcd keeps serving until the next e2d process adopts it
+   * @return whether e2d was detached, so that etcd keeps serving until the next e2d process adopts
+   *     it
    * @throws E2dException if e2d cannot start, or etcd did not stop with it
    */
-  @SuppressWarnings("try") // The lock only has to be held.
+  @SuppressWarnings("try") // The lock is held, but never referenced.
   public boolean run(ConfigurationChecker.Checked node, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     NodeFiles files = node.files();
@@ -88,7 +89,7 @@ public final class NodeRun {
 
       Duration most = mode == Mode.NODE ? HEAD_START : Duration.ZERO;
       start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), most));
-      // A signal that arrived before the framework was running could not stop it, so stop it here.
+      // A signal that arrived early could not stop the framework, which was not running yet.
       if (stop.ending()) {
         host.stop();
       }
@@ -150,8 +151,8 @@ public final class NodeRun {
   }
 
   /**
-   * Returns a remark for the log if etcd still runs. It does after a detach, or when Gogo's {@code
-   * stop 0} has stopped the framework.
+   * Returns a remark for the log if etcd still runs. That is the case after a detach, or when the
+   * Gogo shell's {@code stop 0} has stopped the framework.
    */
   private static String etcdThatStays(NodeFiles files) throws E2dException {
     return new OrphanedEtcd(files)
@@ -214,7 +215,7 @@ public final class NodeRun {
     properties.put("e2d.version", version);
     properties.put("e2d.dataDir", files.dataDir().toString());
 
-    // Otherwise Gogo would read commands from the standard input of a daemon.
+    // Without this, the Gogo shell would read commands from the daemon's standard input.
     properties.put("gosh.args", "--nointeractive");
     return properties;
   }

@@ -11,8 +11,8 @@ import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
 /**
  * Handles SIGTERM: stops etcd first, then e2d. A service manager kills the process after 90
- * seconds, so each part gets a share of that time. If the framework stops in any other way, etcd
- * keeps running for the next e2d process.
+ * seconds, so each step gets a share of that time. If the OSGi framework stops in any other way,
+ * etcd keeps running, and the next e2d process adopts it.
  *
  * <p>A second signal halts the process at once; etcd then keeps running.
  */
@@ -47,8 +47,8 @@ final class OrderlyStop {
    * any longer. Called by signal handlers.
    */
   void request(String why) {
-    // Take the time before the lock, so that it is when the signal arrived and not when the first
-    // handler released the lock.
+    // Read the clock before taking the lock, which the handler of an earlier signal may hold, so
+    // that the time shows when this signal arrived.
     request(why, System.nanoTime());
   }
 
@@ -98,7 +98,7 @@ final class OrderlyStop {
     return requested || detaching;
   }
 
-  /** Whether only e2d should stop, and no full stop was requested later. */
+  /** Whether a detach was requested, and no stop of etcd was requested afterwards. */
   synchronized boolean detached() {
     return detaching && !requested;
   }

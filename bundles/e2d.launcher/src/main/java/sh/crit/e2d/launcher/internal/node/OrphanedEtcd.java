@@ -14,7 +14,9 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** The etcd of a node whose e2d process has exited. etcd keeps running on purpose. */
+/**
+ * Finds and stops the etcd of a node whose e2d process has exited. By design, etcd can outlive e2d.
+ */
 public final class OrphanedEtcd {
   /** How long to wait after SIGKILL, when only the kernel can delay the exit. */
   private static final Duration KERNEL_TIMEOUT = Duration.ofSeconds(10);
@@ -28,7 +30,7 @@ public final class OrphanedEtcd {
   /**
    * Does nothing yet.
    *
-   * @param files of the node
+   * @param files the node's files
    */
   public OrphanedEtcd(NodeFiles files) {
     this.files = files;
@@ -50,7 +52,8 @@ public final class OrphanedEtcd {
   }
 
   /**
-   * Sends SIGTERM, then SIGKILL. This loses no data, because etcd writes its log before it answers.
+   * Sends SIGTERM, and SIGKILL after the timeout. This loses no data, because etcd writes its WAL
+   * before it answers.
    *
    * @return whether etcd was running
    * @throws E2dException if it still runs afterwards
@@ -75,7 +78,7 @@ public final class OrphanedEtcd {
         "etcd (process " + process.get().pid() + ") has not exited, even after SIGKILL");
   }
 
-  /** Waits for any process to exit, whether or not its parent reaps it. */
+  /** Waits for a process to exit, even if its parent does not reap it. Returns false on timeout. */
   static boolean ended(ProcessHandle process, Duration timeout) throws InterruptedException {
     long begin = System.nanoTime();
     while (ProcessInfo.isAlive(process)) {

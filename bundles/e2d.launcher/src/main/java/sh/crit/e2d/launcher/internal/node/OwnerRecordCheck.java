@@ -23,9 +23,10 @@ import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Reads the owner's record, which identifies the cluster that owns the backup store, in the
- * background. Compares it with this node's bookmark, which holds a link to the record and its last
- * known content. Exception messages are never passed on, because they may contain the secret link.
+ * Checks in the background that the backup store's owner record, which identifies the cluster that
+ * owns the store, is unchanged. The node's bookmark file provides a link to the record and its last
+ * known content. Exception messages are never passed on, because they may contain the link, which
+ * is secret.
  */
 final class OwnerRecordCheck {
   private static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -34,13 +35,13 @@ final class OwnerRecordCheck {
   private final FutureTask<Evidence> task;
   private volatile String doubt = "the store has not answered within a second";
 
-  /** Begins to read. */
+  /** Starts reading the owner record on a background thread. */
   OwnerRecordCheck(NodeFiles files, long clusterId) {
     Optional<OwnerBookmark> bookmark =
         load(files).filter(b -> b.cluster().equals(HexId.format(clusterId)));
     if (bookmark.filter(b -> !b.link().isFile()).isPresent()) {
-      // This enables password authentication for proxies. The JDK reads that setting before its
-      // first request to any host.
+      // This call enables password authentication for proxies. It must come early, because the JDK
+      // reads that setting before its first request to any host.
       Proxies.ofEnvironment();
     }
     task =
@@ -107,8 +108,8 @@ final class OwnerRecordCheck {
 
   private Evidence compare(OwnerBookmark bookmark, InputStream stored) throws IOException {
     try (stored) {
-      // The encoded form is longer than the record, so reading this many bytes detects a record
-      // that has grown.
+      // The bookmark's encoded content is longer than the record that it encodes, so reading this
+      // many bytes also detects a record that has grown.
       String content = OwnerBookmark.encode(stored.readNBytes(bookmark.content().length() + 1));
       return content.equals(bookmark.content())
           ? Evidence.of(bookmark.link().isFile(), bookmark.shared())

@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * Ensures that at most one e2d process runs on a data directory. Only the lock is authoritative,
- * because the kernel releases it however the process exits. The process record next to it provides
- * the process ID for messages.
+ * Ensures that at most one e2d process runs on a data directory. Only the file lock is
+ * authoritative, because the kernel releases it no matter how the process exits. The PID file next
+ * to the lock file provides the process ID for messages.
  */
 public final class ProcessLock implements AutoCloseable {
   private final NodeFiles files;
@@ -30,7 +30,7 @@ public final class ProcessLock implements AutoCloseable {
   }
 
   /**
-   * Checks whether an e2d process runs, without creating any file.
+   * Checks that no e2d process runs on the data directory, without creating any file.
    *
    * @throws E2dException PRECONDITION_FAILED if one runs, STORAGE_UNUSABLE if that cannot be
    *     determined
@@ -67,7 +67,7 @@ public final class ProcessLock implements AutoCloseable {
   }
 
   /**
-   * Creates the node's directory, takes the lock and writes the record of this process.
+   * Creates the node's directory, takes the lock and writes the PID file.
    *
    * @throws E2dException PRECONDITION_FAILED if another e2d process holds the lock,
    *     STORAGE_UNUSABLE if the disk fails
@@ -143,8 +143,8 @@ public final class ProcessLock implements AutoCloseable {
   }
 
   /**
-   * Removes the record, then releases the lock. The lock file stays, because removing it would be a
-   * race.
+   * Deletes the PID file, then releases the lock. The lock file stays, because deleting it would
+   * race with another process that takes the lock.
    */
   @Override
   public void close() throws IOException {

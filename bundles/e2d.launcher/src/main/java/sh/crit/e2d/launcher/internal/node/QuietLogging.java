@@ -9,9 +9,9 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Binds SLF4J to a logback that is silent until it is configured. With its own provider, logback
- * would print to the console meanwhile. Selected by a system property, only in the launcher's own
- * processes.
+ * Binds SLF4J to a logback context that prints nothing until it is configured. Logback's default
+ * provider would print to the console until then. A system property selects this provider, and only
+ * in the launcher's own processes.
  */
 public final class QuietLogging implements SLF4JServiceProvider {
   private static final String API = "2.0.99";

@@ -30,7 +30,7 @@ import sh.crit.e2d.launcher.internal.client.ControlClient;
  * @param reason the reason for that state, in one line
  * @param etcdPid the process ID of its etcd, 0 if etcd is not running
  * @param waitingFor what must happen before the node continues
- * @param warnings possible causes, such as a port that another process uses
+ * @param warnings possible causes of a stalled start, such as a port that another process uses
  */
 public record Readiness(
     String json,
@@ -41,7 +41,7 @@ public record Readiness(
     List<String> waitingFor,
     List<String> warnings) {
 
-  /** Asks e2d. Empty if it does not answer yet. */
+  /** Asks e2d for its status; empty if it does not answer yet. */
   static Optional<Readiness> ask(ControlClient client) throws E2dException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
@@ -119,8 +119,8 @@ public record Readiness(
   }
 
   /**
-   * The state as shown to users. It avoids "degraded" without a quorum, because users take that to
-   * mean that clients can still write.
+   * The state as shown to users. "degraded", the state without a quorum, is replaced, because users
+   * take that word to mean that clients can still write.
    */
   private String displayState() {
     return degraded()
@@ -134,8 +134,8 @@ public record Readiness(
   }
 
   /**
-   * Whether a failed step is being retried. In that case the previous status is more informative,
-   * because it shows what the node waited for.
+   * Whether the node is retrying a failed step. In that case the previous status is more
+   * informative than this one, because it shows what the node waited for.
    */
   boolean repeats(Readiness before) {
     return state.equals(before.state)
@@ -157,8 +157,8 @@ public record Readiness(
 
   /**
    * Whether a backup store is being read, which takes longer the more incremental backups there are
-   * to check. False once it has taken so long that the node suggests a command to the operator.
-   * Reading has no waiting code of its own, so it is recognized by text constants of the API.
+   * to check. False once reading has taken so long that the node suggests a command to the
+   * operator. The status has no code for this wait, so it is recognized by its message text.
    */
   boolean readsBackups() {
     return !awaits(WaitingState.OVERDUE)
@@ -170,15 +170,15 @@ public record Readiness(
   }
 
   /**
-   * Whether the node is becoming part of a cluster. During this time it waits only for short steps
-   * by reachable nodes.
+   * Whether the node is restoring, bootstrapping or joining a cluster, or awaits an answer through
+   * the backup store. During this time it waits only for short steps by reachable nodes.
    */
   boolean progresses() {
     return List.of("restoring", "founding", "joining").contains(state.toLowerCase(Locale.ROOT))
         || waitingFor.stream().anyMatch(each -> each.contains(BackupState.TO_ANSWER));
   }
 
-  /** Whether e2d reads the data directory for the first time. */
+  /** Whether e2d is doing its initial read of the data directory. */
   boolean readsData() {
     return etcdPid == 0
         && state.equalsIgnoreCase("starting")
@@ -193,7 +193,7 @@ public record Readiness(
     return etcdPid != 0 && !serves() && !refuses() && !spare && !contested;
   }
 
-  /** Whether only an operator can solve the problem. */
+  /** Whether the node refuses to start because of a problem that only an operator can solve. */
   boolean refuses() {
     return state.equalsIgnoreCase("refused");
   }
@@ -209,14 +209,14 @@ public record Readiness(
   }
 
   /**
-   * Whether other members have answered but the local etcd has not. On a busy machine it may just
-   * be slow.
+   * Whether other members have answered but the local etcd has not. On a busy machine, the local
+   * etcd may just be slow.
    */
   boolean lagsBehindQuorum() {
     return degraded() && awaits(WaitingState.SICKNESS) && !view().members().isEmpty();
   }
 
-  /** The awaited conditions in one line. */
+  /** A one-line progress message: the state, or the first condition that the node waits for. */
   String line() {
     String code = codes().stream().findFirst().map(first -> " [" + first + "]").orElse("");
     String detail = waitingFor.isEmpty() ? reason : "waiting for " + waitingFor.get(0) + code;
@@ -226,8 +226,8 @@ public record Readiness(
   }
 
   /**
-   * The text that is printed when a start finishes. If the node does not serve, it includes the
-   * warnings and the assessment.
+   * The text that is printed when a start finishes. If the node does not serve, the text includes
+   * the warnings, the effect on writes and data, and the recommended action.
    */
   public String report() {
     StringBuilder report = new StringBuilder(text());
@@ -245,7 +245,7 @@ public record Readiness(
     return report.toString();
   }
 
-  /** One line for the operator, and one more for each awaited condition. */
+  /** One line with the node's state, and one more for each condition that it waits for. */
   String text() {
     StringBuilder text =
         new StringBuilder(node.isEmpty() ? "the node" : node).append(" is ").append(displayState());

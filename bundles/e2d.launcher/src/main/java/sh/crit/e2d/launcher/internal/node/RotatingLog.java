@@ -10,7 +10,7 @@ import sh.crit.e2d.common.files.Permissions;
 
 /**
  * Writes {@code e2d.log}, and rotates it to {@code e2d.1.log} and so on. Unlike logback's file
- * appenders, it reports each line that it cannot write, and tries again with the next line. Not
+ * appenders, it throws for each line that it cannot write, and tries again with the next line. Not
  * thread-safe.
  */
 final class RotatingLog extends OutputStream {
@@ -48,7 +48,8 @@ final class RotatingLog extends OutputStream {
 
   private void open() throws IOException {
     close();
-    // A data directory that was removed must not be recreated empty.
+    // The log directory is inside the data directory. If that was deleted while e2d runs, it must
+    // not be recreated empty.
     if (!opened || Files.isDirectory(directory.getParent())) {
       Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
     }

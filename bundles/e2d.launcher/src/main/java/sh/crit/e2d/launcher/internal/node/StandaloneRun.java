@@ -21,7 +21,7 @@ import sh.crit.e2d.launcher.internal.framework.Mode;
 /**
  * Runs a single command in the CLI process, by starting the OSGi bundles that read files and backup
  * stores. The bundles get a temporary data directory, and the command talks to them as it would to
- * a node. The command therefore needs no running node, and storage plugins work here too.
+ * a node. The command therefore needs no running node, and can still use storage plugins.
  */
 public final class StandaloneRun implements AutoCloseable {
 
@@ -38,7 +38,7 @@ public final class StandaloneRun implements AutoCloseable {
    */
   public StandaloneRun(InstallLayout layout, Map<String, String> environment) throws E2dException {
     this.layout = layout;
-    // An unpacked database may be too large for /tmp, which is often in memory.
+    // Prefer /var/tmp: an unpacked database may be too large for /tmp, which is often in memory.
     String usual = Files.isWritable(Path.of("/var/tmp")) ? "/var/tmp" : "/tmp";
     Path parent = Path.of(environment.getOrDefault("TMPDIR", usual));
     try {
@@ -62,7 +62,7 @@ public final class StandaloneRun implements AutoCloseable {
   /**
    * Starts the bundles, and returns when they accept commands.
    *
-   * @param configurations the configurations for Config Admin, by PID
+   * @param configurations the configurations for OSGi Config Admin, by persistent ID
    * @param component the name of the component that runs the command
    */
   public void start(

@@ -12,8 +12,9 @@ import java.util.function.Consumer;
  */
 final class StartMonitor {
   /**
-   * How long e2d may fail to answer, and how long the start may take after its first answer. The
-   * time to read and restore backups depends on their size, so this timeout begins afterwards.
+   * How long e2d may fail to answer, and how long the start may take after e2d's first answer.
+   * Reading and restoring backups takes time that depends on their size, so the timeout restarts
+   * after that work.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -21,15 +22,18 @@ final class StartMonitor {
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   /**
-   * A node may refuse to start for a moment while a peer restarts. After this time the refusal is
-   * reported.
+   * How long the node may refuse to start before the refusal is reported. It may refuse briefly
+   * while a peer restarts.
    */
   private static final Duration REFUSED = Duration.ofSeconds(2);
 
-  /** Nodes that are started together need some seconds to find each other. */
+  /**
+   * How long the node may wait for other nodes with an unchanged status. Nodes that are started
+   * together need some seconds to find each other.
+   */
   private static final Duration WAITING = Duration.ofSeconds(15);
 
-  /** An etcd that has just been started needs a moment to find its quorum. */
+  /** How long etcd may lack a quorum. A newly started etcd needs a moment to find it. */
   private static final Duration DEGRADED = Duration.ofSeconds(15);
 
   /**
@@ -44,8 +48,8 @@ final class StartMonitor {
   private static final Duration STUCK = Duration.ofSeconds(10);
 
   /**
-   * The limit for an unchanged status while the node coordinates with other nodes, which may be
-   * slower.
+   * The limit for an unchanged status while the node restores, bootstraps or joins, because it then
+   * depends on other nodes, which may be slower.
    */
   private static final Duration PROGRESS = Duration.ofSeconds(60);
 
@@ -55,12 +59,12 @@ final class StartMonitor {
   /** If no etcd has stayed alive within this time, etcd is in a crash loop. */
   private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** No message is printed for this time, within which a normal start finishes. */
+  /** The minimum time before each progress message. A normal start finishes within it. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
   /**
-   * Only after this time is a missing answer reported. On a busy machine, the OSGi framework needs
-   * this long even for a normal start.
+   * How long after the launch a missing answer from e2d is first reported. On a busy machine, the
+   * OSGi framework needs this long even for a normal start.
    */
   private static final Duration SLOW = Duration.ofSeconds(15);
 
@@ -93,8 +97,8 @@ final class StartMonitor {
   }
 
   /**
-   * The time until the next poll: a fiftieth of the start's duration so far, because answering
-   * takes CPU time from a start that is already slow.
+   * The time until the next poll: a fiftieth of the start's duration so far, within limits. A slow
+   * start is polled less often, because answering takes CPU time away from it.
    */
   Duration pause(long now) {
     long nanos = Math.max(MIN_PAUSE.toNanos(), (now - begin) / 50);
@@ -129,7 +133,7 @@ final class StartMonitor {
     if (status.serves()) {
       return true;
     }
-    // The node reports these states only as long as the work makes progress.
+    // Restart the timeouts, because the node reports these states only while it makes progress.
     if (status.restores() || status.readsBackups()) {
       livedAt = now;
       timedSince = now;

@@ -23,8 +23,8 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
  * Makes a node wait for its data, or for its own host name to resolve, before anything else runs.
- * The node has no control socket yet, so CLI commands detect the wait by the name of a thread in
- * its process.
+ * The node has no control socket yet, so it starts a thread with a special name, by which CLI
+ * commands detect the wait.
  */
 public final class StartWait {
   private static final Logger LOG = LoggerFactory.getLogger(StartWait.class);
@@ -48,7 +48,7 @@ public final class StartWait {
     this.files = files;
   }
 
-  /** What a start must wait for now, with the remedy; empty if nothing. */
+  /** Supplies what a start must currently wait for, with the remedy; empty if nothing. */
   public interface Condition {
     Optional<Awaited> now() throws E2dException;
   }
@@ -121,7 +121,7 @@ public final class StartWait {
         .map(this::waiting);
   }
 
-  /** Whether the code belongs to one of these waits. */
+  /** Whether a status code means waiting for a disk, for moved data or for the node's host name. */
   static boolean isCode(String code) {
     return CAUSES.containsKey(code);
   }
@@ -132,8 +132,8 @@ public final class StartWait {
   }
 
   /**
-   * Assesses a waiting node without Triage, which would treat the unread data as missing and knows
-   * nothing about the other members.
+   * Assesses the health of a waiting node. Triage, which usually does this, would treat the unread
+   * data as missing, and has no information about the other members yet.
    */
   static Assessment assess(boolean etcdRuns, String code) {
     return new Assessment(

@@ -10,15 +10,18 @@ import sh.crit.e2d.common.process.ProcessWork;
  * directory, or etcd is loading or receiving data. Use an instance for one start, from one thread.
  */
 final class StartWork {
-  /** The limit on etcd starts. An etcd that exits repeatedly while loading makes no progress. */
+  /**
+   * After more etcd starts than this, etcd's work does not count as progress, because etcd is
+   * exiting repeatedly while it loads.
+   */
   private static final int MAX_ETCDS = 3;
 
   private static final long WINDOW = Duration.ofSeconds(2).toNanos();
 
-  /** An idle etcd also reads and writes, but fewer bytes than this per window. */
+  /** The I/O per window that counts as work. An idle etcd reads and writes less than this. */
   private static final long MIN_BYTES = 256 * 1024;
 
-  /** Using one CPU divided by this number counts as work. An idle etcd uses less than that. */
+  /** etcd counts as working if it uses at least 1/MIN_SHARE of one CPU. An idle etcd uses less. */
   private static final long MIN_SHARE = 10;
 
   private final ProcessHandle e2d;
@@ -32,7 +35,8 @@ final class StartWork {
   }
 
   /**
-   * Whether the process has done work recently. Returns true at most once in two seconds.
+   * Whether the process that handles the data, e2d or etcd, has done work recently. Returns true at
+   * most once in two seconds.
    *
    * @param now the time of a monotonic clock, in nanoseconds
    */

@@ -48,8 +48,9 @@ public final class Starter {
   /**
    * Starts e2d.
    *
-   * @param late whether its data is not in place yet, so that nothing may be written there
-   * @return the state that it reached
+   * @param late whether the node's data is not in place yet, so that nothing may be written to the
+   *     data directory
+   * @return the state that the node reached
    * @throws E2dException if e2d exited, with its last output and its exit code
    */
   public Readiness start(ConfigurationChoice choice, boolean late)
@@ -121,9 +122,9 @@ public final class Starter {
   }
 
   /**
-   * Finds setsid on the PATH. setsid does not fork here, because its process is not a group leader,
-   * so e2d keeps the process ID. The node also runs without setsid, but Ctrl-C in the terminal then
-   * reaches it.
+   * Finds setsid on the PATH. setsid forks only if it is a process group leader, which it is not
+   * here, so e2d keeps the ID of the launched process. The node also runs without setsid, but then
+   * receives a Ctrl-C from the terminal.
    */
   private static Optional<Path> sessionLeader(Map<String, String> environment) {
     for (String directory : environment.getOrDefault("PATH", "/usr/bin:/bin").split(":", -1)) {

@@ -4,11 +4,11 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 
-/** The output of {@code e2d status -o json}. */
+/** Creates a status in the format of {@code e2d status -o json}. */
 final class StatusJson {
   private StatusJson() {}
 
-  /** The status of a node about which nothing is known, without its state. */
+  /** Returns a status in which all values are empty or unknown. The caller adds the state. */
   static JsonObject blank() {
     JsonObject status = new JsonObject();
     for (String unknown :

@@ -17,7 +17,7 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /** Stops the processes of a node: its etcd and its e2d process, or only e2d. */
 public final class Stopper {
-  /** Longer than the 80 seconds after which e2d itself gives up. */
+  /** How long to wait for e2d to exit. It exceeds the total of e2d's own shutdown timeouts. */
   private static final Duration E2D_TIMEOUT = Duration.ofSeconds(90);
 
   private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(30);
@@ -28,7 +28,7 @@ public final class Stopper {
   /**
    * Does nothing yet.
    *
-   * @param files of the node
+   * @param files the node's files
    */
   public Stopper(NodeFiles files) {
     this.files = files;
@@ -57,9 +57,9 @@ public final class Stopper {
   }
 
   /**
-   * Stops e2d but not its etcd, so that another version of e2d can take over. A signal is used
-   * instead of the control socket, because it works with every version: a version that does not
-   * handle the signal exits as well, and leaves etcd running.
+   * Stops e2d but not its etcd, so that another version of e2d can take over. It sends SIGUSR1
+   * instead of using the control socket, because that works with every version: a version that does
+   * not handle the signal exits as well, and leaves etcd running.
    *
    * @return the e2d process that has exited, empty if none was running, and the etcd that keeps
    *     serving
@@ -76,10 +76,10 @@ public final class Stopper {
   }
 
   /**
-   * Finds the recorded e2d process and any unrecorded ones, whose files may be gone or whose disk
-   * may not be mounted yet. There is at most one, unless files were lost.
+   * Finds the e2d process in the PID file, and any others whose files were deleted or whose disk is
+   * not mounted yet. There is at most one process, unless files were lost.
    *
-   * @throws E2dException if the record cannot be read
+   * @throws E2dException if the PID file cannot be read
    */
   private List<ProcessHandle> e2dProcesses() throws E2dException {
     try {
@@ -96,7 +96,7 @@ public final class Stopper {
   }
 
   /**
-   * Refuses a suspended process, which would never exit.
+   * Fails if the process is suspended, because it would never exit.
    *
    * @param verb the requested action, for the message
    * @throws E2dException if the process is suspended, with the command to resume it
@@ -139,8 +139,9 @@ public final class Stopper {
   }
 
   /**
-   * Asks through the control socket, which answers when etcd has stopped. Then sends SIGTERM, in
-   * case e2d did not answer or refused. An e2d process that is already stopping ignores the signal.
+   * Requests the shutdown through the control socket, where e2d answers once etcd has stopped. Then
+   * sends SIGTERM, in case e2d did not answer or refused. The signal is harmless if e2d has
+   * accepted the request.
    */
   private void askToStop(ProcessHandle e2d) throws E2dException {
     try {
@@ -154,8 +155,8 @@ public final class Stopper {
   }
 
   /**
-   * Runs kill, because Java itself can send only SIGKILL and SIGTERM, and SIGTERM would stop etcd
-   * too.
+   * Sends SIGUSR1 by running kill. Java itself can send only SIGKILL and SIGTERM, and SIGTERM would
+   * stop etcd too.
    */
   private static void signal(long pid) throws E2dException, InterruptedException {
     try {

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Interprets the command line of a process.
  *
- * @param words its words, starting with the program; empty if they are not visible
+ * @param words the binary and its arguments; empty if they are not visible
  */
 record NodeCommandLine(List<String> words) {
   private static final String MAIN = "sh.crit.e2d.launcher.Main";
@@ -39,13 +39,13 @@ record NodeCommandLine(List<String> words) {
         .map(path -> property(DIRECTORY).orElse(Path.of("/")).resolve(path).normalize());
   }
 
-  /** Whether it is an etcd server on that data directory, not one of etcd's tools. */
+  /** Whether the process is an etcd server on the data directory, and not one of etcd's tools. */
   boolean isEtcdOn(Path dataDir) {
     if (words.isEmpty() || TOOLS.contains(program())) {
       return false;
     }
-    // The listen flag also identifies an etcd binary with another name, and a wrapper that waits
-    // for etcd.
+    // The --listen-peer-urls flag identifies a server even if the binary has another name, or is a
+    // wrapper that waits for etcd.
     boolean server = program().equals("etcd") || option(LISTENS, 0).isPresent();
     return server && option(DATA_DIR, 0).filter(dataDir.toString()::equals).isPresent();
   }
@@ -63,7 +63,7 @@ record NodeCommandLine(List<String> words) {
         .flatMap(NodeCommandLine::path);
   }
 
-  /** The value of an option, written as one word or as two. */
+  /** The value of an option, written as {@code --name=value} or as {@code --name value}. */
   private Optional<String> option(List<String> names, int from) {
     for (int i = from; i < words.size(); i++) {
       String word = words.get(i);

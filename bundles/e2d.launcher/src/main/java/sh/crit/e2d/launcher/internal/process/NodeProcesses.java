@@ -16,9 +16,9 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.internal.files.SharedFiles;
 
 /**
- * Finds a node's processes without the node's files, which may have been deleted: etcd by its
- * arguments, e2d by the lock file that it holds open. Only considers processes that see the same
- * files as this one, and that belong to this user or, for root, to the service's user. Finds none
+ * Finds a node's processes even if the node's files were deleted: etcd by its arguments, e2d by the
+ * lock file that it holds open. Only considers processes that see the same files as this one, and
+ * that belong to the current user or, when run as root, to the user of the e2d service. Finds none
  * on a machine without /proc.
  */
 public final class NodeProcesses {
@@ -29,20 +29,20 @@ public final class NodeProcesses {
   private NodeProcesses() {}
 
   /**
-   * The e2d process in the node's process record. The process of another data directory is ignored,
-   * because a copy of a data directory contains the record of the original.
+   * The e2d process in the node's PID file. A process that runs on another data directory is
+   * ignored, because a copied data directory contains the PID file of the original.
    *
-   * @throws IOException if the record cannot be read
+   * @throws IOException if the PID file cannot be read
    */
   public static Optional<ProcessHandle> recordedE2d(NodeFiles files) throws IOException {
     return recorded(files.e2dPid(), files.e2dLock());
   }
 
   /**
-   * The etcd in the node's process record, unless the data directory is a copy and this etcd runs
+   * The etcd process in the node's PID file, unless the data directory is a copy and this etcd runs
    * on the original.
    *
-   * @throws IOException if the record cannot be read
+   * @throws IOException if the PID file cannot be read
    */
   public static Optional<ProcessHandle> recordedEtcd(NodeFiles files) throws IOException {
     return recorded(files.etcdPid(), files.database());
@@ -56,9 +56,9 @@ public final class NodeProcesses {
   }
 
   /**
-   * When running as root, trusts a process record only if each user who could have written it could
-   * also signal the process. This includes the owners of its directories, because they can replace
-   * the record with a link.
+   * Whether a PID file can be trusted. When e2d runs as root, each user who could have written the
+   * file must also be allowed to signal the process. This includes the owners of the two
+   * directories above the file, because they can replace it with a link.
    */
   private static boolean isOfAuthor(ProcessHandle process, Path record) {
     if (!SystemService.isRoot()) {
@@ -80,7 +80,7 @@ public final class NodeProcesses {
     }
   }
 
-  /** The e2d processes that hold the lock of a data directory, even if its file was deleted. */
+  /** The e2d processes that hold a data directory's lock, even if the lock file was deleted. */
   public static List<ProcessHandle> e2dProcesses(NodeFiles files) {
     Path dataDir = real(files.dataDir());
     return find(
@@ -89,8 +89,9 @@ public final class NodeProcesses {
   }
 
   /**
-   * The name of the thread by which an e2d process shows that it waits for the disk of a data
-   * directory. It cannot write a file there yet. The kernel keeps only 15 characters of the name.
+   * The thread name by which an e2d process shows that it waits for the disk of a data directory,
+   * where it cannot write a file yet. The name is short, because the kernel keeps only 15
+   * characters.
    */
   public static String waitingThread(NodeFiles files) {
     return "disk-" + Integer.toHexString(files.dataDir().toString().hashCode());
@@ -108,8 +109,9 @@ public final class NodeProcesses {
   }
 
   /**
-   * The etcd servers on a data directory that e2d has used. kubeadm's etcd uses the same default
-   * directory, and a command without a configuration must not mistake that etcd for its own.
+   * The etcd servers on a data directory, but only if e2d has used that directory. kubeadm's etcd
+   * uses the same default directory, and a command without a configuration must not mistake that
+   * etcd for e2d's.
    */
   public static List<ProcessHandle> etcds(NodeFiles files) {
     Path dataDir = files.dataDir();

@@ -18,8 +18,8 @@ import sh.crit.e2d.common.files.EnvironmentFile;
 import sh.crit.e2d.common.process.ProgramOutput;
 
 /**
- * The service that the packages install, as its unit and drop-ins describe it. All of this comes
- * from files that only root can write.
+ * The systemd service that e2d's system packages install, as its unit and drop-ins describe it. All
+ * of this information comes from files that only root can write.
  */
 public final class SystemService {
   /** Where the packages install e2d. */
@@ -59,7 +59,7 @@ public final class SystemService {
   private final List<String> properties;
   private final Map<String, String> variables = new HashMap<>();
 
-  /** Asks systemd at most once, and only when a command needs the answer. */
+  /** Queries systemd at most once, and only when a command first needs the service. */
   private static final class Installed {
     static final Optional<SystemService> SERVICE =
         Files.exists(HOME.resolve("bin/e2d"))
@@ -82,7 +82,7 @@ public final class SystemService {
     variables.values().removeIf(String::isEmpty);
   }
 
-  /** Empty on a machine without the package. */
+  /** Returns the service; empty if e2d is not installed as a system package. */
   public static Optional<SystemService> installed() {
     return Installed.SERVICE;
   }
@@ -176,7 +176,7 @@ public final class SystemService {
         new ArrayList<>(List.of("systemd-run", "--quiet", "--pipe", "--wait", "--collect"));
     SANDBOX.forEach(
         name -> values(name).forEach(value -> sandbox.add("--property=" + name + "=" + value)));
-    // A new session keeps the service's user away from root's terminal.
+    // setsid starts a new session, so that the service's user cannot access root's terminal.
     List<String> plain =
         List.of(
             "setsid",

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Finds the types and members of e2d's API that a plugin's classes use and that this e2d does not
- * have. The framework compares only packages, so such a plugin would start, and fail much later.
+ * Finds the API types and members that a plugin's classes use but this e2d version lacks. The OSGi
+ * framework compares only packages, so such a plugin would start, and fail much later.
  */
 final class ApiReferences {
   private static final Logger LOG = LoggerFactory.getLogger(ApiReferences.class);

@@ -12,11 +12,12 @@ import org.osgi.framework.Version;
 import sh.crit.e2d.common.text.Clauses;
 
 /**
- * The properties of a bundle according to its manifest.
+ * The properties of an OSGi bundle according to its manifest.
  *
  * @param symbolicName the bundle's symbolic name
  * @param version the bundle's version
- * @param provides the values that the configuration may refer to, such as {@code discovery dns/a}
+ * @param provides the discovery types and storage schemes that it implements, such as {@code
+ *     discovery dns/a}
  * @param promises the services, components and packages that other bundles may rely on
  */
 public record BundleIdentity(
@@ -32,7 +33,7 @@ public record BundleIdentity(
     promises = Set.copyOf(promises);
   }
 
-  /** The configuration values that the headers of a bundle list. */
+  /** The discovery types and storage schemes that a bundle's manifest headers list. */
   public static List<String> provides(UnaryOperator<String> headers) {
     List<String> all = new ArrayList<>();
     Clauses.of(headers.apply(DISCOVERY))
@@ -43,9 +44,9 @@ public record BundleIdentity(
   }
 
   /**
-   * The services, components and packages that the headers of a bundle offer to others, and that a
-   * replacement has to offer too; for example {@code the service
-   * sh.crit.e2d.internal.node.Plugins}.
+   * The services, components and packages that a bundle offers according to its manifest headers,
+   * such as {@code the service sh.crit.e2d.internal.node.Plugins}. A replacement of the bundle has
+   * to offer them too.
    */
   public static Set<String> promises(UnaryOperator<String> headers) {
     Set<String> all = new TreeSet<>();
@@ -69,7 +70,7 @@ public record BundleIdentity(
     return all;
   }
 
-  /** Reads headers for which {@link #problem} is empty. */
+  /** Parses manifest headers, which must have passed {@link #problem}. */
   static BundleIdentity of(UnaryOperator<String> headers) {
     return new BundleIdentity(
         name(headers),

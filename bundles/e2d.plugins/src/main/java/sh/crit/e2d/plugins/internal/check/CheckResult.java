@@ -29,7 +29,7 @@ public sealed interface CheckResult {
       Optional<BundleIdentity> identity,
       Optional<String> digest)
       implements CheckResult {
-    /** For a file that cannot be read. */
+    /** Returns the refusal of a file whose content was not read. */
     public static Refused unread(String reason) {
       return new Refused(PluginView.State.REFUSED, reason, Optional.empty(), Optional.empty());
     }

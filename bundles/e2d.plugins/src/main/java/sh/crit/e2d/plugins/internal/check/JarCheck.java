@@ -18,16 +18,16 @@ import sh.crit.e2d.plugins.internal.check.CheckResult.Accepted;
 import sh.crit.e2d.plugins.internal.check.CheckResult.Refused;
 
 /**
- * Checks a jar before it is installed. It checks a copy, and that copy is installed, so that later
- * changes of the file have no effect.
+ * Checks a plugin's jar before it is installed. A copy of the jar is checked and then installed, so
+ * that later changes to the original have no effect.
  */
 public final class JarCheck {
   /** The size limit for a jar. Copies are stored on etcd's disk, which they must not fill. */
   private static final long MAX_BYTES = 256L << 20;
 
   /**
-   * The free bytes that are required for each byte of a copy, because etcd stops if it cannot write
-   * its log.
+   * The free space must be at least this many times the size of a copy, because etcd stops if it
+   * cannot write its WAL.
    */
   private static final int FREE_FACTOR = 10;
 
@@ -37,7 +37,7 @@ public final class JarCheck {
   private int number;
 
   /**
-   * @param copies a directory that nobody else uses
+   * @param copies the directory for the copies, which nothing else may use
    */
   public JarCheck(Path copies, PluginPlatform platform) {
     this(copies, platform, FreeSpace::ofSystem);
@@ -52,7 +52,7 @@ public final class JarCheck {
   /**
    * Copies and checks a jar.
    *
-   * @param signers the signers whose signature the jar needs; empty if no signature is needed
+   * @param signers the accepted signers; empty if no signature is needed
    */
   public CheckResult check(Path file, Optional<Signers> signers) {
     Path copy = copies.resolve(number + ".jar");
@@ -104,7 +104,10 @@ public final class JarCheck {
     }
   }
 
-  /** Copies the whole file or nothing, because a partial copy would keep a full disk full. */
+  /**
+   * Copies the file and returns its SHA-256. A partial copy is deleted, because it would keep a
+   * full disk full.
+   */
   private static String copy(Path from, Path to) throws IOException {
     try {
       return digested(from, to);

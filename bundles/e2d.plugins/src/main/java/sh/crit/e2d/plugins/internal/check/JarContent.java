@@ -9,10 +9,10 @@ import java.util.jar.Attributes;
 /**
  * The content of a jar, found by reading all of it.
  *
- * @param headers the main part of its manifest
+ * @param headers the main attributes of its manifest
  * @param signers the signers of each entry that can be signed; an empty list for unsigned entries
- * @param newestClass the highest version of a class file's format, 0 without classes
- * @param missingApi the parts of e2d's API that its classes use and this e2d does not have
+ * @param newestClass the highest major version of its class files; 0 if it has none
+ * @param missingApi the parts of e2d's API that its classes use and this e2d version lacks
  */
 record JarContent(
     Attributes headers,

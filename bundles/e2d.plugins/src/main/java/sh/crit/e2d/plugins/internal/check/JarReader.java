@@ -32,7 +32,8 @@ final class JarReader {
   private static final int CLASS_HEADER = 8;
 
   /**
-   * The references of larger classes are not checked, because a class must be read into the heap.
+   * The most bytes of a class that are read into the heap. The API references of larger classes are
+   * not checked.
    */
   private static final int MAX_CLASS_BYTES = 1 << 20;
 
@@ -144,9 +145,9 @@ final class JarReader {
   }
 
   /**
-   * Returns the length of the index according to the record at the end of the file, or 0 if there
-   * is no such record because the file is not a jar. If the length does not fit into the record,
-   * the record holds its maximum value, which exceeds the limit.
+   * Returns the size of the zip index according to the end record, or 0 if the file is not a jar
+   * and has no such record. If the size is too large for the record's field, the field holds its
+   * maximum value, which exceeds MAX_INDEX_BYTES.
    */
   private long indexBytes() throws IOException {
     try (FileChannel channel = FileChannel.open(file)) {
@@ -154,7 +155,7 @@ final class JarReader {
       ByteBuffer end = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
       long from = channel.size() - length;
       while (end.hasRemaining() && channel.read(end, from + end.position()) >= 0) {
-        // A read may return less than was asked for.
+        // Repeat until the buffer is full, because a read may return fewer bytes.
       }
       for (int at = length - END_RECORD_BYTES; at >= 0; at--) {
         if (end.getInt(at) == END_SIGNATURE) {
@@ -165,7 +166,7 @@ final class JarReader {
     }
   }
 
-  /** Only a file that begins like a jar can be an incomplete one. */
+  /** Whether the file begins like a jar. Only such a file can be an incomplete jar. */
   private boolean beginsLikeJar() throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] first = in.readNBytes(BEGINNING.length);

@@ -60,12 +60,18 @@ public record PluginPlatform(
     return new PluginPlatform(packages, environments, Runtime.version().feature());
   }
 
-  /** Whether a package or class belongs to the interfaces that the launcher shares with bundles. */
+  /**
+   * Whether a package or class belongs to e2d's API, SPI or internal interfaces, which the launcher
+   * shares with all bundles.
+   */
   public static boolean isInterface(String name) {
     return INTERFACES.stream().anyMatch(name::startsWith);
   }
 
-  /** Why a jar cannot run here. Packages that other bundles may provide are not checked. */
+  /**
+   * Returns why a jar cannot run in this process; empty if it can. Imports of packages that other
+   * bundles may provide are not checked.
+   */
   Optional<String> objection(JarContent jar) {
     return imports(jar)
         .or(() -> exports(jar))

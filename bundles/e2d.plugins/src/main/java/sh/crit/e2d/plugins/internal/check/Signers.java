@@ -31,8 +31,8 @@ import sh.crit.e2d.transport.tls.PemFile;
  *
  * <p>After the signer's certificate has expired, a signature is accepted only if it has a timestamp
  * from before the expiry. The plugins that come with e2d need no signature, but are not loaded if
- * their file was modified. A plugin in plugins/ with the same type or scheme takes precedence over
- * them.
+ * their file was modified. A plugin in plugins/ with the same discovery type or storage scheme
+ * takes precedence over them.
  */
 public final class Signers {
   private final List<X509Certificate> trusted;
@@ -48,7 +48,10 @@ public final class Signers {
     this.problem = problem;
   }
 
-  /** Reads a PEM file. If that fails, no signer is trusted, and each refusal gives the reason. */
+  /**
+   * Reads the trusted certificates from a PEM file. If that fails, no signer is trusted, and every
+   * plugin is refused with the read error as the reason.
+   */
   public static Signers of(Path file, Clock clock) {
     try {
       List<X509Certificate> read = PemFile.read(file).certificates();
@@ -81,7 +84,7 @@ public final class Signers {
         : Optional.empty();
   }
 
-  /** One trusted signer is enough; otherwise the problem of the first is reported. */
+  /** Returns empty if any signer is trusted, and otherwise the problem of the first signer. */
   private Optional<String> objection(List<CodeSigner> signers) {
     List<Optional<String>> objections = signers.stream().map(this::objection).toList();
     return objections.contains(Optional.<String>empty()) ? Optional.empty() : objections.get(0);
@@ -114,7 +117,10 @@ public final class Signers {
     }
   }
 
-  /** Requires that a certificate is a trusted one or was issued by one. */
+  /**
+   * Checks that the leaf certificate was valid at the given time, and is either trusted or issued
+   * by a trusted certificate.
+   */
   static void check(
       CertPath path, X509Certificate leaf, List<X509Certificate> trusted, Instant instant)
       throws GeneralSecurityException {

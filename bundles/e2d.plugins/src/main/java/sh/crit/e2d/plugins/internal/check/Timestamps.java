@@ -30,7 +30,7 @@ final class Timestamps {
     this.signers = List.copyOf(signers);
   }
 
-  /** Empty if there is no trusted timestamp. */
+  /** Returns when the signature was made; empty if it has no trusted timestamp. */
   Optional<Instant> of(CodeSigner signer) {
     Timestamp stamp = signer.getTimestamp();
     if (stamp == null) {

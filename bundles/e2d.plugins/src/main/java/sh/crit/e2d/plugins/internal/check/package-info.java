@@ -1,2 +1,2 @@
-/** Checks of a jar before it is installed. */
+/** Checks a plugin's jar before it is installed. */
 package sh.crit.e2d.plugins.internal.check;

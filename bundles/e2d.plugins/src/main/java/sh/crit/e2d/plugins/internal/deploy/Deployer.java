@@ -30,9 +30,9 @@ public final class Deployer {
 
   /**
    * @param context the context of a bundle that may change other bundles
-   * @param trials the file that records for the next process which plugin was starting when this
-   *     process exited
-   * @param exitRecord the plugins that have terminated the process
+   * @param trials the file that records which plugin is being started, so that the next process can
+   *     detect an exit during that start
+   * @param exitRecord the record of plugins that have terminated the process
    */
   public Deployer(
       BundleContext context, DeployTimeouts timeout, Path trials, ExitRecord exitRecord) {
@@ -75,7 +75,7 @@ public final class Deployer {
     return install(identity, content);
   }
 
-  /** Why this content must not be started again. */
+  /** Returns why this jar must not be started again; empty unless it has terminated e2d before. */
   private Optional<String> objection(BundleContent content) {
     return startRecord.objection(content).or(() -> exitRecord.objection(content));
   }
@@ -107,7 +107,7 @@ public final class Deployer {
     return new Result(Optional.empty(), new ChangeResult.Failed(reason));
   }
 
-  /** Tries again to start a waiting bundle, and removes it if it does not work. */
+  /** Retries the start of a bundle that lacked a requirement, and removes it if it fails. */
   public Result retry(Deployment deployment) {
     ChangeResult outcome = start(deployment.bundle(), deployment.content());
     if (outcome instanceof ChangeResult.Failed) {
@@ -179,8 +179,8 @@ public final class Deployer {
   }
 
   /**
-   * Describes a conflict if one of e2d's own bundles, with another name than the plugin, provides
-   * the same discovery type or storage scheme.
+   * Describes a conflict if one of e2d's own bundles provides the same discovery type or storage
+   * scheme as the plugin, under a different symbolic name.
    */
   public Optional<String> conflict(BundleIdentity plugin) {
     return shipped.all().stream()

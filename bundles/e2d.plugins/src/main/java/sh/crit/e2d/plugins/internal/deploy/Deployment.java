@@ -4,11 +4,11 @@ import java.util.Optional;
 import org.osgi.framework.Bundle;
 
 /**
- * A bundle that was installed or replaced by a plugin.
+ * An OSGi bundle that was installed or replaced by a plugin.
  *
  * @param bundle the bundle
  * @param content its current content
- * @param shipped the original content if e2d has this bundle itself
+ * @param shipped the original content if the plugin has replaced one of e2d's own bundles
  * @param touched the bundle's modification time after this deployment, which reveals changes by
  *     other code
  */
@@ -29,8 +29,8 @@ public record Deployment(
   }
 
   /**
-   * Whether a requirement of the bundle is missing. False for a replacement of one of e2d's own
-   * bundles, which may simply not have been started yet.
+   * Whether a requirement of the bundle is missing. Always false for a replacement of one of e2d's
+   * own bundles, because such a bundle may simply not have been started yet.
    */
   public boolean isUnresolved() {
     return shipped.isEmpty() && bundle.getState() == Bundle.INSTALLED;

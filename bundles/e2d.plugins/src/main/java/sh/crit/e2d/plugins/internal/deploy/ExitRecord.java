@@ -28,7 +28,8 @@ public final class ExitRecord {
   private final Path file;
 
   /**
-   * @param file the file with a line for each such plugin; its directory may be missing
+   * @param file the file with a line for each plugin that has terminated the process; its directory
+   *     may be missing
    */
   public ExitRecord(Path file) {
     this.file = file;
@@ -105,7 +106,7 @@ public final class ExitRecord {
     }
   }
 
-  /** Why this content must not be started. */
+  /** Returns why this jar must not be started; empty unless it is recorded in the file. */
   Optional<String> objection(BundleContent content) {
     try {
       return Files.readAllLines(file, StandardCharsets.UTF_8).stream()
