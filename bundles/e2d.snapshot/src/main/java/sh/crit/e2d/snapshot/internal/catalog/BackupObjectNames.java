@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * @param newest the published name
  */
 public record BackupObjectNames(String newest) {
-  /** The user-facing id of another program's object at the published name. */
+  /** The user-facing ID of a backup that a tool other than e2d stored at the published name. */
   public static final String FOREIGN_ID = "newest";
 
   private static final String UNREAD = ".unread";
@@ -45,14 +45,14 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The id of another program's object, derived from its content, because nodes that agree on an id
-   * must not restore different objects.
+   * Returns the ID of another tool's backup. The ID is derived from the content, because nodes that
+   * agree on an ID must not restore different objects.
    */
   public static String foreignId(String sha256) {
     return FOREIGN_ID + "-" + sha256.substring(0, CONTENT_DIGITS);
   }
 
-  /** Whether another program made the backup. */
+  /** Whether this is the ID of another tool's backup. */
   public static boolean isForeign(String id) {
     return id.equals(FOREIGN_ID) || id.startsWith(FOREIGN_ID + "-");
   }
@@ -85,7 +85,7 @@ public record BackupObjectNames(String newest) {
     return folder() + id + ".json";
   }
 
-  /** The name of the {@link UsersNote} that accompanies a backup. */
+  /** The name of a backup's {@link UsersNote}, which records a later change of etcd's users. */
   String usersNote(String id) {
     return folder() + id + ".users";
   }
@@ -94,7 +94,7 @@ public record BackupObjectNames(String newest) {
     return match(folder(), USERS, name).map(m -> m.group(1));
   }
 
-  /** The names that the object of a backup can have. */
+  /** Returns all possible names of a backup's data object, by encryption and compression. */
   List<String> objects(String id) {
     return Stream.of("", ".enc")
         .flatMap(seal -> Stream.of("", ".gz", ".zst").map(packing -> ".db" + seal + packing))
@@ -102,27 +102,30 @@ public record BackupObjectNames(String newest) {
         .toList();
   }
 
-  /** The name under which an unreadable published object is preserved. It is never deleted. */
+  /**
+   * The name under which an unreadable object at the published name is preserved. e2d never deletes
+   * this copy.
+   */
   public String unread(StoredObject object) {
     return folder() + foreignEntryId(object) + UNREAD;
   }
 
   /**
-   * The id under which another program's object is added to the history. It is the same at each
-   * attempt.
+   * Returns the ID under which another tool's backup is added to the folder of the backups. A retry
+   * gets the same ID.
    */
   public static String foreignEntryId(StoredObject object) {
     return id(object.modified(), 0, object.version().hashCode());
   }
 
-  /** Whether the object is kept because it could not be read. */
+  /** Whether this is the name of an object that was preserved because it could not be read. */
   public boolean isKept(String name) {
     return name.startsWith(folder()) && (name.endsWith(UNREAD) || name.endsWith(".damaged"));
   }
 
   /**
-   * Whether the object only describes running processes, or object versions that are specific to
-   * this store.
+   * Whether the object is meaningless in a copy of the store, because it only describes running
+   * processes, or refers to object versions in this store.
    */
   public boolean isTransient(String name) {
     return name.equals(pointer())
@@ -131,24 +134,24 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The object that marks a store as the destination of an unfinished rescue, which copies another
-   * store. Its suffix keeps the store from counting as empty.
+   * The name of the object that marks a store as the destination of an unfinished rescue, which
+   * copies another store. Because of the name's suffix, the store does not count as empty.
    */
   public String rescueMarker() {
     return folder() + "incomplete-rescue" + UNREAD;
   }
 
-  /** The folder of the control plane files, ending in a slash. */
+  /** The folder of the saved Kubernetes control plane files, ending in a slash. */
   public String files() {
     return newest + ".files/";
   }
 
-  /** The object that says which backup was published. */
+  /** The name of the object that records which backup was copied to the published name. */
   public String pointer() {
     return folder() + "newest.json";
   }
 
-  /** The object with the durations of the last restore test. */
+  /** The name of the object that holds the durations measured by the last restore test. */
   public String pace() {
     return folder() + "pace.json";
   }
@@ -164,12 +167,12 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The position of a chunk in the chain of incremental backups (changes) after a full backup. A
+   * The position of a chunk (one incremental backup) in the chain of chunks after a full backup. A
    * chunk's name is derived from the previous end of the chain, so only one of two concurrent
    * writers can extend the chain.
    *
-   * @param last the number of the last original chunk in a merged chunk; otherwise the same as
-   *     {@code number}
+   * @param last if several chunks were merged into this one, the number of the last of them;
+   *     otherwise the same as {@code number}
    */
   public record Place(String base, long number, long from, long last) {
 
@@ -186,8 +189,8 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The folder of all incremental backups, ending in a slash. It is outside the history folder,
-   * because it can contain thousands of chunks, which every listing would return.
+   * The folder of all incremental backups, ending in a slash. It is outside the folder of the full
+   * backups, because every listing of that folder would otherwise return thousands of chunks.
    */
   public String changes() {
     return newest + ".deltas/";
@@ -203,7 +206,7 @@ public record BackupObjectNames(String newest) {
         + (place.isMerged() ? String.format("-%08d.merged", place.last()) : ".delta");
   }
 
-  /** The place of a chunk with this name; empty for another object. */
+  /** Parses the name of a chunk. Returns empty for the name of any other object. */
   public Optional<Place> place(String name) {
     return match(changes(), CHUNK, name)
         .map(m -> place(m, m.group(2)))

@@ -21,10 +21,10 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The backups of one store. A history folder holds all retained backups, each described by a
- * sidecar object, and a copy of the newest is stored at a fixed name, the published name. A sidecar
- * is written after its backup was read back, and is deleted before its backup, so a backup with a
- * sidecar is complete.
+ * The backups of one store. A history folder holds all retained backups, each described by a JSON
+ * object, its sidecar. A copy of the newest backup is stored at a fixed name, the published name. A
+ * sidecar is written after its backup was read back, and is deleted before its backup, so a backup
+ * with a sidecar is complete.
  *
  * <p>Thread-safe while the store is open.
  */
@@ -40,15 +40,15 @@ public final class Catalog implements AutoCloseable {
   private final Sidecar sidecar;
   private volatile CheckListener checks = (base, chunks) -> chunk -> {};
 
-  /** Is notified when incremental backups (changes) are checked through this catalog. */
+  /** A listener for the progress of checking incremental backups (chunks) in this catalog. */
   public interface CheckListener {
     /**
-     * Receives the chunks that will be checked, and returns a callback for each chunk that is done.
+     * Receives the chunks that will be checked, and returns a callback to call after each chunk.
      */
     Consumer<StoredObject> checking(Entry base, List<StoredObject> chunks);
   }
 
-  /** Opens a store; the caller closes its catalog. */
+  /** Opens the catalog of a store. The caller must close the catalog. */
   public interface Opening {
     Catalog open() throws E2dException;
   }
@@ -106,22 +106,22 @@ public final class Catalog implements AutoCloseable {
    * @throws E2dException when the store cannot be reached
    */
   public Listing listing() throws E2dException {
-    // Reads the published object first, so that the listing includes the sidecar of the backup that
-    // it is a copy of.
+    // Look up the published copy first, so that the later listing includes the sidecar of its
+    // original.
     Optional<StoredObject> there = store.find(names.newest());
     return listing(there, new HistoryFolder(store, names).listed());
   }
 
   /**
-   * Reads the catalog for a restore, with the backups that the store does not list yet. That takes
-   * a few more requests.
+   * Reads the catalog for a restore, including backups that an eventually consistent store does not
+   * list yet. This takes a few more requests.
    */
   public Listing confirmedListing() throws E2dException {
     Optional<StoredObject> there = store.find(names.newest());
     return listing(there, new HistoryFolder(store, names).confirmed(published));
   }
 
-  /** Returns the ID of the backup that was published last, even if it is gone. */
+  /** Returns the ID of the backup that was published last, even if that backup no longer exists. */
   public Optional<String> lastPublished() throws E2dException {
     return published.id();
   }
@@ -166,7 +166,7 @@ public final class Catalog implements AutoCloseable {
         .isPresent();
   }
 
-  /** Returns the description of a backup that the listing lacks because its object is missing. */
+  /** Reads the sidecar of a backup, even if the backup's data object is missing. */
   public Optional<Entry> description(String id) throws E2dException {
     Optional<StoredObject> object = store.find(names.sidecar(id));
     return object.isEmpty() ? Optional.empty() : description(object.get(), id);
@@ -178,8 +178,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Returns the published backup, which is needed for numbering timelines only if no sidecar
-   * specifies a timeline.
+   * Returns the published backup if no sidecar specifies a timeline, because only then is it needed
+   * to assign timelines to the backups. Otherwise returns empty.
    */
   private Optional<Entry> head(Optional<StoredObject> there, List<Entry> entries)
       throws E2dException {
@@ -188,8 +188,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Adds a backup whose sidecar cannot be read. It is most likely of the same cluster as the backup
-   * before it.
+   * Adds a backup whose sidecar cannot be read. The backup is assumed to belong to the same cluster
+   * as the backup before it.
    */
   private static void addUndescribed(List<Entry> all, String id, StoredObject object) {
     Entry alone = Entry.undescribed(id, object, Optional.empty());
@@ -215,9 +215,9 @@ public final class Catalog implements AutoCloseable {
   /**
    * Finds a backup.
    *
-   * @param id may also identify another program's object at the published name; empty for the
-   *     newest
-   * @throws E2dException NOT_FOUND
+   * @param id the ID of a backup, which may be another tool's backup at the published name; empty
+   *     for the newest backup
+   * @throws E2dException NOT_FOUND if there is no such backup
    */
   public Entry find(Listing listing, String id) throws E2dException {
     if (id.isEmpty() && listing.best().isPresent()) {
@@ -235,14 +235,18 @@ public final class Catalog implements AutoCloseable {
         return found;
       }
     }
-    // The object may have been added to the history after it got this ID.
+    // Another tool's backup may have been added to the history under a new ID, so search by its
+    // content.
     return listing.entries().stream()
         .filter(e -> e.isDescribed() && BackupObjectNames.foreignId(e.stored().sha256()).equals(id))
         .findFirst()
         .orElseThrow(() -> missing(id));
   }
 
-  /** Returns another program's backup, with an ID that no later object at that name has. */
+  /**
+   * Returns an entry for another tool's backup. Its ID is derived from the content, so it cannot
+   * refer to a different object that is later stored at the same name.
+   */
   public Entry lasting(StoredObject foreign) throws E2dException {
     return Entry.foreign(BackupObjectNames.foreignId(published.sha256(foreign)), foreign);
   }
@@ -286,8 +290,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Returns the entry. If its object is missing or has the wrong size, returns an entry for the
-   * published copy, if there is one.
+   * Returns the entry if its data object exists and has the right size. Otherwise adds the problem
+   * to {@code broken}, and returns an entry for the backup's published copy, if there is one.
    */
   private Optional<Entry> complete(
       Entry entry,
@@ -309,22 +313,22 @@ public final class Catalog implements AutoCloseable {
     return copied ? Optional.of(entry.at(names.newest())) : Optional.empty();
   }
 
-  /** Adds a backup that is completely stored. */
+  /** Adds a backup whose data is completely stored, by writing its sidecar. */
   public void add(Entry entry) throws E2dException {
     add(entry, Condition.ABSENT);
   }
 
-  /** Adds a backup, and replaces its sidecar if the condition allows that. */
+  /** Writes the sidecar of a backup, replacing an existing one if the condition allows that. */
   public void add(Entry entry, Condition condition) throws E2dException {
     sidecar.write(entry, condition);
   }
 
   /**
-   * Records that a backup was read and is intact, unless another program made it. A failure to
-   * write to the store does not count against the backup.
+   * Records in its sidecar that a backup was read and is intact. Nothing is recorded for another
+   * tool's backup. If the sidecar cannot be written, the backup still counts as intact.
    *
-   * @param proof adds the result of the check to the entry
-   * @param progress is notified when the result cannot be recorded
+   * @param proof a function that adds the result of the check to the entry
+   * @param progress receives a message if the result cannot be recorded
    * @return the updated entry
    */
   public Entry recordGood(Entry entry, UnaryOperator<Entry> proof, Consumer<String> progress)
@@ -388,14 +392,14 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /** Deletes a backup and the changes after it, but not its published copy. */
+  /** Deletes a backup and its incremental backups, but not its published copy. */
   public void remove(Entry entry) throws E2dException {
     store.delete(names.sidecar(entry.id()));
     store.delete(entry.object());
     deleteChain(entry.id());
   }
 
-  /** Deletes the changes after a deleted backup, the last chunk first. */
+  /** Deletes the incremental backups of a deleted backup, the last one first. */
   public void deleteChain(String base) throws E2dException {
     List<StoredObject> chain = store.list(names.changes(base));
     for (int i = chain.size() - 1; i >= 0; i--) {
@@ -405,7 +409,7 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /** Deletes changes whose backup no longer exists, a day after they were written. */
+  /** Deletes incremental backups that are over a day old and whose full backup no longer exists. */
   public void deleteOrphans(Listing listing, Instant now) throws E2dException {
     Map<String, Boolean> gone = new HashMap<>();
     for (StoredObject object : store.list(names.changes())) {
@@ -427,8 +431,8 @@ public final class Catalog implements AutoCloseable {
   }
 
   /**
-   * Deletes the remains of an incomplete backup, even after an interrupt. The sidecar is deleted
-   * first; it may exist although writing it failed.
+   * Deletes the remains of an incomplete backup, even if the thread was interrupted. The sidecar is
+   * deleted first; it may exist even though its write reported a failure.
    */
   public void giveUp(String id, String object) {
     boolean interrupted = Thread.interrupted();
@@ -450,7 +454,8 @@ public final class Catalog implements AutoCloseable {
   /**
    * Copies a backup to the published name.
    *
-   * @throws E2dException PRECONDITION_FAILED when the object there has changed since the listing
+   * @throws E2dException PRECONDITION_FAILED if the object at that name has changed since the
+   *     listing
    */
   public void publish(Listing listing, Entry entry) throws E2dException {
     Condition condition = listing.published().map(Condition::unchanged).orElse(Condition.ABSENT);

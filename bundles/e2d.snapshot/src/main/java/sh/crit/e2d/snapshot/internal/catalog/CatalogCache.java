@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * cannot become outdated. Thread-safe.
  */
 public final class CatalogCache {
-  /** The content of a sidecar, or the reason why it cannot be read. */
+  /** The content of a sidecar (the JSON that describes a backup), or why it cannot be read. */
   record Read(Optional<Entry> entry, Optional<String> problem) {}
 
   private record Key(String name, String version) {
@@ -36,7 +36,7 @@ public final class CatalogCache {
     sidecars.keySet().retainAll(there.stream().map(Key::of).collect(Collectors.toSet()));
   }
 
-  /** The SHA-256 of the published object, if it was read. */
+  /** Returns the cached SHA-256 of the published object, the store's copy of its newest backup. */
   Optional<String> content(StoredObject published) {
     return Optional.ofNullable(contents.get(Key.of(published)));
   }
@@ -46,7 +46,7 @@ public final class CatalogCache {
     contents.put(Key.of(published), sha256);
   }
 
-  /** Forgets the published object, so that it is read again. */
+  /** Forgets the SHA-256 of the published object, so that the object is read again. */
   public void forgetPublished() {
     contents.clear();
   }

@@ -15,19 +15,19 @@ import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A backup in the catalog, or another program's object at the published name, where the store keeps
- * a copy of its newest backup.
+ * A backup in the catalog of a store. An entry can also stand for another tool's backup at the
+ * published name, the fixed name where e2d keeps a copy of the newest backup.
  *
  * @param id the backup's permanent name
- * @param object the name of its object in the store
- * @param time when it was completed
- * @param report the stored content, as far as known
- * @param proof count and hash of the member's keys at the revision, if known
- * @param verified when it was last read back and found intact
- * @param problem why it was found damaged when it was last read, one line; or empty
+ * @param object the name of the backup's object in the store
+ * @param time when the backup was completed
+ * @param report the sizes, hashes and format of the backup, as far as known
+ * @param proof the number and hash of the member's etcd keys at the backup's revision, if known
+ * @param verified when the backup was last read back and found intact
+ * @param problem the damage that the last read found, in one line; or empty
  * @param testRestored the last restore test
- * @param damagedAfter where the intact incremental backups (changes) after it end, if a command has
- *     found damage in them
+ * @param damagedAfter if a command has found damage in the backup's incremental backups (changes),
+ *     the end of their intact part
  */
 public record Entry(
     String id,
@@ -42,17 +42,18 @@ public record Entry(
     Agreement agreement,
     Optional<LastGood> damagedAfter) {
 
-  /** The last recorded revision before a damaged or missing chunk, and its time. */
+  /** The last recorded revision before a damaged or missing incremental backup, and its time. */
   public record LastGood(long revision, Instant time) {}
 
   /**
-   * The result of comparing the member from which a backup was taken with the other members, after
-   * the backup.
+   * The result of a data comparison, made after the backup, between the backed-up member and the
+   * other members.
    *
-   * @param member the member's ID; 0 if unknown
-   * @param agreed the majority that had the same data; empty if the members were not compared
-   * @param suspect the name of a member that differed later and may have recorded the changes after
-   *     the backup; or empty
+   * @param member the ID of the backed-up member; 0 if unknown
+   * @param agreed the IDs of the majority that had the same data; empty if the members were not
+   *     compared
+   * @param suspect the name of a member whose data differed later, and from which the backup's
+   *     incremental backups may have been recorded; or empty
    */
   public record Agreement(long member, Set<Long> agreed, String suspect) {
     public static final Agreement NONE = new Agreement(0, Set.of(), "");
@@ -64,9 +65,9 @@ public record Entry(
    * @param revision the revision of the restored etcd
    * @param keys the number of keys
    * @param hash etcd's own hash of the keys
-   * @param compared whether keys and hash were compared with those of the member, rather than the
-   *     revision alone
-   * @param failure why the test failed, one line; or empty
+   * @param compared whether the key count and hash were compared with the backed-up member's; if
+   *     false, only the revision was compared
+   * @param failure why the test failed, in one line; or empty
    */
   public record RestoreTest(
       Instant time,
@@ -113,7 +114,8 @@ public record Entry(
   }
 
   /**
-   * A backup whose sidecar cannot be read, so that only its name is known.
+   * Returns an entry for a backup whose sidecar (its JSON description) cannot be read, so that only
+   * its name is known.
    *
    * @param like the neighbouring backup, whose cluster and timeline this backup most likely shares
    */
@@ -136,7 +138,7 @@ public record Entry(
   }
 
   /**
-   * Another program's object at the published name.
+   * Returns an entry for another tool's backup at the published name.
    *
    * @param id {@link BackupObjectNames#FOREIGN_ID} or {@link BackupObjectNames#foreignId}
    */
@@ -145,12 +147,14 @@ public record Entry(
     return of(id, object.name(), object.modified(), Origin.UNKNOWN, unread);
   }
 
-  /** Whether another program made this backup, in which case it is not in the catalog. */
+  /** Whether a tool other than e2d made this backup, in which case it is not in the catalog. */
   public boolean isForeign() {
     return BackupObjectNames.isForeign(id);
   }
 
-  /** Adds the results of reading another program's backup. */
+  /**
+   * Returns this entry with the given report if another tool made the backup, or else unchanged.
+   */
   public Entry read(Report found) {
     return isForeign() ? withContent(object, origin, found, proof) : this;
   }
@@ -180,15 +184,15 @@ public record Entry(
     return report.isOfNewerVersion() ? Optional.of(NEWER_VERSION) : Optional.empty();
   }
 
-  /** Returns how long the backup took: the ID contains the time when it began. */
+  /** Returns how long the backup took, measured from the start time in its ID. */
   public Duration duration() {
     Duration taken = Duration.between(BackupObjectNames.time(id), time);
     return taken.isNegative() ? Duration.ZERO : taken;
   }
 
   /**
-   * Returns when the cluster had this content. The time comes from the ID alone, so that every node
-   * can determine it. Empty for a backup by another program.
+   * Returns when the cluster had the backup's content. The time comes from the ID alone, so that
+   * every node can determine it. Empty for another tool's backup.
    */
   public Optional<Instant> asOf() {
     return isForeign() || BackupObjectNames.revision(id) == 0
@@ -196,12 +200,12 @@ public record Entry(
         : Optional.of(BackupObjectNames.time(id));
   }
 
-  /** Whether its sidecar was read. */
+  /** Whether the backup's sidecar (its JSON description) could be read. */
   public boolean isDescribed() {
     return !stored().sha256().isEmpty();
   }
 
-  /** Adds the facts about this backup that the first chunk of changes after it records. */
+  /** Adds the cluster ID and SHA-256 that the first incremental backup records for this backup. */
   public Entry describedBy(long clusterId, String sha256) {
     Origin known =
         new Origin(
@@ -261,8 +265,8 @@ public record Entry(
   }
 
   /**
-   * Marks the backup as contradicted. The mark is stored as a problem, so that every reader avoids
-   * the backup.
+   * Marks the backup as taken from a member whose data differed from the majority's. This is stored
+   * as the backup's problem, so that every reader of the store avoids the backup.
    */
   public Entry contradicted(String member) {
     return failed(
@@ -272,7 +276,7 @@ public record Entry(
             + ", whose data differed from that of the other members");
   }
 
-  /** Whether the changes after the backup may be wrong. The backup itself is not affected. */
+  /** Whether this backup's incremental backups may be wrong. The backup itself is not affected. */
   public boolean hasSuspectChanges() {
     return !agreement.suspect().isEmpty();
   }
@@ -327,8 +331,9 @@ public record Entry(
   }
 
   /**
-   * Whether one of the two backups continues the history of the other. A recovery that bumps the
-   * revision ends a timeline, even if a build before 1.0.0 kept the timeline's number.
+   * Whether one of the two backups continues the history of the other. The timeline numbers alone
+   * do not show this: a recovery that bumps the revision starts a new timeline, but builds before
+   * 1.0.0 could keep the old number.
    */
   public boolean sameTimeline(Entry other) {
     return sameTimelineNumber(other)

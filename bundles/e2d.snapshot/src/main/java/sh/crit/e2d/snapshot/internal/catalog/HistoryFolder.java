@@ -20,9 +20,9 @@ record HistoryFolder(Store store, BackupObjectNames names) {
   }
 
   /**
-   * Returns the listed objects, plus those that an eventually consistent listing may lack: the
-   * sidecar or data object of a backup of which only one is listed, and the backup that was
-   * published last.
+   * Returns the listed objects, and looks up by name those that an eventually consistent listing
+   * may lack. Each backup has a data object and a sidecar (its JSON description). Both are looked
+   * up if only one is listed, and also for the backup that was published last.
    */
   Map<String, StoredObject> confirmed(Published published) throws E2dException {
     Map<String, StoredObject> history = listed();

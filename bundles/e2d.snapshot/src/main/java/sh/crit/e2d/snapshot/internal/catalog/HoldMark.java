@@ -10,8 +10,8 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A hold: an empty object that asks all users of a store not to delete a backup. All its
- * information is in its name, because a node cannot read a file that a command has written as root.
+ * A hold: an empty object that asks all users of a store not to delete a backup. All information is
+ * in the object's name, because a node cannot read a file that an e2d command has written as root.
  *
  * @param id the ID of a backup, or {@link #ALL}
  * @param holder hexadecimal digits that are unique to the holder

@@ -16,14 +16,15 @@ import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The content of a backup store at the time it was read. The history folder is authoritative. The
- * object at the store's fixed published name is a copy of the newest backup, or another program's
- * backup.
+ * The content of a backup store at the time it was read. The history folder, which holds all
+ * retained backups, is authoritative. The published object, which has a fixed name, is either a
+ * copy of the newest backup or another tool's backup.
  *
- * @param entries all backups of the history, latest first
- * @param broken problems with other backups, one line each
- * @param orphans objects without a sidecar: incomplete, or left by a failure
- * @param viewpoint the viewpoint of the cluster that reads the store
+ * @param entries all backups in the history folder, latest first
+ * @param broken descriptions of the unreadable or incomplete backups, one line each
+ * @param orphans objects without a sidecar (a backup's JSON description), which are still being
+ *     written or were left by a failure
+ * @param viewpoint identifies the cluster that reads the store
  */
 public record Listing(
     Optional<StoredObject> published,
@@ -33,7 +34,7 @@ public record Listing(
     Viewpoint viewpoint) {
   private static final Duration SHARED = Duration.ofDays(1);
 
-  /** Orders the preferred backup last. */
+  /** Sorts backups so that the one that a restore prefers comes last. */
   private static final Comparator<Entry> BY_PROGRESS =
       Comparator.comparing((Entry e) -> !e.origin().timeline().diverged())
           .thenComparing(e -> !e.isContradicted())
@@ -78,10 +79,10 @@ public record Listing(
   }
 
   /**
-   * Returns the last backup that records which etcd version the current cluster ran. A backup made
-   * from a member's files has only the cluster version, such as 3.5.0, which lags behind. A cluster
-   * that is lost in the middle of an upgrade is therefore restored with the version of the member
-   * that was backed up last.
+   * Returns the last backup of the current timeline that records the exact etcd version. A backup
+   * made from a member's files does not qualify: it has only the cluster version, such as 3.5.0,
+   * which lags behind. A cluster that is lost during an upgrade is thus restored with the etcd
+   * version of the member that was backed up last.
    */
   public Optional<Entry> lastOfRunningEtcd() {
     return best()
@@ -106,8 +107,8 @@ public record Listing(
   }
 
   /**
-   * Returns the best backup of the highest timeline that has not diverged, unless another program
-   * made it.
+   * Returns the best backup of the highest timeline that has not diverged from the store's main
+   * history. Empty if another tool made that backup.
    */
   public Optional<Entry> head() {
     return entries.stream()
@@ -117,7 +118,8 @@ public record Listing(
   }
 
   /**
-   * Returns the cluster whose history restores use, with the clusters from which it was restored.
+   * Returns the cluster whose backups a restore would use, together with its ancestors: the cluster
+   * that it was restored from, and so on.
    */
   public Optional<OwnerRecord.History> history() {
     return head()
@@ -151,8 +153,8 @@ public record Listing(
   }
 
   /**
-   * Returns the backups of a cluster, without those that share the reading cluster's ID but belong
-   * to another cluster.
+   * Returns the backups with a cluster ID. For the ID of the cluster that reads the store, it omits
+   * the backups of other clusters with the same ID.
    */
   public Stream<Entry> of(long clusterId) {
     return entries.stream()
@@ -166,7 +168,9 @@ public record Listing(
         .max(BY_TIMELINE);
   }
 
-  /** Whether a backup has diverged from a history with the same cluster ID. */
+  /**
+   * Whether a backup is diverged, and the history that it diverged from has the same cluster ID.
+   */
   public boolean isDivergedFromOwnId(Entry backup) {
     Timeline own = backup.origin().timeline();
     return own.diverged()
@@ -194,8 +198,8 @@ public record Listing(
   }
 
   /**
-   * Returns a warning, to follow the store's URL in a message, if several clusters share the store.
-   * Empty if no other cluster has made a backup within a day.
+   * Returns a warning if another cluster has also stored backups here within the last day. The text
+   * follows the store's URL in a message.
    */
   public Optional<String> shared(Instant now) {
     Optional<Entry> current = best();
@@ -214,8 +218,9 @@ public record Listing(
   }
 
   /**
-   * Returns the backups that were taken from a member after the last backup at which it agreed with
-   * the majority. Builds before 1.0.0 recorded only the name of the node.
+   * Returns the backups that were taken from a member since the last backup at which its data
+   * agreed with the majority's. Backups by builds before 1.0.0 lack the member ID, and are matched
+   * by node name.
    */
   public List<Entry> sinceLastAgreement(Contradiction member) {
     return latestFirst(member.clusterId()).stream()
@@ -229,8 +234,9 @@ public record Listing(
   }
 
   /**
-   * Returns the backups of any member, back to the last one at which this member agreed with the
-   * majority. This member may have recorded the changes after them.
+   * Returns the cluster's backups back to and including the last one at which the given member's
+   * data agreed with the majority's. Their incremental backups may have been recorded from that
+   * member.
    */
   List<Entry> fromLastAgreement(Contradiction member) {
     List<Entry> all = latestFirst(member.clusterId());
@@ -239,7 +245,10 @@ public record Listing(
     return all.stream().limit(later + 1).filter(Entry::isDescribed).toList();
   }
 
-  /** Sorts by raft term and index, because the nodes share one log but their clocks may differ. */
+  /**
+   * Returns a cluster's backups, latest first. It sorts by raft term and index, because the nodes
+   * share one log but their clocks may differ.
+   */
   private List<Entry> latestFirst(long clusterId) {
     return of(clusterId)
         .sorted(

@@ -6,10 +6,11 @@ import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
- * Where a backup comes from. Unknown numbers are 0 and unknown texts empty.
+ * The cluster, node and position in history that a backup comes from. Unknown numbers are 0, and
+ * unknown strings are empty.
  *
- * @param revision the member's revision right before the snapshot, which contains at least
- *     everything up to it
+ * @param revision the member's revision right before the snapshot; the snapshot may also contain
+ *     later revisions
  * @param term the raft term right before the snapshot
  * @param index the raft index right before the snapshot
  * @param etcdVersion the member's etcd version
@@ -36,8 +37,8 @@ public record Origin(
   }
 
   /**
-   * Whether users or roles may have changed since the backup. If the backup has no auth version,
-   * this is true whenever users or roles exist.
+   * Whether users or roles may have changed since the backup, given the current auth version. If
+   * the backup has no auth version, any change that the cluster ever made to them counts.
    */
   public boolean lacksAuth(long current) {
     return current != 0 && current != Math.max(1, authVersion);
@@ -60,7 +61,7 @@ public record Origin(
         clusterId, revision, term, index, etcdVersion, node, other, authVersion, source);
   }
 
-  /** Records the node that made the backup, if the backup is diverged. */
+  /** Adds the node that made the backup, if the backup diverges from the store's main history. */
   public Origin madeBy(DivergedSource maker) {
     return timeline.diverged()
         ? new Origin(

@@ -20,18 +20,20 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 
 /**
  * The members whose data differed from the majority's, and whose backups still have to be marked as
- * contradicted. The list is kept in a file, because the backup store may be down until the member
- * is gone or this node has crashed. Thread-safe.
+ * contradicted, that is, as having wrong data. The list is kept in a file, because the backup store
+ * may stay unreachable until after the member is removed or this node has crashed. Thread-safe.
  *
- * <p>When a member's data turns out to differ, all backups taken from it since it last agreed with
- * the majority are marked. If a version of the data has no majority, its backups are marked when
- * the last member with that version leaves. A marked backup does not count as verified, not even
- * for retention, and neither a verification nor a restore test removes the mark. The newest good
- * backup is published again. The next leader's node makes a backup at once, or else the other nodes
- * do after 30 seconds. A known difference does not start a new timeline.
+ * <p>All backups taken from such a member since it last agreed with the majority are marked. If no
+ * version of the data has a majority, the backups of a version are marked when the last member with
+ * that version leaves. A marked backup does not count as verified, not even for retention, and
+ * neither a verification nor a restore test removes the mark. The newest good backup is published
+ * again (copied to the store's fixed name). The next leader's node makes a new backup at once; if
+ * it does not, the other nodes do after 30 seconds. A known difference in the data does not start a
+ * new timeline.
  *
- * <p>Until that backup, a total loss would lose the writes that only the marked backups and their
- * incremental backups hold. With auto, those can be a day's writes.
+ * <p>Until that new backup exists, losing the whole cluster would lose the writes that only the
+ * marked backups and their incremental backups hold. With {@code snapshot.interval: auto}, those
+ * can be a day's writes.
  */
 public final class PendingMarks {
   private static final Logger LOG = LoggerFactory.getLogger(PendingMarks.class);
@@ -91,7 +93,7 @@ public final class PendingMarks {
     }
   }
 
-  /** Returns a listing as it will be when the marks are written. */
+  /** Returns the listing as it will be once the pending marks are written to the store. */
   public Listing applyTo(Listing listing) {
     Map<String, Entry> marked = new HashMap<>();
     for (Contradiction member : pending) {
@@ -121,9 +123,9 @@ public final class PendingMarks {
   }
 
   /**
-   * Marks the incremental backups that the member may have recorded. A chunk does not identify its
-   * recorder, but only the leader's node records, so this checks whether the member may have been
-   * the leader.
+   * Marks the incremental backups that may have been recorded from the member. An incremental
+   * backup does not identify its source, but only the leader's node records them, so this checks
+   * whether the member may have been the leader.
    */
   private void markChanges(Catalog catalog, Contradiction member) throws E2dException {
     Listing listing = catalog.listing();
@@ -144,8 +146,9 @@ public final class PendingMarks {
   }
 
   /**
-   * Whether a chunk has changes after the backup. It may be in another chain, because the first
-   * changes after a backup are stored with the previous backup.
+   * Whether a chunk (an incremental backup) has changes that were made after the full backup. The
+   * chunk may belong to another full backup, because the first changes after a backup are stored
+   * with the previous backup.
    */
   private static boolean follows(Listing listing, Place chunk, Entry backup) {
     return chunk.from() > backup.origin().revision()

@@ -21,8 +21,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * A store keeps a copy of its newest backup at a fixed name, the published name. This class finds
- * out which backup that object is a copy of. It uses a pointer object in the history folder if the
- * pointer matches the object's version, and otherwise compares the content.
+ * out which backup the object at that name is a copy of. A small pointer object gives the answer if
+ * it refers to the published object's current version. Otherwise, the content is compared.
  */
 record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   private static final Logger LOG = LoggerFactory.getLogger(Published.class);
@@ -49,8 +49,8 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   }
 
   /**
-   * Whether the object is not a copy of one of our backups. As long as there are backups, the copy
-   * of a deleted backup also counts as ours.
+   * Whether the object is not a copy of an e2d backup. A copy of a deleted backup still counts as
+   * e2d's if the pointer refers to it and the store has other backups.
    */
   boolean isForeign(StoredObject object, List<Entry> entries) throws E2dException {
     return entry(object, entries).isEmpty() && (entries.isEmpty() || pointer(object).isEmpty());
@@ -61,8 +61,8 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
   }
 
   /**
-   * Returns the ID of the backup that was published last. Returns empty if the pointer stays
-   * unreadable, for example because it was archived, so that it does not prevent a restore.
+   * Returns the ID of the backup that was published last. If the pointer stays unreadable, for
+   * example because it was archived, returns empty so that a restore can still proceed.
    */
   Optional<String> id() throws E2dException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -78,7 +78,10 @@ record Published(Store store, BackupObjectNames names, CatalogCache cache) {
     return Optional.empty();
   }
 
-  /** Records which backup the object is, so that the next node need not read it. */
+  /**
+   * Records in the pointer which backup the object is a copy of, so that other nodes need not read
+   * the whole object.
+   */
   void point(StoredObject object, String id) {
     try {
       SmallObjects.write(

@@ -7,16 +7,16 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The object in the backup store by which a companion announces to the other companions of its
- * cluster that it is the one that records backups. The companion rewrites the object repeatedly,
- * each time with different content.
+ * An object in the backup store with which a companion claims that it records the backups of its
+ * cluster, so that the other companions do not. The companion keeps rewriting the object, each time
+ * with different content.
  */
 public record RecorderClaim(Catalog catalog, long clusterId) {
 
   /** Returns the name of the object. */
   public String name() {
-    // A cluster that has diverged from the stored history with the same cluster ID needs its own
-    // recorder.
+    // A cluster that has diverged from the store's main history may still have the same cluster ID,
+    // so it needs a separate claim.
     String suffix = catalog.viewpoint().diverged() ? "-apart" : "";
     return catalog.names().folder() + "recorder-" + HexId.format(clusterId) + suffix + ".txt";
   }

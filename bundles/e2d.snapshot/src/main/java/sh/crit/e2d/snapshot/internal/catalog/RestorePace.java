@@ -15,13 +15,13 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * The durations of the last restore test, without its pauses. They are stored as a separate object,
- * because retention may delete the tested backup within an hour. The record's components are the
- * JSON fields.
+ * The durations that the last restore test measured, excluding its pauses. They are stored as a
+ * separate object in the backup store, because retention may delete the tested backup within an
+ * hour. The record's components are the JSON fields.
  *
- * <p>This is the speed of a single node. A restore takes longer if the nodes share a disk or a
- * network link to the store, or get the database from each other. A test with few incremental
- * backups (changes) says little about a restore with many.
+ * <p>The test measures a single node. A restore takes longer if the nodes share a disk or a network
+ * link to the store, or get the database from each other. A test with few incremental backups
+ * (changes) says little about a restore with many.
  *
  * @param time when the test ended, ISO-8601 in UTC
  * @param changesMillis the time for reading and applying the changes
@@ -52,7 +52,7 @@ public record RestorePace(
     }
   }
 
-  /** Returns the stored pace. Empty if it cannot be read, because nothing depends on it. */
+  /** Returns the stored durations. A failure to read them yields empty, as they are optional. */
   public static Optional<RestorePace> read(Catalog catalog) {
     try {
       String text = SmallObjects.read(catalog.store(), catalog.names().pace());
@@ -63,7 +63,7 @@ public record RestorePace(
     }
   }
 
-  /** Replaces the stored pace. A failure is only logged. */
+  /** Replaces the stored durations. A failure is only logged. */
   public void write(Catalog catalog) {
     try {
       SmallObjects.write(
@@ -73,7 +73,7 @@ public record RestorePace(
     }
   }
 
-  /** Returns how long a restore of that size takes, including the start of etcd. */
+  /** Estimates how long a restore of the given size takes, including the start of etcd. */
   public Duration untilServing(RestoreSize now) {
     return bounded(
         now.usualMillis(Phase.DOWNLOADING) * slowness(Phase.DOWNLOADING, now)
@@ -81,7 +81,10 @@ public record RestorePace(
             + now.usualStartMillis() * slowness(Phase.CREATING, now));
   }
 
-  /** Returns how long each phase takes. Without a test, an ordinary machine is assumed. */
+  /**
+   * Estimates how long each phase of a restore takes. Without a restore test, a typical machine is
+   * assumed.
+   */
   public static Map<Phase, Duration> forecast(Optional<RestorePace> test, RestoreSize now) {
     Map<Phase, Duration> times = new EnumMap<>(Phase.class);
     for (Phase phase : Phase.values()) {
@@ -97,7 +100,7 @@ public record RestorePace(
     return Duration.ofMillis(Math.min(Integer.MAX_VALUE, Math.round(millis)));
   }
 
-  /** Returns the factor by which a phase takes longer here than on an ordinary machine. */
+  /** Returns the factor by which a phase takes longer here than on a typical machine. */
   private double slowness(Phase phase, RestoreSize now) {
     return switch (phase) {
       case DOWNLOADING -> ratio(downloadMillis, size.usualMillis(phase), now.usualMillis(phase));
@@ -108,8 +111,9 @@ public record RestorePace(
   }
 
   /**
-   * Returns the slowdown relative to an ordinary machine. Work beyond the size of the test is
-   * scaled by a ratio that is closer to the measured one the longer the test ran.
+   * Returns the slowdown relative to a typical machine. The measured slowdown applies up to the
+   * size of the test. For work beyond that size, it is moved towards 1, and more so for a shorter
+   * test.
    */
   private static double ratio(long measured, long usualThen, long usualNow) {
     if (usualNow <= usualThen) {

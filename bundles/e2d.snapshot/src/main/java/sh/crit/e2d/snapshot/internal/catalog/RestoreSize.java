@@ -6,15 +6,16 @@ import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * How much work a restore has to do, and how long an ordinary machine takes for it. The rates only
- * have to be right in relation to each other, because a {@link RestorePace} scales them.
+ * How much work a restore has to do, and how long a typical machine takes for it. The assumed
+ * speeds only have to be right in relation to each other, because a {@link RestorePace} scales them
+ * by what a restore test measured.
  *
  * @param databaseBytes the size of the backup's database
  * @param chunks the number of objects with incremental backups (changes)
  * @param changeBytes the stored size of those objects
  */
 public record RestoreSize(long databaseBytes, long chunks, long changeBytes, long revisions) {
-  /** Returns the size of a backup with these chunks, which lead to that revision. */
+  /** Returns the size of a restore of a full backup and the chunks that lead to the revision. */
   public static RestoreSize of(Entry base, Collection<StoredObject> chunks, long revision) {
     return new RestoreSize(
         base.databaseBytes().orElse(base.stored().bytes()),
@@ -23,7 +24,7 @@ public record RestoreSize(long databaseBytes, long chunks, long changeBytes, lon
         Math.max(0, revision - base.origin().revision()));
   }
 
-  /** Returns the size of a restore that applies only this many of the revisions. */
+  /** Estimates the size of a restore that applies only the first {@code count} revisions. */
   public RestoreSize first(long count) {
     double share = revisions == 0 ? 0 : (double) Math.max(0, count) / revisions;
     return new RestoreSize(
@@ -33,7 +34,7 @@ public record RestoreSize(long databaseBytes, long chunks, long changeBytes, lon
         Math.max(0, count));
   }
 
-  /** Whether the restore is too short to be worth a store request for a better forecast. */
+  /** Whether the restore is so short that a better time estimate is not worth a store request. */
   public boolean isSmall() {
     return databaseBytes + changeBytes < 16 << 20 && chunks < 100;
   }

@@ -15,9 +15,9 @@ import java.util.Set;
  * Decides which backups are kept. Each period is measured back from the current time. Of each hour
  * or day, the last backup is kept.
  *
- * <p>The setting keep.changes keeps the last good backup before its period, and each later backup
- * that is followed by incremental backups. Backups dated in the future are kept as recent ones, and
- * do not count among the latest verified ones.
+ * <p>In addition, the setting keep.changes retains the last good backup before its period begins,
+ * and each later backup that has incremental backups. Backups dated in the future are kept as if
+ * they were recent, but do not count towards {@code atLeast}.
  *
  * @param all how long every backup is kept
  * @param hourly how long one backup per hour is kept
@@ -37,12 +37,13 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
   }
 
   /**
-   * Returns the backups to delete, latest first; none while the latest one is not verified, since
-   * earlier ones may still be needed.
+   * Returns the backups to delete, latest first. Returns none while the latest backup is not
+   * verified, because the earlier ones may still be needed.
    */
   public List<Entry> superfluous(Listing listing, Instant now) {
     Optional<Entry> newest = listing.best();
-    // Backups from a clock that was ahead are kept as recent, but displace no other backup.
+    // Backups dated in the future are left out here, so that they displace no other backup. They
+    // are still kept, as recent ones.
     List<Entry> past =
         listing.entries().stream().filter(e -> !WrongTimes.isAhead(e.time(), now)).toList();
     if (newest.flatMap(Entry::verified).isEmpty()
@@ -97,7 +98,7 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
     }
   }
 
-  /** A time in the future counts as recent. */
+  /** Whether a backup is at most this old. A backup dated in the future counts as recent. */
   private static boolean within(Duration age, Entry entry, Instant now) {
     return !entry.time().isBefore(now.minus(age));
   }

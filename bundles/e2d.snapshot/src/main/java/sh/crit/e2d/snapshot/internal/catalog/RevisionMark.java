@@ -10,16 +10,17 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * Keeps an object in the backup store with the highest revision that a restored cluster has started
- * with, or that a restore has replaced. This is needed because a restored cluster can be lost
- * before its first backup, and backups can be deleted.
+ * Keeps a high-water mark of revisions in the backup store: the highest revision that a restored
+ * cluster has started with, or that a restore has replaced. The backups alone do not show this
+ * revision, because a restored cluster can be lost before its first backup, and backups can be
+ * deleted.
  */
 public final class RevisionMark {
   private static final Pattern CONTENT = Pattern.compile("\\{\"revision\":(\\d{1,17})}\\s*");
 
   /**
-   * Revisions from this value up are ignored, so that a stray object name cannot use up all
-   * revisions.
+   * Revisions from this value up are ignored, so that a stray object with a huge number in its name
+   * cannot exhaust the range of revisions.
    */
   private static final long IMPLAUSIBLE = 100_000_000_000_000_000L;
 
@@ -30,8 +31,8 @@ public final class RevisionMark {
   }
 
   /**
-   * Returns the highest revision in the stored mark or in the name of any backup or chunk, of any
-   * timeline. Damaged objects count too, because clients have seen their revisions.
+   * Returns the highest revision in the stored mark or in the name of any full or incremental
+   * backup, of any timeline. Damaged backups count too, because clients have seen their revisions.
    */
   public static long highest(Catalog catalog) throws E2dException {
     BackupObjectNames names = catalog.names();

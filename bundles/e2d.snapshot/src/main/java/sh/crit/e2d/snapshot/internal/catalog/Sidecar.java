@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Stores an {@link Entry} as JSON next to its backup, and reads it. */
+/** Writes and reads sidecars. A sidecar is an {@link Entry} stored as JSON next to its backup. */
 record Sidecar(Store store, BackupObjectNames names) {
   private static final int SCHEMA = 1;
   private static final int ATTEMPTS = 3;
@@ -77,7 +77,10 @@ record Sidecar(Store store, BackupObjectNames names) {
   private record TestRestore(
       String time, long revision, long keys, String hash, boolean compared, long millis) {}
 
-  /** A failed test has its own field, because every stored {@link TestRestore} is a success. */
+  /**
+   * A failed restore test. It is stored in a separate JSON field, because every stored {@link
+   * TestRestore} means that the test passed.
+   */
   private record FailedTestRestore(String time, String problem) {}
 
   /** The version of the schema, which is read first. */
@@ -255,7 +258,10 @@ record Sidecar(Store store, BackupObjectNames names) {
         Objects.requireNonNullElse(from.suspect(), ""));
   }
 
-  /** Old sidecars have no timeline, but record where a cluster continued from older data. */
+  /**
+   * Returns the stored timeline, or a placeholder for an old sidecar that has none. In old
+   * sidecars, {@code ordered} marks the first backup after a cluster returned to older data.
+   */
   private static Timeline timeline(Document from) {
     if (from.timeline() == null) {
       return from.ordered() ? Timeline.UNNUMBERED_AGAIN : Timeline.UNNUMBERED;

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.storage.Upload;
 public final class SmallObjects {
   static final String OPERATION = "snapshot.catalog";
 
-  /** A larger object is not one of ours, and is not read into memory. */
+  /** At most this many bytes are read. e2d's own small objects are never larger. */
   private static final int LARGEST = 64 << 10;
 
   private SmallObjects() {}

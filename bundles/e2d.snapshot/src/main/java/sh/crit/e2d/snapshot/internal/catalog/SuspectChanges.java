@@ -5,23 +5,25 @@ import java.util.Optional;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /**
- * Warns about incremental backups (changes) that a member may have recorded while its data differed
- * from the majority's. The operator may still choose to restore them, because most of them are
- * correct, and they may be the only copy of those writes.
+ * Warns about incremental backups (changes) that may have been recorded from a member while its
+ * data differed from the majority's. The operator may still choose to restore them, because most of
+ * them are correct, and they may be the only copy of those writes.
  *
  * <p>A plain put takes its value from the request, so it is correct even on a damaged leader. A
- * change can be wrong or missing where etcd consults its own data: in a transaction that compares a
- * damaged key, in a put with ignore_value or ignore_lease, in a delete or a lease's expiry or
- * revocation when the member lacks a key or has an extra one, and when the recording catches up
- * from the damaged file. Such changes cannot be distinguished from the others, so all changes are
- * marked from the last backup at which the member agreed with the majority to the next good backup.
- * The changes after a backup are not marked if another member has been the leader since that
- * backup, without an election.
+ * change can be wrong or missing wherever etcd consults its own data. This applies to a transaction
+ * that compares a damaged key, and to a put with ignore_value or ignore_lease. It applies to a
+ * delete, or a lease's expiry or revocation, if the member lacks a key or has an extra one. It also
+ * applies when the recording catches up by reading the damaged database.
+ *
+ * <p>Such changes cannot be distinguished from the others. All changes are therefore marked as
+ * suspect, from the last backup at which the member agreed with the majority to the next good
+ * backup. The exception is a backup since which another member has been the leader, without an
+ * election.
  */
 public final class SuspectChanges {
   private SuspectChanges() {}
 
-  /** Returns the warning for the changes between a backup and the next good one, if any. */
+  /** Returns a warning if the changes between a backup and the next good backup are suspect. */
   public static Optional<String> after(Listing listing, Entry base) {
     if (!base.hasSuspectChanges()) {
       return Optional.empty();
@@ -38,7 +40,8 @@ public final class SuspectChanges {
   }
 
   /**
-   * Returns the first backup whose suspect changes a restore up to the given revision would use.
+   * Returns the earliest backup whose suspect changes would be applied by a restore from {@code
+   * base} up to revision {@code last}.
    */
   public static Optional<Entry> firstUsed(Listing listing, Entry base, long last) {
     return listing.entries().stream()

@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 
 /**
  * The history that a backup belongs to. Backups of one cluster and timeline continue each other in
- * revision order. A new timeline begins when a cluster replaces another, continues from older data
- * of its own, or bumps its revision in a recovery. A restore uses the timeline with the highest
+ * revision order. A new timeline begins when a cluster replaces another, returns to older data of
+ * its own, or bumps its revision in a recovery. A restore uses the timeline with the highest
  * number, so that no clocks or contents have to be compared.
  *
- * @param number grows with each new timeline of the backup store
- * @param diverged whether the cluster does not continue the history of the cluster that owns the
- *     store; no restore uses such a timeline automatically
- * @param follows the cluster from whose backup this cluster was restored; 0 for none
+ * @param number a number that grows with each new timeline of the backup store
+ * @param diverged whether this timeline is outside the store's main history, which is that of the
+ *     cluster that owns the store; no restore uses such a timeline automatically
+ * @param follows the ID of the cluster from whose backup this cluster was restored; 0 for none
  */
 public record Timeline(long number, boolean diverged, long follows) {
   /**
@@ -25,7 +25,7 @@ public record Timeline(long number, boolean diverged, long follows) {
   /** The first timeline of a store. */
   public static final Timeline FIRST = first(0);
 
-  /** For backups without a timeline; {@link #numbered} gives them one. */
+  /** A placeholder for backups without a timeline, until {@link #numbered} assigns one. */
   static final Timeline UNNUMBERED = new Timeline(Long.MIN_VALUE, false, 0);
 
   /** Like {@link #UNNUMBERED}, for the first backup after a cluster returned to older data. */
@@ -36,7 +36,7 @@ public record Timeline(long number, boolean diverged, long follows) {
     return new Timeline(BEFORE + 1, false, restoredFrom);
   }
 
-  /** Returns a timeline that replaces this one in restores. */
+  /** Returns the next timeline, which restores prefer to this one. */
   public Timeline next(long restoredFrom) {
     return new Timeline(Math.max(number + 1, FIRST.number), false, restoredFrom);
   }
@@ -46,17 +46,18 @@ public record Timeline(long number, boolean diverged, long follows) {
     return new Timeline(number, true, 0);
   }
 
-  /** Whether this timeline was stored in the sidecar, and not inferred. */
+  /** Whether this timeline was stored in the backup's description, rather than inferred. */
   public boolean isWritten() {
     return number > BEFORE;
   }
 
   /**
-   * Assigns timelines to backups that have none. When those backups were made, restores used the
-   * published backup (the copy at the store's fixed name), or a later backup of its cluster.
+   * Assigns timelines to old backups that were written without one. The result preserves what
+   * restores chose when those backups were made: the published backup (the copy at the store's
+   * fixed name), or a later backup of the same cluster.
    *
-   * @param latestFirst all backups, by time
-   * @param published the published backup, if it is one of these
+   * @param latestFirst all backups, sorted by time
+   * @param published the published backup, if it is one of these backups
    */
   static List<Entry> numbered(List<Entry> latestFirst, Optional<Entry> published) {
     List<Entry> numbered = new ArrayList<>();
@@ -69,7 +70,8 @@ public record Timeline(long number, boolean diverged, long follows) {
         continue;
       }
       if (later == null && published.isPresent() && !goesOnFrom(entry, published.get())) {
-        // This backup was copied into the store, or was never published.
+        // This backup does not continue the published one, so it was copied into the store, or was
+        // never published.
         numbered.add(entry.on(new Timeline(BEFORE, true, 0)));
         continue;
       }
@@ -91,8 +93,8 @@ public record Timeline(long number, boolean diverged, long follows) {
   }
 
   /**
-   * Returns the backup's own timeline. If a build without timelines made the backup, returns the
-   * timeline of the earlier backup that it continues.
+   * Returns the timeline that was stored with the backup. If an e2d version without timelines made
+   * the backup, returns the stored timeline of the cluster's latest earlier backup, if any.
    */
   private static Optional<Timeline> written(Entry entry, List<Entry> latestFirst) {
     return Stream.concat(Stream.of(entry), latestFirst.stream())

@@ -11,14 +11,15 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Determines whether users, roles or authentication were changed after a backup. It uses the
- * descriptions of later backups, whether or not those can be restored, and {@link UsersNote}s.
- * Within a timeline, the auth version only grows. An unknown version proves nothing.
+ * Determines whether etcd's users, roles or authentication were changed after a given backup, the
+ * base backup. It compares auth versions, which grow with each such change within a timeline. The
+ * versions come from {@link UsersNote}s and from the descriptions of later backups, even those that
+ * cannot be restored. An unknown version (0) proves nothing.
  */
 public final class UserChanges {
   /**
-   * The number of earlier backups whose notes are read. Changes have long since stopped being
-   * recorded in the chain of any older backup.
+   * The number of backups before the base backup whose users notes are read. Older backups stopped
+   * receiving incremental backups long before the base backup was made.
    */
   private static final int EARLIER_NOTES = 3;
 
@@ -30,8 +31,8 @@ public final class UserChanges {
   /** An observation of the auth version that a timeline had at this revision or later. */
   private record Sighting(long timeline, long term, long version, long revision) {
     /**
-     * A revision jump ends a timeline even if its number stays the same, as in {@link
-     * Entry#sameTimeline}.
+     * Whether a recovery bumped the revision between the two sightings. That starts a new timeline
+     * even if the number stays the same, as in {@link Entry#sameTimeline}.
      */
     boolean hasJumpedSince(Sighting previous) {
       return RestoreTime.hasJumped(previous.term, previous.revision, term, revision);
@@ -46,8 +47,8 @@ public final class UserChanges {
   /**
    * A change of users or roles.
    *
-   * @param until the last revision that is known to have had the users of the backup; the highest
-   *     possible number if only a later timeline has different users
+   * @param until the last revision at which the users are known to have matched the backup's;
+   *     {@code Long.MAX_VALUE} if only a later timeline has different users
    * @param version the latest auth version; 0 if unknown
    */
   public record Found(long until, long version) {}
@@ -59,8 +60,9 @@ public final class UserChanges {
   /**
    * Returns the change of users after a backup, if one is known.
    *
-   * @param chains the other backups in whose chains this backup's changes were recorded
-   * @param running the state of a member that still runs, if any
+   * @param chains the IDs of other backups whose incremental backups hold changes made after this
+   *     backup
+   * @param running the current state of a running member, if there is one
    */
   public static Optional<Found> after(
       Catalog catalog, Listing listing, Entry base, Set<String> chains, Optional<Origin> running)
@@ -73,7 +75,7 @@ public final class UserChanges {
     running
         .flatMap(now -> listing.headOf(now.clusterId()).map(e -> now.on(e.origin().timeline())))
         .ifPresent(changes::add);
-    // These notes are read by name, because the listing may lag.
+    // These notes are read by name, because the store's listing may not show them yet.
     Set<String> notes = new HashSet<>(chains);
     notes.add(base.id());
     Set<String> certain = new HashSet<>(notes);
@@ -99,8 +101,8 @@ public final class UserChanges {
   }
 
   /**
-   * Returns the auth version that a backup or its note shows; 0 if unknown. An unreadable note is
-   * taken to mean a later version than the backup's.
+   * Returns the highest auth version that a backup or its users note records; 0 if unknown. An
+   * unreadable note counts as the backup's version plus one.
    */
   public static long latest(Catalog catalog, Entry backup) throws E2dException {
     Origin origin = backup.origin();
@@ -117,7 +119,7 @@ public final class UserChanges {
     return other.sameTimeline(base) && other.origin().revision() > base.origin().revision();
   }
 
-  /** Returns the backups before this one, latest first. */
+  /** Returns the backups before the base backup, latest first. */
   private List<Entry> earlier(Listing listing) {
     long timeline = base.origin().timeline().number();
     return listing.entries().stream()
@@ -140,11 +142,11 @@ public final class UserChanges {
   }
 
   /**
-   * Adds the users note of a backup.
+   * Adds the sightings from the users note of a backup.
    *
    * @param term the raft term of that backup; 0 if unknown
-   * @param certain whether the note, even if it is unreadable, implies a change after the base
-   *     backup
+   * @param certain whether the mere existence of the note implies a change after the base backup,
+   *     so that it counts even if it is unreadable
    */
   private void add(UsersNote note, String backup, long term, boolean certain) {
     boolean here =

@@ -12,16 +12,17 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A small object next to a backup, which records that users or roles were changed after that
+ * A small object next to a backup, which records that etcd's users or roles were changed after that
  * backup. It is needed because incremental backups hold only etcd keys, and the next full backup
  * may never be made, or may be lost.
  *
  * @param clusterId the ID of the cluster that has the changed users
  * @param timeline the number of that cluster's timeline
- * @param authVersion the latest auth version that was seen there; 0 if unknown
- * @param previousVersion the auth version of the backup; 0 if unknown, or if the backup is of
+ * @param authVersion the latest auth version (a counter of such changes) that was seen in that
+ *     timeline; 0 if unknown
+ * @param previousVersion the auth version of the backup; 0 if unknown, or if the backup belongs to
  *     another timeline
- * @param until the last revision that is known to have had the previous version
+ * @param until the last revision at which the cluster is known to have had the previous version
  */
 public record UsersNote(
     long clusterId, long timeline, long authVersion, long previousVersion, long until) {
@@ -41,8 +42,8 @@ public record UsersNote(
   }
 
   /**
-   * Writes a note for the newest backup if the member's users differ from that backup's. Called
-   * before the backup with the new users is made.
+   * Writes a note for the newest backup if the cluster's current users differ from that backup's.
+   * Called before the next backup is made.
    */
   public static void beforeBackup(Catalog catalog, Listing listing, Origin now)
       throws E2dException {
@@ -116,8 +117,8 @@ public record UsersNote(
   }
 
   /**
-   * Merges this note with an earlier one. An earlier note of another timeline is kept, because it
-   * records when the backup's users stopped being current.
+   * Merges this note with an earlier one. If the earlier note is about another timeline, it usually
+   * takes precedence, because it records when the backup's users became outdated.
    */
   private UsersNote with(UsersNote earlier) {
     if (earlier.clusterId != clusterId || earlier.timeline != timeline) {

@@ -3,18 +3,20 @@ package sh.crit.e2d.snapshot.internal.catalog;
 import java.util.Map;
 
 /**
- * Lets a listing of the backup store determine which backups with this node's cluster ID really
- * belong to this node's cluster.
+ * Describes the cluster that reads a backup store. Several clusters can have the same ID, so a
+ * listing uses this to determine which backups really belong to the reading cluster.
  *
- * @param clusterId 0 if it is not known
- * @param members the members' fingerprints by address; empty if they are not known
+ * @param clusterId the cluster's ID; 0 if it is not known
+ * @param members the fingerprints that identify the members' machines, by address; empty if they
+ *     are not known
  * @param diverged whether all of the cluster's own backups have diverged from the store's main
  *     history
- * @param ownsStore whether the cluster may also delete backups other than its own diverged ones
+ * @param ownsStore whether the cluster owns the store; if not, it may delete only its own diverged
+ *     backups
  */
 public record Viewpoint(
     long clusterId, Map<String, String> members, boolean diverged, boolean ownsStore) {
-  /** For a reader that belongs to no cluster. */
+  /** The viewpoint of a reader that belongs to no cluster. */
   public static final Viewpoint NONE = new Viewpoint(0, Map.of(), false, true);
 
   public Viewpoint withDiverged(boolean other) {

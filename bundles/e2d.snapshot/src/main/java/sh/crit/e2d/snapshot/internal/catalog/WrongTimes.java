@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Recognises timestamps from a clock that was ahead. Such a timestamp is in the future or, once it
- * has passed, is later than the timestamp of a newer backup.
+ * Recognises timestamps from a clock that was ahead. Such a timestamp is either still in the
+ * future, or is later than the timestamp of a backup that was made after it.
  *
  * <p>When a clock that was more than 10 minutes ahead is corrected, a full backup is made, and the
- * recovery window starts again. A restore to a time between the clock jump and that backup is
- * refused.
+ * point-in-time recovery window starts again. A restore to a time between the clock jump and that
+ * backup is refused.
  */
 public record WrongTimes(Listing listing, Instant now) {
-  /** How far the clocks of two machines may differ. */
+  /** The tolerated clock skew between two machines. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
 
   /**
-   * If two times are out of order by more than this and both have passed, the earlier one is
-   * assumed to be wrong, because a machine without a hardware clock starts in the past.
+   * If two past timestamps are out of order by more than this, the lower one is assumed to be
+   * wrong, because a machine without a hardware clock boots with a date far in the past.
    */
   private static final Duration RESET = Duration.ofDays(7);
 
@@ -32,7 +32,7 @@ public record WrongTimes(Listing listing, Instant now) {
     return isWrong(begun, backup, backup.origin().revision() + 1) || isBehind(backup);
   }
 
-  /** Whether a backup is dated much earlier than a backup that precedes it. */
+  /** Whether a backup is dated much earlier than a backup with a lower revision in its timeline. */
   public boolean isBehind(Entry backup) {
     return listing.entries().stream()
         .filter(e -> e.time().isAfter(backup.time().plus(RESET)) && !isAhead(e.time(), now))
@@ -40,7 +40,7 @@ public record WrongTimes(Listing listing, Instant now) {
             e -> e.sameTimeline(backup) && e.origin().revision() < backup.origin().revision());
   }
 
-  /** Whether the time of a recorded change in the given backup's timeline is wrong. */
+  /** Whether the timestamp of a revision in the given backup's timeline is wrong. */
   public boolean isWrong(Instant time, Entry backup, long revision) {
     return isAhead(time, now)
         || listing.entries().stream()
@@ -49,8 +49,8 @@ public record WrongTimes(Listing listing, Instant now) {
   }
 
   /**
-   * Whether a state in the given backup's timeline needs a new backup, because it is dated in the
-   * future and no backup with a correct time covers it.
+   * Whether a new backup is needed because the given revision or backup is dated in the future, and
+   * no correctly dated, verified backup of that timeline contains the revision.
    */
   public boolean needsBackup(Entry backup, Instant time, long revision) {
     return (isAhead(time, now) || isAhead(backup.time(), now))

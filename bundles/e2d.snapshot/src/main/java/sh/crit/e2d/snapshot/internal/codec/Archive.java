@@ -13,8 +13,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /**
- * Finds the single backup in an archive. The archive may contain other files, such as certificates.
- * They are read too, because only a complete archive proves that its content is intact.
+ * Streams the single backup in an archive. The archive may contain other files, such as
+ * certificates. They are read and discarded, because the backup is known to be intact only once the
+ * whole archive was read.
  */
 abstract class Archive extends UnpackedInputStream {
   /** Enough bytes to recognise the type of a file even if it is compressed. */
@@ -22,10 +23,10 @@ abstract class Archive extends UnpackedInputStream {
 
   private static final int MAX_NAMES = 3;
 
-  /** Every Velero archive has this file; it contains Kubernetes objects. */
+  /** A file that identifies a Velero archive, which holds Kubernetes objects and no database. */
   private static final String VELERO = "metadata/version";
 
-  /** The name of the object, for messages. */
+  /** The name of the archive in the backup store, for messages. */
   final String object;
 
   private final String format;
@@ -35,10 +36,10 @@ abstract class Archive extends UnpackedInputStream {
   private InputStream content;
 
   /**
-   * Reads an archive.
+   * Creates a reader for an archive.
    *
    * @param format the type of archive, for messages
-   * @param isBackup recognises a backup by the beginning of a file
+   * @param isBackup tests whether a file is a backup, given its first bytes
    */
   Archive(String object, String format, Predicate<byte[]> isBackup) {
     this.object = object;
@@ -47,13 +48,13 @@ abstract class Archive extends UnpackedInputStream {
   }
 
   /**
-   * Moves to the next file, after the one before was read to its end.
+   * Moves to the next file. The previous file must have been read to its end.
    *
-   * @return its name, or empty at the end of a complete archive
+   * @return the file's name, or empty at the end of a complete archive
    */
   abstract Optional<String> nextFile() throws IOException;
 
-  /** Reads from the current file; -1 at its end, if it is complete. */
+  /** Reads from the current file. Returns -1 at the end of the file, but only if it is complete. */
   abstract int readFile(byte[] bytes, int offset, int length) throws IOException;
 
   @Override

@@ -5,7 +5,7 @@ import java.util.zip.Deflater;
 
 /**
  * Compresses pieces of a stream. Concatenated, the results form one deflate stream without its
- * final block. Not thread-safe. {@link #close()} frees memory outside of the heap.
+ * final block. Not thread-safe. {@link #close()} frees native memory.
  */
 final class BlockDeflater implements AutoCloseable {
   private final Deflater deflater;
@@ -13,7 +13,7 @@ final class BlockDeflater implements AutoCloseable {
   private byte[] output = new byte[DeflateBlock.BYTES + DeflateBlock.SLACK];
 
   /**
-   * @param level 0 to 9
+   * @param level the compression level, 0 to 9
    */
   BlockDeflater(int level) {
     this.deflater = new Deflater(level, true);
@@ -21,12 +21,12 @@ final class BlockDeflater implements AutoCloseable {
   }
 
   /**
-   * Compresses a piece, independently of earlier ones. The result ends on a byte boundary.
+   * Compresses a piece, independently of earlier calls. The result ends on a byte boundary.
    *
    * @param window the bytes right before the piece, to which the result may refer
-   * @param windowed their number, at most {@link DeflateBlock#WINDOW}
-   * @param input holds the piece from its first byte on
-   * @param length of the piece, 0 to {@link DeflateBlock#BYTES}
+   * @param windowed the number of bytes in the window, at most {@link DeflateBlock#WINDOW}
+   * @param input the piece, starting at index 0
+   * @param length the length of the piece, 0 to {@link DeflateBlock#BYTES}
    * @return the size of the result in {@link #output()}
    */
   int deflate(byte[] window, int windowed, byte[] input, int length) {

@@ -16,8 +16,8 @@ public final class Codecs {
   /**
    * Opens a stream that compresses what is written to it.
    *
-   * @param object name for messages
-   * @param to flushed at the end, never closed
+   * @param object the name of the object being written, for messages
+   * @param to the destination, which is flushed at the end but never closed
    * @param cores how many threads may compress
    */
   public static FinishingOutputStream pack(
@@ -31,8 +31,8 @@ public final class Codecs {
   }
 
   /**
-   * Opens a single-threaded compressing stream that writes to another layer. Finishing or closing
-   * the result also finishes or closes that layer. The layer is closed if opening fails.
+   * Opens a single-threaded compressing stream that writes to {@code layer}. Finishing or closing
+   * the returned stream also finishes or closes the layer. The layer is closed if opening fails.
    */
   public static FinishingOutputStream packInto(
       CompressionSettings packing, String object, FinishingOutputStream layer) throws IOException {
@@ -65,25 +65,28 @@ public final class Codecs {
   }
 
   /**
-   * Opens the backup in an object, whatever wraps it: gzip, zstd, a zip or tar archive, or several
-   * of these. The stream ends with {@code -1} only if all these layers are complete.
+   * Opens the backup in a stored object, removing any layers of gzip, zstd, zip or tar. The stream
+   * ends with {@code -1} only if all these layers are complete.
    *
-   * @param object name for messages
-   * @param from the object from its first byte; read to its end, and perhaps closed
+   * @param object the name of the object, for messages
+   * @param from the object's content from its first byte; it is read to its end, and may be closed
    */
   public static InputStream unpack(String object, InputStream from) throws IOException {
     return UnpackedBackup.of(object, from, UnpackedBackup.MAX);
   }
 
-  /** Removes only compression, for content that may look like an archive by chance. */
+  /**
+   * Removes only compression and leaves tar alone, for content that may look like an archive by
+   * chance.
+   */
   public static InputStream decompress(String object, InputStream from) throws IOException {
     return UnpackedBackup.of(
         object, from, UnpackedBackup.MAX, head -> Compression.of(head) != Compression.NONE);
   }
 
   /**
-   * Whether a file with this beginning is a bare database. The wrapping is checked too, because a
-   * compressed file may have the database's magic number at the same offset.
+   * Whether a file with these first bytes is a plain bbolt database. Compressed files and archives
+   * are ruled out first, because they may have the database's magic number at the same offset.
    */
   public static boolean isDatabase(byte[] head) {
     return !UnpackedBackup.isWrapped(head) && FirstPage.begins(head);
@@ -97,7 +100,7 @@ public final class Codecs {
     return first;
   }
 
-  /** Without compression, there is no trailer to write. */
+  /** Returns a stream that does not compress, so finishing it only flushes. */
   private static FinishingOutputStream plain(OutputStream to) {
     return new FinishingOutputStream() {
       @Override
@@ -115,7 +118,7 @@ public final class Codecs {
     };
   }
 
-  /** Whether the library of zstd loads on this machine. */
+  /** Whether zstd's native library can be loaded on this machine. */
   public static boolean hasZstd() {
     try {
       return withLibrary("", () -> true);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** The compression of a backup, which is recognised by its first bytes, never by its name. */
+/** The compression of a backup. It is detected from the backup's first bytes, never its name. */
 public enum Compression {
   NONE,
   GZIP,

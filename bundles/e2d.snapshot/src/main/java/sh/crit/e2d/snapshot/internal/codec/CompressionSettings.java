@@ -1,9 +1,9 @@
 package sh.crit.e2d.snapshot.internal.codec;
 
 /**
- * A compression and its level.
+ * A compression algorithm and its level.
  *
- * @param level higher is slower but smaller; 0 without compression
+ * @param level the compression level, where higher is slower but smaller; 0 for no compression
  */
 public record CompressionSettings(Compression compression, int level) {
   public static final CompressionSettings NONE = new CompressionSettings(Compression.NONE, 0);

@@ -6,14 +6,14 @@ import java.util.concurrent.Callable;
 import java.util.zip.Checksum;
 
 /**
- * A piece of the input and its compressed form; the object is reused. The stream's thread fills and
- * empties it, and a worker compresses it in between.
+ * A reusable buffer for a piece of the input and its compressed form. The thread that writes to the
+ * stream fills the block, a worker thread compresses it, and the first thread writes the result.
  *
  * <p>The result ends on a byte boundary without ending the deflate stream, so that blocks which
- * were compressed separately can follow each other.
+ * were compressed separately can be concatenated.
  */
 final class DeflateBlock implements Callable<DeflateBlock> {
-  /** Large enough to compress well, small enough for a small heap. */
+  /** The size of a block's input: large enough to compress well, small enough for a small heap. */
   static final int BYTES = 256 << 10;
 
   /** The window of deflate: how far back it can refer. */
@@ -34,8 +34,8 @@ final class DeflateBlock implements Callable<DeflateBlock> {
   }
 
   /**
-   * Resets this block to follow the previous one, whose end serves as the dictionary; null for the
-   * first block.
+   * Resets this block to follow {@code before}, whose last bytes serve as the dictionary. Pass null
+   * for the first block of a stream.
    */
   void begin(DeflateBlock before) {
     filled = 0;
@@ -62,7 +62,7 @@ final class DeflateBlock implements Callable<DeflateBlock> {
     return filled == 0;
   }
 
-  /** Adds the input to a checksum, and returns its size. */
+  /** Adds the block's input to a checksum, and returns the size of the input. */
   int addTo(Checksum checksum) {
     checksum.update(input, 0, filled);
     return filled;

@@ -24,7 +24,7 @@ public final class FirstPage {
     return page.add(file, 0, file.length) && page.isDatabase();
   }
 
-  /** Adds bytes until the beginning is complete; returns whether it is. */
+  /** Collects the file's first bytes, and returns whether it has all {@code BYTES} of them. */
   public boolean add(byte[] bytes, int offset, int length) {
     int take = Math.min(length, head.length - filled);
     System.arraycopy(bytes, offset, head, filled, take);
@@ -32,20 +32,20 @@ public final class FirstPage {
     return filled == head.length;
   }
 
-  /** Whether this is a database, of a machine with either byte order. */
+  /** Whether the bytes have bbolt's magic number, in either byte order. */
   public boolean isDatabase() {
     int found = ByteBuffer.wrap(head).getInt(MAGIC_AT);
     return found == MAGIC || Integer.reverseBytes(found) == MAGIC;
   }
 
-  /** Whether the database has pages beyond this size. */
+  /** Whether the meta page says that the database is larger than the given size. */
   public boolean isLongerThan(long bytes) {
     return pageSize() > 0 && pages() > bytes / pageSize();
   }
 
   /**
-   * Truncates the space that bbolt has preallocated. Both meta pages are read, because either may
-   * be the newer one.
+   * Truncates the file to remove the unused space that bbolt has preallocated. Both meta pages are
+   * read, because either may be the newer one.
    */
   public static void trim(FileChannel database) throws IOException {
     FirstPage first = at(database, 0);

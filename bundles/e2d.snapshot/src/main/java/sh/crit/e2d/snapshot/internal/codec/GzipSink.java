@@ -20,10 +20,10 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
- * Compresses with several threads into one gzip member, so that a truncated file always lacks its
- * trailer.
+ * Compresses with several threads. The output is a single gzip member (one header and one trailer),
+ * so that a truncated file always lacks its trailer and is detected.
  *
- * <p>It uses the JDK's deflater, because the blocks of libdeflate would be separate members.
+ * <p>It uses the JDK's deflater, because libdeflate would make each block a separate gzip member.
  */
 final class GzipSink extends FinishingOutputStream {
   /** More threads would compress faster than a store accepts the data, and fill a small heap. */
@@ -50,7 +50,7 @@ final class GzipSink extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * @param level 0 to 9
+   * @param level the compression level, 0 to 9
    * @param cores how many threads may compress, up to {@link #MAX_THREADS}
    */
   GzipSink(OutputStream to, int level, int cores) throws IOException {
@@ -114,7 +114,8 @@ final class GzipSink extends FinishingOutputStream {
     finished = true;
     workers.shutdownNow();
     try {
-      // A block takes milliseconds, and its memory must not be freed while it is compressed.
+      // Wait for the workers, because a block's memory must not be freed while it is being
+      // compressed. A block takes only milliseconds.
       if (workers.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
         blocks.forEach(DeflateBlock::end);
         blocks.clear();
@@ -126,8 +127,8 @@ final class GzipSink extends FinishingOutputStream {
 
   private void submit() throws IOException {
     DeflateBlock full = current;
-    // Take the next block before the full one is submitted, so that the same block is not taken
-    // again.
+    // Take the next block before submitting the full one. Otherwise take() could return the full
+    // block, whose input the next block needs as its dictionary.
     DeflateBlock next = take();
     next.begin(full);
     hand(full);

@@ -6,9 +6,9 @@ import java.util.zip.CRC32;
 import java.util.zip.Inflater;
 
 /**
- * Reads gzip to its end: one or several members, and nothing after them. The JDK's stream uses
- * {@code available()} to decide whether another member follows, so it can mistake half a backup for
- * a complete one.
+ * Decompresses a gzip file, which must consist of one or more gzip members and nothing else. The
+ * JDK's GZIPInputStream is avoided because it uses {@code available()} to decide whether another
+ * member follows, so it can mistake half a backup for a complete one.
  */
 final class GzipSource extends UnpackedInputStream {
   private static final int MAGIC = 0x8b1f;
@@ -50,7 +50,7 @@ final class GzipSource extends UnpackedInputStream {
     return -1;
   }
 
-  /** Skips the header of a member. */
+  /** Skips the header of a gzip member. */
   private void header() throws IOException {
     if (input.half() != MAGIC || input.octet() != DEFLATE) {
       throw input.damaged("the data after it is not gzip");

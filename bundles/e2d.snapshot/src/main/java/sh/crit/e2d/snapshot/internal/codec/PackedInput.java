@@ -6,7 +6,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
-/** The bytes of a gzip file or zip archive: little-endian numbers and compressed data. */
+/** Reads little-endian numbers and compressed data from a gzip file or zip archive. */
 final class PackedInput {
   static final int BUFFER_BYTES = 64 << 10;
 
@@ -18,7 +18,7 @@ final class PackedInput {
   private int end;
 
   /**
-   * @param format for messages
+   * @param format the name of the file format, for messages
    */
   PackedInput(InputStream from, String object, String format) {
     this.from = from;
@@ -29,7 +29,7 @@ final class PackedInput {
   /**
    * Decompresses some bytes.
    *
-   * @return their number, or -1 at the end of the compressed data
+   * @return the number of decompressed bytes, or -1 at the end of the compressed data
    */
   int inflate(Inflater inflater, byte[] bytes, int offset, int length) throws IOException {
     try {

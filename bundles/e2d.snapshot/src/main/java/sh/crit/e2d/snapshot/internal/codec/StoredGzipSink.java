@@ -8,11 +8,14 @@ import java.util.zip.CRC32;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
- * Writes gzip of level 0, which does not compress. It needs neither the threads nor the large
- * buffers of {@link GzipSink}, which would be allocated again for each incremental backup.
+ * Writes gzip at level 0, which does not compress. It avoids the threads and large buffers of
+ * {@link GzipSink}, which would otherwise be allocated for each incremental backup.
  */
 final class StoredGzipSink extends FinishingOutputStream {
-  /** A stored block begins with its type, its length, and the complement of its length. */
+  /**
+   * The size of the header of an uncompressed deflate block: its type, its length, and the
+   * complement of its length.
+   */
   private static final int HEAD_BYTES = 5;
 
   private final OutputStream to;

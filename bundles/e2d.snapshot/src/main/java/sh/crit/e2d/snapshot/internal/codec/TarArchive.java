@@ -14,13 +14,13 @@ import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
-/** Reads a tar archive: old, POSIX or GNU. Tar only has checksums of headers. */
+/** Reads a tar archive in the old, POSIX or GNU format. Tar has checksums only for headers. */
 final class TarArchive extends Archive {
   static final int BLOCK = TarConstants.DEFAULT_RCDSIZE;
 
   /**
-   * Headers are limited in size and number, because the library holds long names and attributes in
-   * memory, and reads them recursively.
+   * Headers are limited in size and number, because commons-compress holds long names and
+   * attributes in memory, and reads their headers recursively.
    */
   private static final int MAX_HEADER_LENGTH = 1 << 20;
 
@@ -47,11 +47,12 @@ final class TarArchive extends Archive {
     try {
       return block.length >= BLOCK
           && block[0] != 0
-          // The library reads a missing checksum as 0, which random signed bytes may add up to.
+          // Require a checksum. The library reads a missing one as 0, and the signed sum of random
+          // bytes may also be 0.
           && block[TarConstants.CHKSUM_OFFSET] != 0
           && TarUtils.verifyCheckSum(Arrays.copyOf(block, BLOCK));
     } catch (IllegalArgumentException e) {
-      // There is no number where the checksum belongs.
+      // The checksum field does not contain a number.
       return false;
     }
   }
@@ -82,8 +83,8 @@ final class TarArchive extends Archive {
   }
 
   /**
-   * Classifies an error as damage. If the backup store failed instead, the read here throws that
-   * failure again.
+   * Converts an error of the library into a report of a damaged archive. If the real cause was a
+   * failure to read from the backup store, {@code from.read()} throws that failure again.
    */
   private UnusableObjectException explained(Exception e) throws IOException {
     if (e instanceof UnusableObjectException known) {
@@ -93,8 +94,8 @@ final class TarArchive extends Archive {
   }
 
   /**
-   * Checks the headers. On its own, the library ignores checksums, and mistakes a partial header
-   * for the end.
+   * A tar stream that checks each header. The library alone ignores header checksums, and mistakes
+   * a partial header for the end of the archive.
    */
   private final class CheckedHeaders extends TarArchiveInputStream {
     CheckedHeaders() {

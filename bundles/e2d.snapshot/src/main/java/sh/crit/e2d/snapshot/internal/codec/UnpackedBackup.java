@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
-/** A backup without the compression and archives around it. */
+/** A stream that reads a backup after removing the compression and archive layers around it. */
 final class UnpackedBackup extends FilterInputStream {
   /**
    * The maximum number of layers. It is enough for every real file, and stops a file that unpacks
@@ -31,7 +31,7 @@ final class UnpackedBackup extends FilterInputStream {
     return of(object, from, most, UnpackedBackup::isWrapped);
   }
 
-  /** Unwraps compression and archive layers as long as their first bytes pass the test. */
+  /** Removes compression and archive layers as long as {@code opens} accepts their first bytes. */
   static InputStream of(String object, InputStream from, int most, Predicate<byte[]> opens)
       throws IOException {
     UnpackedBackup unwrapped = new UnpackedBackup(from);
@@ -65,7 +65,7 @@ final class UnpackedBackup extends FilterInputStream {
     return signature == ZipArchive.FILE || signature == ZipArchive.END;
   }
 
-  /** Opens the outermost compression or archive of a file that {@link #isWrapped}. */
+  /** Opens the outermost layer of a file for which {@link #isWrapped} is true. */
   private static InputStream open(String object, InputStream in, byte[] head, int most)
       throws IOException {
     if (isZip(head)) {
@@ -93,7 +93,7 @@ final class UnpackedBackup extends FilterInputStream {
     return head;
   }
 
-  /** Frees memory outside of the heap. */
+  /** Closes all layers, which frees their native memory. */
   @Override
   public void close() throws IOException {
     while (!opened.isEmpty()) {

@@ -8,14 +8,14 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /**
- * The unpacked content of a stream. After a failure every later read fails too, so that a caller
- * may ignore failures when it only checks the beginning.
+ * A stream of unpacked content. After a read has failed, every later read throws the same
+ * exception, so a caller that only inspects the first bytes can safely ignore a failure.
  */
 abstract class UnpackedInputStream extends InputStream {
   private IOException failure;
   private boolean ended;
 
-  /** Returns the first bytes; fewer at the end, or if reading fails. */
+  /** Reads the first bytes of a stream. Returns fewer if the stream ends or is damaged. */
   static byte[] beginning(InputStream in, int length) throws IOException {
     byte[] first = new byte[length];
     int filled = 0;
@@ -35,10 +35,13 @@ abstract class UnpackedInputStream extends InputStream {
     return Arrays.copyOf(first, filled);
   }
 
-  /** As {@link #read(byte[], int, int)}, with a length above 0; not called again after the end. */
+  /**
+   * Reads like {@link #read(byte[], int, int)}. The length is always above 0, and the method is not
+   * called again after it has returned -1.
+   */
   protected abstract int next(byte[] bytes, int offset, int length) throws IOException;
 
-  /** Frees memory outside of the heap. */
+  /** Frees native memory when the stream is closed. */
   protected void end() throws IOException {}
 
   @Override

@@ -9,13 +9,14 @@ import java.util.zip.CRC32;
 import java.util.zip.Inflater;
 
 /**
- * Reads a zip archive to its end, including its directory, so that a truncated archive is detected.
- * The JDK's stream stops before the directory, and refuses some archives that were written to a
- * pipe. The stream of commons-compress compares no checksums, mistakes a truncated header for the
- * end, and holds an uncompressed file from a pipe in memory.
+ * Reads a zip archive to its end, including its central directory, so that a truncated archive is
+ * detected. The existing readers are unsuitable. The JDK's stops before the directory, and refuses
+ * some archives that were written to a pipe. The one in commons-compress compares no checksums,
+ * mistakes a truncated header for the end, and buffers a whole uncompressed file in memory if the
+ * archive was written to a pipe.
  */
 final class ZipArchive extends Archive {
-  /** The signatures of a file, and of an archive without files. */
+  /** The signatures that begin a file's header (FILE) and an archive without files (END). */
   static final int FILE = 0x04034b50;
 
   static final int END = 0x06054b50;
@@ -141,13 +142,14 @@ final class ZipArchive extends Archive {
     long plain = file.size;
     if (file.described()) {
       sum = input.word();
-      // The descriptor's signature is optional. If the checksum equals it by chance, the value
-      // appears twice.
+      // Skip the data descriptor's optional signature. If the checksum equals the signature by
+      // chance, the value must appear twice.
       if (sum == DESCRIPTOR) {
         sum = input.word();
       }
       long packed = file.method == DEFLATED ? inflater.getBytesRead() : size;
-      // Writers that did not know the size in advance use short fields, even for large files.
+      // A writer that did not know the size in advance uses 32-bit fields in the header even for a
+      // large file, so the actual sizes also decide whether the descriptor has 64-bit fields.
       boolean large = file.large || packed >= SIZE_IN_EXTRA || size >= SIZE_IN_EXTRA;
       if (large) {
         input.doubleWord();
@@ -162,7 +164,7 @@ final class ZipArchive extends Archive {
     }
   }
 
-  /** Reads the directory, which must list the same number of files. */
+  /** Reads the central directory, which must list as many files as were read. */
   private void directory(int first) throws IOException {
     int listed = 0;
     int signature = first;

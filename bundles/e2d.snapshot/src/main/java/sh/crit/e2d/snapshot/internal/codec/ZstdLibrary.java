@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Loads the native library of zstd, from e2d's installation or from where the OSGi framework
- * unpacks this bundle's copy.
+ * Loads zstd's native library, either from e2d's installation or from the copy in this OSGi bundle,
+ * which the framework unpacks.
  */
 @SuppressWarnings("restricted")
 final class ZstdLibrary {
@@ -17,11 +17,11 @@ final class ZstdLibrary {
   private ZstdLibrary() {}
 
   /**
-   * The path of a native library in e2d's installation. It can always be loaded from there, whereas
-   * data and temporary directories may be mounted {@code noexec}.
+   * Returns the path of a native library in e2d's installation. Libraries can always be loaded from
+   * there, whereas data and temporary directories may be mounted {@code noexec}.
    *
-   * @param name the name without the system's prefix and suffix
-   * @return empty outside of e2d, and if there is no library for this machine
+   * @param name the library's name without the platform's prefix and suffix
+   * @return empty if e2d.home is not set, or if there is no library for this machine
    */
   static Optional<Path> library(String name) {
     return Optional.ofNullable(System.getProperty("e2d.home"))
@@ -30,7 +30,7 @@ final class ZstdLibrary {
         .filter(Files::exists);
   }
 
-  /** Loads the library from e2d's files; returns whether that was possible. */
+  /** Loads the library from e2d's installation, and returns whether that succeeded. */
   private static boolean loadInstalled() {
     Optional<Path> library = library(ZSTD);
     if (library.isEmpty()) {
@@ -40,15 +40,15 @@ final class ZstdLibrary {
       System.load(library.get().toString());
       return true;
     } catch (UnsatisfiedLinkError e) {
-      // This OSGi bundle already loaded that file before the bundle was updated, so it has to load
-      // a copy instead.
+      // This OSGi bundle already loaded the file before an update of the bundle, so it has to load
+      // its own copy instead.
       return false;
     }
   }
 
   /**
-   * Loads zstd, once. The library's own loader would unpack it to the temporary directory, which
-   * may be mounted {@code noexec}.
+   * Loads zstd unless it is already loaded. zstd-jni's own loader is the last resort, because it
+   * unpacks the library to the temporary directory, which may be mounted {@code noexec}.
    *
    * @throws LinkageError if there is no library for this machine
    */
@@ -66,8 +66,8 @@ final class ZstdLibrary {
       Native.assumeLoaded();
       return true;
     } catch (UnsatisfiedLinkError e) {
-      // Outside of a framework, as in tests, the library is not on a path, and is loaded from its
-      // jar.
+      // Outside of an OSGi framework, as in tests, the library is not on the library path. The
+      // caller then loads it from its jar.
       return false;
     }
   }

@@ -7,10 +7,10 @@ import java.io.OutputStream;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
- * Compresses into one zstd frame with a checksum, so that a truncated file is noticed.
+ * Compresses into one zstd frame with a checksum, so that a truncated file is detected.
  *
- * <p>It uses the reference library, because aircompressor reads only small windows and needs {@code
- * sun.misc.Unsafe}.
+ * <p>It uses the native zstd library, because the pure Java aircompressor reads only small windows
+ * and needs {@code sun.misc.Unsafe}.
  */
 final class ZstdSink extends FinishingOutputStream {
   private final Detachable below;
@@ -18,7 +18,7 @@ final class ZstdSink extends FinishingOutputStream {
   private boolean finished;
 
   /**
-   * @param level 1 to 19
+   * @param level the compression level, 1 to 19
    */
   ZstdSink(OutputStream to, int level) throws IOException {
     this.below = new Detachable(to);
@@ -43,8 +43,8 @@ final class ZstdSink extends FinishingOutputStream {
   }
 
   /**
-   * The library frees its memory only after it has written the end of the frame, so that end is
-   * written and discarded.
+   * Frees the library's memory without completing the output. The library frees it only after
+   * writing the end of the frame, so that end is written and discarded.
    */
   @Override
   public void close() throws IOException {
@@ -53,7 +53,10 @@ final class ZstdSink extends FinishingOutputStream {
     frame.close();
   }
 
-  /** Stays open when the frame ends, and discards everything after {@link #detach}. */
+  /**
+   * Keeps the destination open when the frame is closed, and discards all output after {@link
+   * #detach}.
+   */
   private static final class Detachable extends FilterOutputStream {
     Detachable(OutputStream to) {
       super(to);

@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
-/** Formats backups for people. No text has a line end after its last line. */
+/** Formats the output of the backup commands as text, without a trailing newline. */
 public final class BackupText {
   private static final String NOT_HERE =
       "not scheduled on this node; only one node takes the backups";
@@ -29,15 +29,15 @@ public final class BackupText {
       List.of("ID", "AGE", "REVISION", "STORED", "CHECKED", "CLUSTER", "NODE");
 
   /**
-   * The answer of {@code snapshot status}.
+   * The result of {@code snapshot status}.
    *
    * @param url where backups are stored
    * @param newest the newest known backup
-   * @param problem why the last attempt failed; empty if it did not
+   * @param problem why the last backup attempt failed; empty if it did not
    * @param nextTime when the next backup is due, ISO-8601 in UTC; empty if none is
    * @param reach how far the incremental backups after the newest backup extend; empty if there are
    *     none
-   * @param controlPlane whether the control plane files are saved; may be empty
+   * @param controlPlane a status line about the saved Kubernetes control plane files; may be empty
    */
   public record State(
       String url,
@@ -62,10 +62,10 @@ public final class BackupText {
   }
 
   /**
-   * The answer of {@code snapshot prune}.
+   * The result of {@code snapshot prune}.
    *
-   * @param dryRun whether nothing was deleted
-   * @param backups those that were, or would be, deleted
+   * @param dryRun whether this was a dry run, which deletes nothing
+   * @param backups the backups that were, or would be, deleted
    */
   public record Pruned(boolean dryRun, List<BackupView> backups) {
     public Pruned {
@@ -74,9 +74,9 @@ public final class BackupText {
   }
 
   /**
-   * The answer of {@code restore --to}.
+   * The result of {@code restore --to}.
    *
-   * @param dataDir the new data directory, an absolute path
+   * @param dataDir the absolute path of the new data directory
    * @param backup the restored backup
    */
   public record Unpacked(String dataDir, BackupView backup) {}
@@ -105,7 +105,7 @@ public final class BackupText {
     return page.text();
   }
 
-  /** The state of backups, its problem first. */
+  /** Formats the backup status, starting with the problem if there is one. */
   public static String state(State state, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.field("problem", TextStyle.BAD, state.problem());
@@ -278,7 +278,7 @@ public final class BackupText {
     return table;
   }
 
-  /** Shows the age instead of the time, which the ID of a backup already contains. */
+  /** Formats the age of a backup. The table omits the time, because the ID already contains it. */
   private static String age(BackupView backup, TextLayout screen) {
     if (backup.time().isEmpty() || screen.now().isEmpty()) {
       return "";
@@ -308,12 +308,12 @@ public final class BackupText {
     return orElse(backup.drilled(), failed ? "failed" : "never");
   }
 
-  /** Empty if the revision is not known. */
+  /** Formats a revision. Returns an empty string for 0, which means unknown. */
   private static String number(long revision) {
     return revision == 0 ? "" : Long.toString(revision);
   }
 
-  /** Empty if the size is not known, because no database or object has zero bytes. */
+  /** Formats a size. Returns an empty string for 0, which means unknown, as no backup is empty. */
   private static String size(long bytes) {
     return bytes == 0 ? "" : HumanText.size(bytes);
   }

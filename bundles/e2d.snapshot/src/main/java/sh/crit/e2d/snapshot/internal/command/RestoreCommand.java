@@ -67,13 +67,14 @@ public final class RestoreCommand implements Command {
           CompanionView.REFUSAL
               + "; e2d snapshot export writes a file that you can restore with the tools that manage etcd");
     }
-    // There is no default, because the newest backup may not be the right one.
+    // Do not default to the newest backup, because it may not be the right one.
     if (!call.has("--at") && call.argument().isEmpty()) {
       throw call.wrong(
           "needs the ID of a backup (see e2d snapshot list) or --at TIME to restore the"
               + " running cluster; with --to DIR it unpacks one into a new data directory");
     }
-    // Converts a time to an ID at once, so that the operator confirms exactly what was shown.
+    // Resolve a time to a backup ID here, so that the operator confirms exactly the state that was
+    // shown.
     Snapshots.Target target = snapshots.find(state(call), at);
     String id = target.id();
     if (!target.note().isEmpty()) {
@@ -107,7 +108,7 @@ public final class RestoreCommand implements Command {
         new BackupText.Unpacked(to.toString(), backup), BackupText::unpacked);
   }
 
-  /** The ID of the backup, with the revision if {@code --at} gives one. */
+  /** Returns the ID of the state to restore, which includes the revision if {@code --at} is one. */
   private String state(Call call) throws E2dException {
     String typed = call.value("--at");
     if (!TypedTime.isRevision(typed)) {
@@ -118,7 +119,7 @@ public final class RestoreCommand implements Command {
         : call.argument() + "@" + typed;
   }
 
-  /** The time of {@code --at}; null for a revision. */
+  /** Parses {@code --at} as a time. Returns null if its value is a revision. */
   private static Instant time(Call call) throws E2dException {
     if (call.argument().contains("@")) {
       throw call.wrong("takes ID@REVISION or --at TIME, not both");

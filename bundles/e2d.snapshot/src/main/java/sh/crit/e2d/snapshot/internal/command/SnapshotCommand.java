@@ -173,8 +173,8 @@ public final class SnapshotCommand implements Command {
   }
 
   /**
-   * Also reports the recovery window, because the list has only full backups, of which even the
-   * newest may be a day old.
+   * Lists the full backups, and reports the point-in-time recovery window as a progress message.
+   * The list alone would mislead, because even the newest full backup may be a day old.
    */
   private List<BackupView> list(Consumer<String> progress) throws E2dException {
     List<BackupView> backups = snapshots.list();
@@ -197,8 +197,8 @@ public final class SnapshotCommand implements Command {
   }
 
   /**
-   * Waits only briefly for the store, because people ask for the status precisely when the store
-   * hangs.
+   * Returns the recovery window and the store's traffic. It waits only briefly for the store,
+   * because operators ask for the status precisely when the store hangs.
    */
   private BackupOutlook outlook() {
     return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));

@@ -21,19 +21,20 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  *
  * @param url the configuration's {@code snapshot.file}
  * @param interval how often the backups are brought up to date
- * @param caKey PEM file of the CA's key
- * @param files the node's files, which include temporary files
+ * @param caKey the PEM file of the CA's private key
+ * @param files the paths of the node's files, including temporary ones
  * @param clientUrl the client URL of the node's own etcd
  * @param testRestoreInterval the time between restore tests
  * @param deltaInterval the time between two incremental backups (changes)
- * @param auto whether incremental backups keep the backups up to date, until a full backup is
- *     worthwhile
- * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
- *     as their backup
+ * @param auto whether full backups are made only when worthwhile, with incremental backups in
+ *     between
+ * @param keepChanges for how long any revision can be restored; zero to keep incremental backups
+ *     only as long as their full backup
  * @param companion whether the cluster is externally managed, in which case the client URL is
  *     ignored
  * @param database the member's database file, which need not exist
- * @param restoreFrom the store of the cluster from which this cluster is initially copied
+ * @param restoreFrom the backup store of another cluster, from which this cluster gets its initial
+ *     data
  */
 public record BackupSettings(
     String url,
@@ -53,7 +54,7 @@ public record BackupSettings(
     FileSettings controlPlane,
     InheritedEncryption inheritance) {
 
-  /** The lowest levels, to leave the CPU to etcd. */
+  /** Both compressions use their fastest level, to leave the CPU to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
   private static final CompressionSettings ZSTD = new CompressionSettings(Compression.ZSTD, 1);
@@ -63,10 +64,11 @@ public record BackupSettings(
   private static final long NOT_SET = -1;
 
   /**
-   * Converts the properties of Config Admin.
+   * Creates the settings from the properties in OSGi Config Admin.
    *
-   * @param memory empty for a command that runs without a node
-   * @throws E2dException BAD_CONFIGURATION with the name of the invalid key
+   * @param memory the facts that the node has recorded; empty for a command that runs without a
+   *     node
+   * @throws E2dException BAD_CONFIGURATION with the name of the invalid configuration key
    */
   public static BackupSettings of(SnapshotConfig config, Optional<NodeMemory> memory)
       throws E2dException {

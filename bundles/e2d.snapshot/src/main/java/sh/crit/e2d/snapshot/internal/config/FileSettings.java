@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Which files of the control plane a companion saves.
+ * Specifies which Kubernetes control plane files a companion saves.
  *
- * @param of the value of {@code companion.of}, or empty
+ * @param of the value of {@code companion.of}, which is the system that runs etcd; or empty
  */
 public record FileSettings(boolean enabled, String of, List<Path> extraPaths) {
   public static final FileSettings OFF = new FileSettings(false, "", List.of());

@@ -8,17 +8,16 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
- * Keeps data that was in an encrypted backup from being stored unencrypted while {@code
- * snapshot.encryption} is not set. This class only records that the data was encrypted. The
- * configuration then turns encryption on within seconds, and nothing is stored meanwhile.
- * Thread-safe.
+ * If {@code snapshot.encryption} is not set, keeps data that was in an encrypted backup from being
+ * stored unencrypted. This class only records that the data was encrypted. e2d's configuration
+ * reacts by turning encryption on within seconds, and no backup is stored until then. Thread-safe.
  *
- * @param fact where the node records this; empty if {@code snapshot.encryption} is set, or if this
- *     process stores no backups
+ * @param fact where the node records that the data was encrypted; empty if {@code
+ *     snapshot.encryption} is set, or if this process stores no backups
  * @param hasKey whether {@code tls.caKey} is set
  */
 public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey) {
-  /** For a node that simply follows its encryption setting. */
+  /** The instance for a node that follows only its encryption setting, and inherits nothing. */
   public static final InheritedEncryption DECIDED = new InheritedEncryption(Optional.empty(), true);
 
   private static final String OPERATION = "snapshot.encryption";
@@ -49,7 +48,7 @@ public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey
   }
 
   /**
-   * Checks that this node may store data in its present form.
+   * Throws if the data must be encrypted, but the configuration has not turned encryption on yet.
    *
    * @param wasEncrypted whether the data is known to be in an encrypted backup at this URL
    */

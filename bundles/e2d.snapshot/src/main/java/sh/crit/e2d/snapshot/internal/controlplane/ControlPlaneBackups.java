@@ -82,8 +82,8 @@ public final class ControlPlaneBackups {
   }
 
   /**
-   * Starts the loop that saves or looks for control plane files on a companion, and returns an
-   * action that stops it.
+   * Starts a companion's loop that saves the control plane files or, if saving is disabled, detects
+   * whether etcd belongs to Kubernetes. Returns an action that stops the loop.
    */
   public Runnable start(Timing timing) {
     Loop loop = new Loop("the check of the control plane files", Loop.UNLIMITED, LOG::error);
@@ -108,7 +108,7 @@ public final class ControlPlaneBackups {
     }
   }
 
-  /** Returns one line for the status, or an empty text. Never blocks. */
+  /** Returns a status line about the control plane files, or an empty string. Never blocks. */
   public String state() {
     if (settings.enabled()) {
       return rounds.state();
@@ -117,9 +117,9 @@ public final class ControlPlaneBackups {
   }
 
   /**
-   * Tests the control plane files for a restore point, if this or another companion saves any.
-   * Versions that were replaced before that point are ignored, because retention may delete them
-   * first.
+   * Tests the saved control plane files against the database of a restore point, if this or another
+   * companion saves such files. Versions of the files that were superseded before that point are
+   * ignored, because retention may delete them before the backup.
    */
   public Verification test(Catalog catalog, Point point, Path database) throws E2dException {
     if (settings.enabled()) {
@@ -147,8 +147,9 @@ public final class ControlPlaneBackups {
   }
 
   /**
-   * Tests the versions against etcd's data. Also reports on the machine's newest version, because
-   * the operator may just have edited a key in those files.
+   * Tests saved versions of the files against etcd's data. If the chosen version's machine has
+   * saved a newer one, also reports on the newest, because the operator may just have edited a
+   * secret key in the files.
    */
   private Verification verify(Catalog catalog, List<FileVersion> versions, Inspection data)
       throws E2dException {

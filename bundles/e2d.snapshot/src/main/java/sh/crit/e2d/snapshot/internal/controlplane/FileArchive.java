@@ -20,12 +20,12 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 /**
- * The plaintext format of a saved version of the control plane files. It has no links, modes or
- * compression, and the reader checks every name and length, because anybody who has ever had the
- * encryption key can forge an archive.
+ * The format of a saved version of the Kubernetes control plane files, before encryption. Anybody
+ * who has ever had the encryption key can forge an archive. The format therefore has no links, file
+ * modes or compression, and the reader checks every name and length.
  */
 final class FileArchive {
-  /** Exceeds the size of any valid object. */
+  /** An upper bound on the size of a valid archive in the backup store. */
   static final int MAX_STORED_BYTES = 20 << 20;
 
   private static final byte[] MAGIC = "E2FILES\n".getBytes(StandardCharsets.US_ASCII);
@@ -41,8 +41,8 @@ final class FileArchive {
   private FileArchive() {}
 
   /**
-   * Drops each file that the reader would refuse, and records a problem for it, so that the rest is
-   * usable.
+   * Returns the files without those that the reader would refuse, so that the archive stays usable.
+   * A problem is recorded for each dropped file.
    */
   static ControlPlaneFiles storable(ControlPlaneFiles found) {
     SortedMap<String, Bytes> files = new TreeMap<>();
@@ -68,7 +68,7 @@ final class FileArchive {
   }
 
   private static String line(String text) {
-    // A char takes up to three bytes in UTF-8.
+    // Truncate so that the text fits the byte limit: a char takes up to three bytes in UTF-8.
     return printable(text.substring(0, Math.min(text.length(), MAX_TEXT_BYTES / 3)));
   }
 
@@ -108,7 +108,7 @@ final class FileArchive {
     bytes.writeTo(out);
   }
 
-  /** Reads to the end of the stream. No error quotes the content. */
+  /** Reads an archive to the end of the stream. Error messages never quote its content. */
   static ControlPlaneFiles read(FileVersion expected, InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);
     try {
@@ -145,7 +145,7 @@ final class FileArchive {
       require(files.put(name, Bytes.of(content)) == null, "has a duplicate file name");
     }
     for (String name : files.keySet()) {
-      // '0' is the character after '/'.
+      // '0' is the character after '/', so this range holds all names that start with name + "/".
       require(files.subMap(name + "/", name + "0").isEmpty(), "uses a file as a directory");
     }
     return files;

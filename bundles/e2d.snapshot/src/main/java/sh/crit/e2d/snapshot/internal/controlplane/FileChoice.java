@@ -14,8 +14,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * The chosen version of the control plane files: the first candidate that matches etcd's data, or
- * else the best one by {@link #isCloserThan}.
+ * The chosen version of the saved Kubernetes control plane files: the first candidate that matches
+ * etcd's data, or else the best one by {@link #isCloserThan}.
  *
  * @param rejected why other versions were not chosen, one line each
  */
@@ -24,9 +24,9 @@ record FileChoice(
   private static final int SHOWN = 5;
 
   /**
-   * Tests versions in the given order.
+   * Chooses a version by testing the candidates in the given order.
    *
-   * @throws E2dException NOT_FOUND if none can be read
+   * @throws E2dException NOT_FOUND if no version can be read
    */
   static FileChoice of(
       SealedFiles sealed, Catalog catalog, List<FileVersion> versions, Inspection data)
@@ -60,8 +60,9 @@ record FileChoice(
   }
 
   /**
-   * Prefers versions with many files, because a version from a machine that was being wiped may
-   * have few failures, but is of little use.
+   * Whether this version is a better fallback than the other. The number of files counts as well as
+   * the failures, because a version from a machine that was being wiped may have few failures, but
+   * is of little use.
    */
   private boolean isCloserThan(FileChoice other) {
     int count = files.files().size();

@@ -38,7 +38,8 @@ final class FileExport {
   ControlPlaneView write(FileChoice choice, Inspection data, Path snapshot, String etcdVersion)
       throws E2dException {
     try {
-      // Nobody else can put a link into a directory that is new and private.
+      // The directory must be new and private, so that no other user can put a symbolic link into
+      // it.
       Files.createDirectory(directory, Permissions.OWNER_DIRECTORY);
     } catch (IOException e) {
       throw Failures.ofFile(
@@ -87,7 +88,10 @@ final class FileExport {
     }
   }
 
-  /** Returns the bundled etcdutl of the backup's minor version, or else the default one. */
+  /**
+   * Returns the bundled etcdutl for the backup's minor version of etcd, or else the default
+   * etcdutl.
+   */
   private static Path etcdutl(String etcdVersion) {
     Matcher minor = MINOR_VERSION.matcher(etcdVersion);
     String folder = minor.lookingAt() ? minor.group() : "";

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Decides which versions of a cluster's control plane files apply at a given time.
+ * Decides which saved versions of a cluster's Kubernetes control plane files apply at a given time.
  *
- * @param versions the oldest first
+ * @param versions the versions from all of the cluster's machines, oldest first
  */
 record FileHistory(List<FileVersion> versions) {
   /** Unchanged files are saved again after this time, to show that their machine still exists. */
@@ -28,7 +28,7 @@ record FileHistory(List<FileVersion> versions) {
         all.stream().filter(v -> v.clusterId() == clusterId).sorted(BY_TIME).toList());
   }
 
-  /** Returns the version that each machine had at a time, the latest first. */
+  /** Returns the version that each machine had at a time, latest first, except removed machines. */
   List<FileVersion> at(Instant time) {
     Map<String, FileVersion> last = new HashMap<>();
     upTo(time).forEach(version -> last.putIfAbsent(version.machine(), version));
@@ -40,8 +40,8 @@ record FileHistory(List<FileVersion> versions) {
   }
 
   /**
-   * Returns the versions at a time and all later ones, because Kubernetes may use a new secret key
-   * before it is saved.
+   * Returns the versions that applied at a time, and all later ones. The later ones matter because
+   * Kubernetes may use a new secret key before the file with that key is saved.
    */
   List<FileVersion> from(Instant time) {
     return Stream.concat(at(time).stream(), versions.stream().filter(v -> v.time().isAfter(time)))
@@ -49,8 +49,8 @@ record FileHistory(List<FileVersion> versions) {
   }
 
   /**
-   * Returns the versions from a time on, followed by the earlier ones as a last resort, the latest
-   * first.
+   * Returns the result of {@code from(time)}, followed as a last resort by the earlier versions,
+   * latest first.
    */
   List<FileVersion> around(Instant time) {
     return Stream.concat(from(time).stream(), upTo(time)).distinct().toList();

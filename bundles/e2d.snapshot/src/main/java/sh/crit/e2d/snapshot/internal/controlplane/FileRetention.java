@@ -21,8 +21,8 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Retains and copies the versions of the control plane files that backups need. Neither task needs
- * the encryption key or this node's clock.
+ * Prunes and copies the saved versions of the Kubernetes control plane files, according to which
+ * versions the backups need. Neither task needs the encryption key or this node's clock.
  */
 public final class FileRetention {
   private static final Logger LOG = LoggerFactory.getLogger(FileRetention.class);
@@ -63,8 +63,8 @@ public final class FileRetention {
   }
 
   /**
-   * Copies the versions that a backup and its incremental backups need, unless the other store has
-   * them.
+   * Copies the versions that a backup and its incremental backups need. Versions that the
+   * destination already has are skipped.
    */
   public static void copy(Catalog from, Catalog to, Entry backup, Consumer<String> progress)
       throws E2dException {

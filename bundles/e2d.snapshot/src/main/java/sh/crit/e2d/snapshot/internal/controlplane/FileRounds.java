@@ -17,8 +17,8 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
 /**
- * Saves the control plane files on every companion, independently of the backups, and reports the
- * result.
+ * Periodically saves the Kubernetes control plane files, and reports the result. It runs on every
+ * companion, independently of the backups.
  */
 final class FileRounds {
   private static final Logger LOG = LoggerFactory.getLogger(FileRounds.class);
@@ -104,8 +104,8 @@ final class FileRounds {
   }
 
   /**
-   * Keeps the last known cluster ID while etcd is down, because that is when operators edit the
-   * files.
+   * Updates the cluster ID. While etcd is down, the last known ID is kept so that saving continues,
+   * because that is when operators edit the files.
    */
   private void refreshClusterId() throws E2dException {
     try {

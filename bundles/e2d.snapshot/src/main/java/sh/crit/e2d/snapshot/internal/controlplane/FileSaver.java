@@ -17,17 +17,23 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Stores this machine's control plane files unless the store already has them. Not thread-safe. */
+/**
+ * Saves this machine's Kubernetes control plane files as a new version in the backup store, unless
+ * the store already has them. Not thread-safe.
+ */
 final class FileSaver {
   private static final Logger LOG = LoggerFactory.getLogger(FileSaver.class);
 
   /** How often the store is asked whether it still has the last version. */
   private static final Duration RECHECK = Duration.ofMinutes(1);
 
-  /** Versions that are further in the future come from a wrong clock, and are ignored. */
+  /** Versions dated more than this far in the future come from a wrong clock, and are ignored. */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
-  /** A rate limit, so that a file that keeps changing cannot fill the store. */
+  /**
+   * After a burst, only one version is saved per this interval, so that a file that keeps changing
+   * cannot fill the store.
+   */
   private static final Duration SUSTAINED_INTERVAL = Duration.ofHours(1);
 
   private static final int BURST = 60;
@@ -38,10 +44,10 @@ final class FileSaver {
   private Optional<Saved> last = Optional.empty();
   private Duration checked = Duration.ZERO;
 
-  /** The elapsed time at which the rate limit allows a full burst again. */
+  /** The value of {@code timing.elapsed()} at which the rate limit allows a full burst again. */
   private Duration refilled;
 
-  /** The properties of the files that require a new version when they change. */
+  /** A summary of the files. If any of its components changes, a new version must be saved. */
   private record Summary(
       long clusterId,
       String keyId,
@@ -75,8 +81,8 @@ final class FileSaver {
     if (!current || timing.elapsed().minus(checked).compareTo(RECHECK) >= 0) {
       try (Catalog catalog = store.open()) {
         if (!current || !isStored(catalog, last.orElseThrow().object())) {
-          // Forget the last version first, because a failed write may still take effect and replace
-          // it.
+          // Forget the last version first, because a write that reports a failure may still take
+          // effect and supersede that version.
           last = Optional.empty();
           last = Optional.of(findOrWrite(catalog, summary, files));
         }
@@ -118,7 +124,7 @@ final class FileSaver {
     StoredObject object = sealed.write(catalog, version, files);
     Duration elapsed = timing.elapsed();
     refilled = (refilled.compareTo(elapsed) > 0 ? refilled : elapsed).plus(SUSTAINED_INTERVAL);
-    // Like a backup, a version counts only after it was read back.
+    // Like a backup, a version counts as saved only after it was read back.
     sealed.read(catalog, version);
     LOG.info("saved {} of the control plane", HumanText.count(files.files().size(), "file"));
     return new Saved(version, object, summary);

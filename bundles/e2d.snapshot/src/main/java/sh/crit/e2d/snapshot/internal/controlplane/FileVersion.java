@@ -41,8 +41,8 @@ record FileVersion(long clusterId, String machine, Instant time) {
   }
 
   /**
-   * Lists the versions, but tolerates a store whose access policy does not cover their folder,
-   * because saving the files is optional.
+   * Lists the versions. If the store's access policy does not cover their folder, reports that to
+   * {@code refusal} and returns none, because saving the files is optional.
    */
   static List<FileVersion> listIfPermitted(Catalog catalog, Consumer<String> refusal)
       throws E2dException {

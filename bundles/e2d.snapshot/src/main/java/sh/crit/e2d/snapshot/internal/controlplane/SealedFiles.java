@@ -20,8 +20,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Writes and reads versions of the control plane's files. They are always encrypted, whatever the
- * format of the backups.
+ * Writes and reads saved versions of the Kubernetes control plane files. They are always encrypted,
+ * whatever the format of the backups.
  */
 record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
   static final String OPERATION = "snapshot.files";
@@ -68,7 +68,7 @@ record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
     if (e.code() == ErrorCode.CANCELLED || e.code() == ErrorCode.UNREACHABLE) {
       throw e;
     }
-    // An interrupt also makes intact files unreadable.
+    // An interrupt also makes reads of intact files fail, so treat the failure as a cancellation.
     if (Thread.currentThread().isInterrupted()) {
       throw new E2dException(ErrorCode.CANCELLED, OPERATION, "", "the operation was cancelled", e);
     }
