@@ -8,7 +8,10 @@ import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 
-/** Stands in for a failed inspection, so that an export still writes the files. */
+/**
+ * The result when etcd's data cannot be inspected. It lets an export still write the control
+ * plane's files.
+ */
 record UnreadableData(String reason) implements Inspection {
   @Override
   public boolean isKubernetes() {

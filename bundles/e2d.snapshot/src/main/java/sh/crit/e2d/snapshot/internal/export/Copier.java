@@ -46,9 +46,9 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Copies a backup and the changes after it to another store with its own catalog.
+ * Copies a backup and the changes recorded after it to another store, which has its own catalog.
  *
- * <p>It needs the key with which an encrypted backup was made.
+ * <p>To copy an encrypted backup, this node needs the key with which that backup was encrypted.
  */
 public record Copier(
     Stores stores,
@@ -61,10 +61,11 @@ public record Copier(
   private static final String OPERATION = "snapshot.copy";
 
   /**
-   * Copies a backup, reads the copy back, and copies the changes after it. The copy becomes the
-   * newest backup there, unless the newest one is later or of another cluster.
+   * Copies a backup, reads the copy back, and copies the changes after the backup. The copy becomes
+   * the target store's newest backup, unless that store's newest backup is later or belongs to
+   * another cluster.
    *
-   * @param id a backup; empty for the newest state
+   * @param id the ID of the backup; empty for the newest state
    * @return the copy
    */
   public BackupView copy(Catalog from, String id, String to, Consumer<String> progress)
@@ -96,7 +97,8 @@ public record Copier(
       Entry copied = copy(from, wanted.object(), entry, there, progress);
       LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
       FileRetention.copy(from, there, wanted, progress);
-      // Check again, because etcd's users may have changed within the chunks that were just copied.
+      // Check again for a change of etcd's users, which may have happened during the changes that
+      // were just copied.
       Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
       warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
       return Views.withProblem(Views.of(there.store(), copied), warning);
@@ -112,15 +114,16 @@ public record Copier(
   }
 
   /**
-   * Writes a note next to the copy if etcd's users have changed since the backup, because the later
-   * backups that show the change are not copied.
+   * If etcd's users have changed since the backup, records that in a note next to the copy. The
+   * later backups, which would reveal the change, are not copied.
    */
   private Doubts noteUsers(Point state, Catalog from, Entry copy, Catalog there)
       throws E2dException {
     Doubts doubts = Doubts.about(state, from, from.confirmedListing(), latest.users().running());
     if (doubts.users().isPresent()) {
       UserChanges.Found change = doubts.users().get();
-      // The auth version of another timeline would cast doubt on later copies of this timeline.
+      // MAX_VALUE means that only a later timeline has different users. Leave out its auth version,
+      // which would make later copies of this timeline appear to have outdated users.
       long version = change.until() == Long.MAX_VALUE ? 0 : change.version();
       long until = Math.min(change.until(), state.revision());
       UsersNote.after(copy, copy.origin().authVersion(), until, version).write(there, copy.id());
@@ -129,8 +132,8 @@ public record Copier(
   }
 
   /**
-   * Returns the backup with its timeline adjusted to the target store. If that store has backups of
-   * another cluster, restores must not use the copy.
+   * Returns the backup with its timeline adjusted to the target store. If that store belongs to
+   * another cluster, the timeline is marked as diverged, so that restores do not use the copy.
    */
   private static Entry placed(Listing from, Listing there, Entry entry) {
     Optional<Entry> newest = there.best();
@@ -153,7 +156,7 @@ public record Copier(
     return entry.on(entry.sameCluster(newest.get()) ? current : current.next(own.follows()));
   }
 
-  /** Returns the other backups whose changes the newest state needs. */
+  /** Returns the other backups whose recorded changes are needed to restore the newest state. */
   private List<Entry> others(Catalog from, Listing listing, Entry newest) throws E2dException {
     return points.after(from, listing, newest).bases().stream()
         .filter(base -> !base.equals(newest.id()))
@@ -175,7 +178,10 @@ public record Copier(
     return copied;
   }
 
-  /** Publishes the copy, unless another program's object is at the published name. */
+  /**
+   * Copies the backup to the store's published (fixed) name if it is the newest backup there,
+   * unless another application's object has that name.
+   */
   private static void publish(Catalog there, Entry copied, Consumer<String> progress)
       throws E2dException {
     Listing now = there.listing();
@@ -209,7 +215,10 @@ public record Copier(
     return new E2dException(ErrorCode.BAD_USAGE, OPERATION, argument, message);
   }
 
-  /** If a backup has no sidecar, reads the backup to write one for the copy. */
+  /**
+   * Returns the backup with its metadata. If the backup has no sidecar (metadata file), reads the
+   * backup itself, so that a sidecar can be written for the copy.
+   */
   private Entry described(Catalog from, Entry backup, Consumer<String> progress)
       throws E2dException {
     if (backup.isDescribed()) {
@@ -232,7 +241,8 @@ public record Copier(
             ? entry.object().substring(folder.length())
             : entry.id() + ".db";
     Entry moved = entry.at(there.names().folder() + file);
-    // Check the key first, because the copy is only verified after the whole transfer.
+    // Check the encryption key first. Otherwise a wrong key would be noticed only when the copy is
+    // verified, after the whole transfer.
     reader.requireKey(from.store(), entry.at(object));
     try {
       transfer(from.store(), object, there.store(), moved, progress);
@@ -242,7 +252,8 @@ public record Copier(
       there.add(verified);
       return verified;
     } catch (E2dException e) {
-      // An object that another program has written there meanwhile must not be deleted.
+      // Delete the failed copy, unless the failure was that another application has written an
+      // object with that name meanwhile.
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
         there.giveUp(moved.id(), moved.object());
       }
@@ -251,7 +262,8 @@ public record Copier(
   }
 
   /**
-   * Copies the object. It may replace the remains of an interrupted copy, which have no sidecar.
+   * Copies the backup's object. It may overwrite an object that an interrupted copy has left
+   * without a sidecar.
    */
   private void transfer(Store from, String object, Store to, Entry entry, Consumer<String> progress)
       throws E2dException {

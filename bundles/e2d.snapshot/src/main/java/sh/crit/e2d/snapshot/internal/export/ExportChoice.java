@@ -24,11 +24,12 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.incremental.replay.TimedPoints;
 
 /**
- * Finds the state that an operator wants to export as a file. This works without a reachable
- * cluster.
+ * Finds the state (a backup plus later changes) that an operator wants to export as a file. This
+ * works without a reachable cluster.
  *
  * @param running the ID of this node's cluster, if that cluster is reachable
- * @param unclaimed whether a build before 1.0.0 may have started the highest timeline
+ * @param unclaimed whether the highest timeline may have been started by a build before 1.0.0,
+ *     which did not check who owns the store
  */
 record ExportChoice(
     Points points,
@@ -38,12 +39,12 @@ record ExportChoice(
     boolean unclaimed,
     Instant now) {
 
-  /** For this long after a rollback, the cluster's newest state is never exported by default. */
+  /** How long after a suspected rollback {@code requireUndoubted} refuses the newest state. */
   private static final Duration DOUBT = Duration.ofDays(1);
 
   /**
-   * Returns one or more ways to restore the state. A later entry is the fallback in case the backup
-   * of an earlier entry turns out to be newer than the state.
+   * Returns one or more ways to restore the requested state. Each later way is a fallback, in case
+   * the backup of the previous way turns out to be newer than that state.
    */
   List<Point> find(String id, String at) throws E2dException {
     if (at.isEmpty()) {
@@ -68,14 +69,19 @@ record ExportChoice(
     return List.of(points.byTime(catalog, listing, now).find(id, time, cluster));
   }
 
-  /** See {@link TimedPoints#note}. */
+  /**
+   * Returns a note if the state may be too old for a requested time. See {@link TimedPoints#note}.
+   */
   Optional<String> note(Point state, String at) throws E2dException {
     return at.isEmpty() || TypedTime.isRevision(at)
         ? Optional.empty()
         : points.byTime(catalog, listing, now).note(state, time(at));
   }
 
-  /** Returns the requested time; empty if a backup or a revision was requested. */
+  /**
+   * Returns the requested time, by default the current time; empty if only a backup or a revision
+   * was requested.
+   */
   Optional<Instant> wantedTime(String id, String at) throws E2dException {
     if (at.isEmpty()) {
       return id.isEmpty() ? Optional.of(now) : Optional.empty();
@@ -92,8 +98,8 @@ record ExportChoice(
   }
 
   /**
-   * Returns the cluster that a time refers to: the current cluster if it existed then, and
-   * otherwise the cluster that restores would have used.
+   * Returns the ID of the cluster to export for a given time: the current cluster if it had a
+   * backup by then, and otherwise the cluster whose backup a restore would have used then.
    */
   private Optional<Long> clusterAt(Instant time) {
     return history()
@@ -103,9 +109,7 @@ record ExportChoice(
         .map(e -> e.origin().clusterId());
   }
 
-  /**
-   * Returns the good backups that restores use, ordered by timeline and then by age, newest first.
-   */
+  /** Returns the backups without known problems, in the order in which a restore tries them. */
   private Stream<Entry> history() {
     return listing.bestFirst().stream().filter(e -> e.problem().isEmpty());
   }
@@ -151,8 +155,9 @@ record ExportChoice(
   }
 
   /**
-   * Refuses to default to the newest state after the revision has gone back. An etcd that has lost
-   * its data starts empty, and builds before 1.0.0 backed that up like any other state.
+   * Refuses to export the newest state by default if the cluster's revision has gone back. An etcd
+   * that has lost its data starts empty, and builds before 1.0.0 backed up such an etcd like any
+   * other.
    */
   private void requireUndoubted(Point newest) throws E2dException {
     Entry base = newest.chain().base();

@@ -28,7 +28,7 @@ import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
-/** Reads a store as the history of one cluster. Safe for several threads. */
+/** Reads the backups and recorded changes in a store as one cluster's history. Thread-safe. */
 public record HistoryReader(
     KnownStore own, ChunkStore chunks, Chains chains, Replication recording, BackupsInUse inUse)
     implements StoredHistory {
@@ -90,8 +90,8 @@ public record HistoryReader(
     private final List<Entry> backups = new ArrayList<>();
 
     /**
-     * The timeline number of each backup. Two timelines get different numbers here even if they
-     * share one in the store.
+     * The timeline number of each backup, by backup ID. Two timelines get different numbers here
+     * even if they have the same number in the store.
      */
     private final Map<String, Long> numbers = new HashMap<>();
 

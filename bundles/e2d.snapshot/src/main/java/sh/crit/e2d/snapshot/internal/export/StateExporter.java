@@ -59,10 +59,10 @@ import sh.crit.e2d.snapshot.internal.restore.ReplayFailure;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 
 /**
- * Writes a state as a snapshot file for etcd's own tools. The state is restored as for a
- * single-member cluster, and etcd's hash is appended to the resulting database. The file therefore
- * has everything that a restore by e2d produces: a raised revision, aged leases and no alarms. Safe
- * for several threads.
+ * Exports a state (a backup plus later changes) as a snapshot file for etcd's own tools. The state
+ * is restored as for a single-member cluster, and etcd's hash is appended to the resulting
+ * database. As after any restore by e2d, the revision is raised, expired leases are revoked, and
+ * there are no alarms. Thread-safe.
  *
  * @param encrypted whether backups have to be encrypted
  */
@@ -89,8 +89,8 @@ public record StateExporter(
       Optional<Instant> time) {}
 
   /**
-   * A state to export, with the raised revision and the lease age. Both depend on the time that has
-   * elapsed since that state.
+   * A state to export, with the revision to which it is raised and the age of its leases. Both
+   * values depend on the time of the export.
    */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 
@@ -199,7 +199,7 @@ public record StateExporter(
 
   /**
    * Refuses an unencrypted backup, as a restore does. If the operator specified the backup
-   * explicitly, returns a note instead.
+   * explicitly, accepts it and returns a warning.
    */
   private static String requireNamed(Found found, Point point) throws E2dException {
     String problem =
@@ -302,8 +302,8 @@ public record StateExporter(
       notes.add(
           "the stored changes end with this state, so the cluster's last writes may be missing");
     }
-    // A companion cannot ask etcd 3.4 for changes of users, and the file that it reads instead may
-    // be stale.
+    // With etcd 3.4, changes of users may have gone unnoticed. An e2d companion cannot ask that
+    // version for them, and the database file that it reads instead may be stale.
     boolean unwatched =
         base.origin().authVersion() == 0 || base.origin().etcdVersion().startsWith("3.4.");
     if (point.replays() && unwatched) {
@@ -316,7 +316,10 @@ public record StateExporter(
     return notes;
   }
 
-  /** Returns a note on what the operator must do when e2d does not start the restored etcd. */
+  /**
+   * Returns a note that clients must be restarted after the restore; empty if authentication is
+   * disabled. The operator needs this note when e2d does not start the restored etcd.
+   */
   static Optional<String> clientsNote(Entry base) {
     // An odd auth version means that authentication is disabled.
     return Optional.of(

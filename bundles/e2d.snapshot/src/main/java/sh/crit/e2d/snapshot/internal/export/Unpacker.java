@@ -62,8 +62,8 @@ public final class Unpacker {
   private final IntSupplier random;
 
   /**
-   * The target directories that are being written. Temporary files of any other target were left
-   * behind by killed processes.
+   * The target directories that are being written. Temporary files for a directory that is not in
+   * this map were left behind by a killed process.
    */
   private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
@@ -83,9 +83,9 @@ public final class Unpacker {
   }
 
   /**
-   * Restores a state into a data directory.
+   * Restores a backup, with the requested changes after it, into a data directory.
    *
-   * @param id ID or ID@REVISION; empty for the newest
+   * @param id the state as ID or ID@REVISION; empty for the newest
    * @param at the time to restore to, starting from the backup {@code id} if one is given; may be
    *     null
    * @param to a new directory, whose parent exists
@@ -124,7 +124,10 @@ public final class Unpacker {
     return busy.values().stream().flatMap(progress -> progress.view().stream()).toList();
   }
 
-  /** Deletes the temporary files of a killed process, each as large as a database. */
+  /**
+   * Deletes the temporary files that a killed process has left next to the target. Each is as large
+   * as a database.
+   */
   static void deleteLeftovers(Path target) {
     Pattern name =
         Pattern.compile(
@@ -168,7 +171,7 @@ public final class Unpacker {
       }
       StateExporter.clientsNote(base).ifPresent(progress);
       progress.begin(Phase.CREATING, 0);
-      // The hash was checked while the file was written.
+      // The restore need not check etcd's hash, which was checked while the file was fetched.
       restore.restore(
           EtcdRestore.Request.keepingLeases(
               database, false, target, ALONE.name(), List.of(ALONE), "unpacked-" + unique, 0));
@@ -211,14 +214,14 @@ public final class Unpacker {
   private void plan(Catalog catalog, Listing listing, Point point) {
     Set<String> ids = BackupsInUse.ids(point);
     if (point.chain().base().isForeign()) {
-      // Keep the foreign object under its future ID too, because the backup that is taken before
-      // the restore adds it to the history.
+      // Another application's backup gets a new ID when the backup before the restore adds it to
+      // the store's history. Protect it from deletion under that future ID too.
       listing.published().map(BackupObjectNames::foreignEntryId).ifPresent(ids::add);
     }
     fetcher.inUse().plan(catalog, ids);
   }
 
-  /** A state, and the reason why it may differ from the state at the requested time. */
+  /** A state, and a note if it may differ from the real state at the requested time. */
   private record NotedPoint(Point point, Optional<String> note) {}
 
   private NotedPoint point(Catalog catalog, Listing listing, String id, Instant at)
@@ -236,7 +239,7 @@ public final class Unpacker {
     return Doubts.about(point, catalog, listing, users.running()).warning();
   }
 
-  /** The cluster of this node; empty while its etcd does not answer. */
+  /** Returns the ID of this node's cluster; empty while its etcd does not answer. */
   private OptionalLong running() {
     try {
       return OptionalLong.of(users.member().status().clusterId());

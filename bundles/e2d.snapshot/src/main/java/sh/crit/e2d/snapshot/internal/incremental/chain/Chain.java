@@ -14,17 +14,18 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * The changes that follow a backup without a gap.
+ * A full backup and the changes that follow it without a gap. The changes are stored in objects
+ * called chunks, and small chunks are later merged into larger ones.
  *
- * @param chunks in order, each complete
- * @param broken why the chain ends before its last chunk; empty if it does not
+ * @param chunks the complete chunks, in order
+ * @param broken why further stored chunks cannot be used; empty if the chain is whole
  */
 public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broken) {
   public Chain {
     chunks = List.copyOf(chunks);
   }
 
-  /** Throws the reason why the chain ends before its last chunk, if it does. */
+  /** Throws the {@code broken} error, if there is one. */
   public void requireWhole() throws E2dException {
     if (broken.isPresent()) {
       throw broken.get();
@@ -32,19 +33,19 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
   }
 
   /**
-   * Returns the error if the end of the chain is intact but needs a newer e2d version; otherwise
-   * empty.
+   * Returns the {@code broken} error if the remaining chunks are intact, but need a newer e2d
+   * version; otherwise empty.
    */
   public Optional<E2dException> newerVersion() {
     return broken.filter(e -> e.code() == ErrorCode.FAILED);
   }
 
-  /** Returns the last revision of the chain; that of the backup if there is no chunk. */
+  /** Returns the last revision of the chain, or the backup's revision if there is no chunk. */
   public long reach() {
     return last().map(chunk -> chunk.head().to()).orElse(base.origin().revision());
   }
 
-  /** Adds the later changes of another chain. */
+  /** Returns this chain, extended by those chunks of another chain that reach further. */
   public Chain append(Chain other) {
     List<Chunk> all = new ArrayList<>(chunks);
     other.chunks().stream().filter(chunk -> chunk.head().to() > reach()).forEach(all::add);
@@ -78,12 +79,15 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
         .or(base::asOf);
   }
 
-  /** Returns a position in the raft log that the chain includes; 0 if unknown. */
+  /** Returns the last raft log position that the chain is known to cover; 0 if unknown. */
   public OwnMember.Position position() {
     return position(reach());
   }
 
-  /** Returns a position in the raft log that the changes up to a revision include; 0 if unknown. */
+  /**
+   * Returns the last raft log position that the changes up to the given revision are known to
+   * cover; 0 if unknown.
+   */
   public OwnMember.Position position(long revision) {
     Origin origin = base.origin();
     Chunk.End last =

@@ -26,24 +26,27 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
- * Chooses the chain that the recorder's watch continues, and switches the watch to the chain of
- * each new backup. One thread at a time.
+ * Chooses the chain to which the recorder's etcd watch appends changes, and switches the watch to
+ * the chain of each new backup. A chain is the sequence of chunks (stored batches of changes) after
+ * one full backup. Not thread-safe.
  */
 public final class ChainChoice {
   private static final Logger LOG = LoggerFactory.getLogger(ChainChoice.class);
 
   /**
-   * The number of objects at which a new backup is requested, because long chains are slow to read.
+   * A new backup is requested when a chain has this many objects, because long chains are slow to
+   * read.
    */
   private static final int MAX_OBJECTS = 5_000;
 
   /**
-   * Limits the original chunks in a chain, because readers remember the end of each one even after
-   * merging. The limit exceeds one chunk per second for a day.
+   * A new backup is requested when this many chunks were recorded in a chain, because readers keep
+   * the end of each one in memory even after merging. The limit exceeds one chunk per second for a
+   * day.
    */
   private static final int MAX_ORIGINALS = 100_000;
 
-  /** How soon backups by other nodes are noticed. */
+  /** How often the store is searched for a new backup, which another node may have taken. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
 
   /**
@@ -97,7 +100,8 @@ public final class ChainChoice {
   }
 
   /**
-   * Must be called before the store is listed, so that a backup during the listing is not missed.
+   * Resets the search timer and flags. Must be called before the store is listed, so that a backup
+   * that is completed during the listing is not missed.
    */
   public void beginSearch() {
     searched = clock.instant();
@@ -105,12 +109,17 @@ public final class ChainChoice {
     written = false;
   }
 
-  /** Stops continuing the chain of this backup as soon as there is a newer backup. */
+  /**
+   * Marks this backup's chain as failed, so that it is not continued once a newer backup exists.
+   */
   public void abandon(String backup) {
     abandoned = backup;
   }
 
-  /** Returns a watch for a chain, which asks etcd for as few past changes as possible. */
+  /**
+   * Returns a watch that continues the chain, chosen so that etcd has to resend as few past changes
+   * as possible.
+   */
   public ChainWatch open(Catalog catalog, Listing listing, Chain chain, Consumer<Entry> rollback)
       throws E2dException {
     ChainRecording newest = ends.recording(catalog, chain);
@@ -134,8 +143,8 @@ public final class ChainChoice {
         LOG.debug("the chain of the former backup is not continued", e);
       }
     }
-    // A chain with chunks needs no check here: its last revision is compared when the watch sends
-    // it.
+    // A chain with chunks needs no check here: the watch begins with the chain's last revision,
+    // which is then compared with the stored one.
     if (!chain.hasChunks()) {
       requireSameHistory(catalog, listing, chain);
     }
@@ -144,8 +153,9 @@ public final class ChainChoice {
   }
 
   /**
-   * Checks that etcd's history matches the chain. If that is unknown, a changed etcd version counts
-   * as a gap: rollbacks usually happen around upgrades, and an upgrade needs a new backup anyway.
+   * Checks that etcd's history matches the chain. If the comparison is inconclusive, the check
+   * fails if etcd's version has changed: rollbacks usually happen around upgrades, and an upgrade
+   * needs a new backup anyway.
    */
   private void requireSameHistory(Catalog catalog, Listing listing, Chain chain)
       throws E2dException {
@@ -171,7 +181,7 @@ public final class ChainChoice {
   }
 
   /**
-   * Looks for a new backup.
+   * Looks for a new backup, and starts switching the watch to that backup's chain.
    *
    * @return false if the watch cannot continue, for example when the store has lost a part of its
    *     chain
@@ -202,8 +212,9 @@ public final class ChainChoice {
     if (watch.next().isPresent()) {
       return false;
     }
-    // Compare with the stored chain, because a stalled recorder may have missed that another
-    // recorder continued it. Merging frees chunk names, so writing a chunk need not fail.
+    // Compare with the stored chain, because another node may have extended it while this recorder
+    // was stalled. The next write may not reveal that conflict, because merging frees the names of
+    // the other node's chunks.
     Chain stored = sources.chains().follow(catalog, newest);
     if (stored.length() != current.chunks()) {
       return false;

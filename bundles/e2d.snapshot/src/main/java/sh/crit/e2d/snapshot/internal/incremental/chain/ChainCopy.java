@@ -26,17 +26,18 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Copies the changes after a backup to a copy of that backup, unchanged and chunk by chunk, so that
- * the target is a valid chain at any time. Existing chunks are kept and continued.
+ * Copies the changes recorded after a backup to another store that has a copy of that backup. The
+ * changes are copied unaltered and one chunk (stored object) at a time, so that the target has a
+ * valid chain of chunks at any time. Chunks that the target already has are kept.
  *
- * <p>Any thread, one copy to a store at a time.
+ * <p>May be called from any thread, but only one copy to a store may run at a time.
  */
 public record ChainCopy(Chains chains, ChunkStore chunks) {
   private static final Logger LOG = LoggerFactory.getLogger(ChainCopy.class);
   private static final String OPERATION = "snapshot.copy";
   private static final int ATTEMPTS = 2;
 
-  /** The suffix that is added to a damaged chunk's name to keep it outside the chain. */
+  /** A damaged chunk is preserved under its name plus this suffix, outside the chain. */
   private static final String ASIDE = ".damaged";
 
   /**
@@ -82,7 +83,10 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
     }
   }
 
-  /** Returns the hash of an original chunk, which also covers all earlier chunks. */
+  /**
+   * Returns the hash of the chunk with the given number, as recorded before any merging. This hash
+   * also covers all earlier chunks.
+   */
   private String sha256(Catalog catalog, Chain chain, long number) throws E2dException {
     Chunk holder =
         chain.chunks().stream()
@@ -134,8 +138,9 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
   }
 
   /**
-   * Returns the condition for writing the chunk; empty if it exists. A damaged chunk is kept under
-   * another name. A chunk of another chain is not touched, and is an error.
+   * Returns the condition for writing the chunk; empty if the store already has it. If the object
+   * at its name is damaged, that object is first preserved under another name. If the object
+   * belongs to another chain, this method fails without touching it.
    */
   private Optional<Condition> writeCondition(Store store, String object, Chunk chunk)
       throws E2dException {

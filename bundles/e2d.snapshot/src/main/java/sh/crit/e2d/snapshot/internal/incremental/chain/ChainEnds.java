@@ -13,12 +13,15 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainRecording;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
-/** Finds out where, and whether, the member can continue the chains in the store. */
+/**
+ * Finds out whether, and from where, the recorder can continue a stored chain with its etcd
+ * member's changes. A chain is the sequence of changes that were recorded after one full backup.
+ */
 public record ChainEnds(Recorder.Sources sources) {
-  /** How many backups are searched. The chains of older backups ended long ago. */
+  /** How many earlier backups are searched for a chain. Older chains ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
-  /** Reads the chain of a backup, which must be readable to its end. */
+  /** Reads the chain of a backup, and fails unless it is readable to its end. */
   public Chain whole(Catalog catalog, Entry base) throws E2dException {
     Chain chain = sources.chains().follow(catalog, base);
     if (chain.newerVersion().isPresent()) {
@@ -36,9 +39,9 @@ public record ChainEnds(Recorder.Sources sources) {
   }
 
   /**
-   * Returns the chain of a previous backup, if a recorder stopped before it switched away from that
-   * chain. Such a chain is worth continuing: either it lacks changes that a standby needs, or it
-   * has changes that etcd then need not send again.
+   * Returns the chain of a previous backup, if a recorder stopped before switching from that chain
+   * to the newest backup's. Such a chain is worth continuing: either it lacks changes that a
+   * standby needs, or it has changes that etcd then need not send again.
    *
    * @param newest the chain of the newest backup
    */
@@ -90,16 +93,18 @@ public record ChainEnds(Recorder.Sources sources) {
     }
   }
 
-  /** Checks that the cluster has reached the end of the chain. */
+  /** Checks that the cluster's revision has reached the chain's last revision. */
   void requireReach(Chain chain, Consumer<Entry> rollback) throws E2dException {
     EtcdCluster.MemberStatus now = sources.member().status();
     if (now.revision() < chain.reach()) {
-      // A new leader may not have applied all committed entries.
+      // Check again after a quorum read, because a new leader may not have applied all committed
+      // entries yet.
       sources.member().askQuorum();
       now = sources.member().status();
     }
     if (now.revision() < chain.reach()) {
-      // Report the rollback immediately, because new writes may hide it by the next backup.
+      // Report the rollback immediately. By the time of the next backup, new writes may have raised
+      // the revision enough to hide it.
       if (now.clusterId() == chain.base().origin().clusterId()) {
         rollback.accept(chain.base());
       }

@@ -17,9 +17,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The listed objects that hold the changes after one backup. This class uses only their names. A
- * merged chunk and its original chunks coexist for a while. Two objects never overlap unless one
- * contains the other.
+ * A listing of the chunks (stored objects) that hold the changes after one backup. This class uses
+ * only their names. Small chunks are merged into larger ones, and coexist with the merged chunk for
+ * a while. Two chunks never overlap unless one contains the other.
  */
 public final class ChainFolder {
   private static final int LISTINGS = 5;
@@ -35,8 +35,8 @@ public final class ChainFolder {
   public record Listed(Place place, StoredObject object) {}
 
   private ChainFolder(List<Listed> objects) {
-    // Skip the barrier object of releases up to 1.1.0, which is named like a chunk that begins at
-    // revision 0.
+    // Skip the barrier object that releases up to 1.1.0 wrote. It is not a chunk, but is named like
+    // one that begins at revision 0.
     all = objects.stream().filter(o -> o.place().from() > 0).sorted(ORDER).toList();
   }
 
@@ -45,9 +45,9 @@ public final class ChainFolder {
   }
 
   /**
-   * Lists the chunks after a backup. A listing is not atomic, and may miss both a new merged chunk
-   * and its deleted originals, so a gap is accepted as real only if the next listing has the same
-   * objects. The last chunk of a chain is never merged, so the end cannot be missed that way.
+   * Lists the chunks after a backup. A listing is not atomic: during a merge it may miss both the
+   * new merged chunk and the deleted originals. A gap is therefore accepted as real only if the
+   * next listing confirms it. The last chunk of a chain is never merged, so a merge cannot hide it.
    */
   public static ChainFolder list(Store store, String base) throws E2dException {
     String prefix = new BackupObjectNames(store.newest()).changes(base);
@@ -86,7 +86,9 @@ public final class ChainFolder {
         .toList();
   }
 
-  /** Returns the temporary error for chunks that are merged again and again while they are read. */
+  /**
+   * Returns the retryable error for when repeated merges keep changing the chunks during a read.
+   */
   public static E2dException changing(String url) {
     return Failures.about(
         ErrorCode.UNREACHABLE, "snapshot.delta", url, "kept changing while it was read; try again");
@@ -101,7 +103,7 @@ public final class ChainFolder {
     return outermost(all).stream().map(Listed::object).toList();
   }
 
-  /** Returns the chunks that a merged one replaces. */
+  /** Returns the chunks that the given merged chunk contains. */
   public List<Listed> within(Place merged) {
     return all.stream().filter(chunk -> merged.contains(chunk.place())).toList();
   }
@@ -134,8 +136,9 @@ public final class ChainFolder {
   }
 
   /**
-   * Returns the places of all changes in order, for a reader that makes only one attempt. A merged
-   * chunk is left out while its sources exist, because it may not have been read back yet.
+   * Returns the positions of the chunks to read, in order, for a reader that makes only one
+   * attempt. While the sources of a merged chunk exist, they are returned instead, because the
+   * merged chunk may not have been verified yet.
    */
   public List<Place> places() {
     return outermost(all).stream().flatMap(this::settled).toList();

@@ -26,12 +26,13 @@ import sh.crit.e2d.snapshot.internal.incremental.merge.ChunkMerger;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Reads the chunks of a history as they arrive. Each chunk's name can be derived from the previous
- * chunk, so the store is listed only when a chain ends, or where chunks were merged.
+ * Reads a primary cluster's chunks (stored batches of changes) as they arrive, for a standby. The
+ * chunks after one backup form a chain. Each chunk's name can be derived from the previous chunk,
+ * so the store is listed only when a chain ends, or where chunks were merged.
  */
 public final class ChainTail implements Replication.Tail {
 
-  /** How many backups are searched. The chains of older backups ended long ago. */
+  /** How many backups are searched for the next changes. Older chains ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
   /**
@@ -53,7 +54,10 @@ public final class ChainTail implements Replication.Tail {
    */
   private volatile List<Entry> watched = List.of();
 
-  /** Whether the last chunk was so old that the next one may have been merged. */
+  /**
+   * Whether the last chunk read was so old that the next one may have been merged, and can then
+   * only be found by a listing.
+   */
   private boolean behind;
 
   private volatile Optional<E2dException> awaited = Optional.empty();
@@ -132,7 +136,8 @@ public final class ChainTail implements Replication.Tail {
     }
     List<Entry> bases = bases(listing, revision);
     watch(watched.stream().filter(any -> last.isPresent()).findFirst().orElse(newest), newest);
-    // Check first, because a backup's chain begins only once the previous chain has reached it.
+    // Check this before reading the chains: the new backup's chain begins only after the previous
+    // chain has reached that backup's revision, so the reads below then find those changes.
     boolean late =
         newest.origin().revision() > revision && isLate(catalog, listing, bases, revision);
     String problem = "";
@@ -175,8 +180,9 @@ public final class ChainTail implements Replication.Tail {
   }
 
   /**
-   * Whether the changes up to a later backup may still arrive: the primary records changes, has not
-   * started the chain of that backup, and has stored something very recently.
+   * Whether the changes up to a later backup may still arrive. That is so if the primary records
+   * changes, has not started that backup's chain, and has stored a chunk or that backup very
+   * recently.
    */
   private boolean isLate(Catalog catalog, Listing listing, List<Entry> bases, long revision)
       throws E2dException {
@@ -241,7 +247,8 @@ public final class ChainTail implements Replication.Tail {
 
           @Override
           public void lease(long id, long ttlSeconds) {
-            // A later part of a merged chunk may lack the lease's TTL, so keep the highest value.
+            // A merged chunk may list a lease several times, later with an unknown TTL (0), so keep
+            // the highest value.
             changes.ttls().merge(id, ttlSeconds, Math::max);
           }
         };

@@ -23,7 +23,11 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.UnlistedChunks;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Reads chains of chunks, and caches chunks by name and version. Safe for several threads. */
+/**
+ * Reads chains from a store. A chain is the sequence of chunks (stored batches of changes) after
+ * one full backup. The metadata of checked chunks is cached by object name and version.
+ * Thread-safe.
+ */
 public final class Chains {
   private static final String OPERATION = "snapshot.delta";
 
@@ -47,16 +51,17 @@ public final class Chains {
     this.copies = copies;
   }
 
-  /** Returns the copies of the chunks that this object has read for a restore. */
+  /** Returns the local copies of the chunks that were read in preparation for a restore. */
   public ChunkCopies copies() {
     return copies;
   }
 
   /**
-   * Reads the chain of a backup, up to the first chunk that is damaged, does not fit, or needs a
-   * newer version. It includes the chunks that the store does not list yet.
+   * Reads the chain of a backup, up to the first chunk that is damaged, does not continue the
+   * chain, or needs a newer e2d version. Chunks that the store does not list yet are included.
    *
-   * @throws E2dException if its length is unknown because of a problem with the store or the key
+   * @throws E2dException if the chain's length is unknown because of a problem with the store or
+   *     the encryption key
    */
   public Chain follow(Catalog catalog, Entry base) throws E2dException {
     return follow(catalog, base, true);
@@ -93,16 +98,17 @@ public final class Chains {
   }
 
   /**
-   * Returns how far the chain of a backup reached, if the last read of it stopped at a damaged
-   * chunk.
+   * Returns the last good revision of a backup's chain, if the last read of that chain stopped at a
+   * damaged chunk.
    */
   public Optional<Entry.LastGood> beforeDamage(Entry base) {
     return Optional.ofNullable(beforeDamage.get(base.id()));
   }
 
   /**
-   * Reads only the part of a chain after a revision. A recorder keeps writing after a damaged chunk
-   * until it notices the next backup, and those changes continue that backup.
+   * Reads only the part of a chain after a revision, skipping any damage before it. A recorder
+   * keeps appending to a damaged chain until it notices the next backup, so this part may hold
+   * changes that follow that next backup.
    *
    * @return empty if the chunk with the next revision is itself missing or damaged
    */
@@ -137,8 +143,8 @@ public final class Chains {
       walk.throughUnlisted(Long.MAX_VALUE, false);
       return new Chain(walk.end.base(), walk.all, Optional.empty());
     } catch (E2dException e) {
-      // If the backup is encrypted too, a wrong key only ends the chain. Reading the backup then
-      // reports the wrong key.
+      // If the backup is encrypted too, treat a wrong encryption key as the end of the chain. The
+      // error is reported later, when the backup itself is read.
       boolean otherKey = e.code() == ErrorCode.WRONG_KEY && base.seal().isPresent();
       if (!otherKey && !Failures.isDamage(e)) {
         throw e;
@@ -182,8 +188,8 @@ public final class Chains {
 
     private void take(ChainFolder.Listed chunk, Failures.Attempt<Chunk> reading)
         throws E2dException {
-      // Skip a chunk that is part of the last one read. A stale listing shows the originals of a
-      // merged chunk that was found by name.
+      // Skip a chunk that the last chunk read already contains. This happens when a merged chunk
+      // was found by name, while a stale listing still shows its originals.
       if (end.last().filter(last -> last.place().contains(chunk.place())).isPresent()) {
         skip(reading);
         return;
@@ -204,7 +210,10 @@ public final class Chains {
       }
     }
 
-    /** Continues with other objects that hold the changes of an unreadable chunk. */
+    /**
+     * Reads the source chunks of an unreadable merged chunk instead, or fails if that is not
+     * possible.
+     */
     private void replace(ChainFolder.Listed chunk, E2dException why) throws E2dException {
       String object = chunk.object().name();
       if (why.code() == ErrorCode.NOT_FOUND
@@ -221,7 +230,7 @@ public final class Chains {
       through(sources);
     }
 
-    /** Adds the chunks before the given number that exist in the store but are not listed. */
+    /** Adds the unlisted chunks that precede the given chunk number, by requesting them by name. */
     void throughUnlisted(long number, boolean merged) throws E2dException {
       while (asksByName && expected() < number) {
         Optional<ChainFolder.Listed> found =
@@ -258,7 +267,10 @@ public final class Chains {
     }
   }
 
-  /** Reads one chunk; empty if it is damaged, archived or gone, or needs another key or version. */
+  /**
+   * Reads one chunk; empty if it is damaged, archived or deleted, or needs another encryption key
+   * or a newer e2d version.
+   */
   public Optional<Chunk> readable(Catalog catalog, ChainFolder.Listed chunk) throws E2dException {
     try {
       Chunk found = read(catalog, chunk.object());
@@ -272,13 +284,13 @@ public final class Chains {
     }
   }
 
-  /** Makes the next reader check the chunks after a backup again. */
+  /** Removes a backup's chunks from the cache, so that the next read checks them again. */
   public void forget(Catalog catalog, Entry base) {
     String folder = catalog.names().changes(base.id());
     known.keySet().removeIf(key -> key.name().startsWith(folder));
   }
 
-  /** Makes the next reader check all chunks again. */
+  /** Clears the cache, so that the next read checks all chunks again. */
   public void forget() {
     known.clear();
   }
@@ -345,10 +357,14 @@ public final class Chains {
     return chunk;
   }
 
-  /** Returns the new end of a chain, as a chain that contains only the next chunk. */
+  /**
+   * Checks that the chunk continues the chain, and returns a chain with only that chunk as the new
+   * end.
+   */
   private static Chain next(Catalog catalog, Chain chain, Chunk chunk) throws E2dException {
     Chunk.Head head = chunk.head();
-    // If a backup's sidecar cannot be read, take its cluster ID and hash from the first chunk.
+    // If the backup's sidecar (metadata file) cannot be read, take the backup's cluster ID and hash
+    // from the first chunk.
     Entry base =
         chain.base().isDescribed()
             ? chain.base()

@@ -16,10 +16,10 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.incremental.replay.TimedPoints;
 
 /**
- * Decides which backups and chains must be kept for point-in-time recovery to any second and
- * revision.
+ * Decides which backups, with their recorded changes, must be kept for point-in-time recovery to
+ * any second or revision within a period.
  *
- * @param period how far back recovery must reach; zero keeps none
+ * @param period how far back recovery must reach; if zero, no backup is kept for this purpose
  */
 public record ChangeRetention(Duration period, Points points) {
 
@@ -45,8 +45,8 @@ public record ChangeRetention(Duration period, Points points) {
   }
 
   /**
-   * Returns the backups from which the start of the period is restored: the last good backup before
-   * the start, in each timeline that had not ended by then.
+   * Returns the backups needed to restore the start of the period. For each timeline that had not
+   * ended by then, this is its last good backup before that start.
    */
   private static List<Entry> anchors(Listing listing, Instant begin) {
     List<Entry> before = listing.entries().stream().filter(e -> !e.time().isAfter(begin)).toList();
@@ -62,9 +62,9 @@ public record ChangeRetention(Duration period, Points points) {
   }
 
   /**
-   * Whether a backup is followed by changes, or nothing changed until a later backup. Other backups
-   * cover only a single moment, and may be taken every few minutes, for example while recording
-   * fails.
+   * Whether a backup covers a span of time: either changes were recorded after it, or a later
+   * backup has the same revision. Other backups cover only a single moment, and may be taken every
+   * few minutes, for example while recording fails.
    */
   private static boolean coversTime(
       Entry backup, Listing listing, Map<String, ChainFolder> folders) {

@@ -17,12 +17,15 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.UnlistedChunks;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Finds the chains of other backups that may continue a backup. Safe for several threads. */
+/**
+ * Finds changes that follow a backup, but were recorded in the chain of another backup. A chain is
+ * the sequence of chunks (stored batches of changes) after one full backup. Thread-safe.
+ */
 public record RelatedChains(Chains chains) {
   /** The tolerance for object timestamps: some stores report an upload's start, others its end. */
   private static final Duration SLACK = Duration.ofMinutes(10);
 
-  /** How many earlier backups are checked. The chains of older backups ended long ago. */
+  /** How many earlier backups are checked for unlisted chunks. Older chains ended long ago. */
   private static final int EARLIER_ASKED = 2;
 
   /**
@@ -32,11 +35,12 @@ public record RelatedChains(Chains chains) {
   private static final int MAX_ASKED = 20;
 
   /**
-   * Returns the backups of the same timeline that may have changes after the given backup, each
-   * with its last chunk. This is judged by revisions, and also by the store's timestamps, because
-   * the last chunks may begin before that backup. A copied store has different timestamps.
+   * Returns the backups of the same timeline whose chains may have changes after the given backup,
+   * each with its last chunk. A chain qualifies if its last chunk begins after the backup's
+   * revision. A chunk that begins earlier may still reach further, so it qualifies by its
+   * timestamp. Timestamps alone would not do, because copying a store changes them.
    *
-   * @param asksByName whether to ask for chunks that the store does not list yet
+   * @param asksByName whether to request chunks by name that the store does not list yet
    */
   public Map<Entry, ChainFolder.Listed> recordedSince(
       Catalog catalog, Listing listing, Entry base, boolean asksByName) throws E2dException {
@@ -49,7 +53,7 @@ public record RelatedChains(Chains chains) {
     Map<String, ChainFolder> folders = ChainFolder.survey(catalog);
     List<Entry> described = new ArrayList<>(listing.entries());
     for (String id : asksByName ? folders.keySet() : Set.<String>of()) {
-      // The changes after a backup are useful even if the backup's object is lost.
+      // Include a backup whose object is lost, because the changes after it are still useful.
       if (listing.entry(id).isEmpty()) {
         catalog.description(id).ifPresent(described::add);
       }
@@ -72,7 +76,7 @@ public record RelatedChains(Chains chains) {
     return recorded;
   }
 
-  /** Returns the backups whose chains may have grown since the state that the listing shows. */
+  /** Returns the backups whose chains may have chunks that are too recent to be listed. */
   private static List<Entry> recent(List<Entry> others, Entry base) {
     long later =
         others.stream().filter(e -> e.origin().revision() > base.origin().revision()).count();

@@ -12,20 +12,21 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * The revision up to which a store holds a cluster's data. It is found from chunk names and only
- * the last chunks, so that every node can check often.
+ * The revision up to which a store holds a cluster's data. It is determined from the names of the
+ * chunks (stored batches of changes) and by reading only the last ones, so that every node can
+ * check often.
  *
  * @param backup the cluster's newest backup, if it is verified
  * @param changes a revision that the recorded changes reach; 0 for none
  */
 public record StoredReach(Optional<Entry> backup, long changes) {
-  /** How many backups are searched. The recorder does not write to the chains of older backups. */
+  /** How many backups are searched for changes. The recorder adds none to older backups. */
   private static final int BACKUPS_SEARCHED = 10;
 
   /**
-   * Determines the reach from the store.
+   * Determines how far the store holds the cluster's data.
    *
-   * @param wanted a revision beyond which the exact reach does not matter
+   * @param wanted the revision at which the search may stop, because the caller needs no more
    */
   public static StoredReach of(
       Catalog catalog, Listing listing, ChunkStore chunks, long cluster, long wanted)
@@ -56,8 +57,8 @@ public record StoredReach(Optional<Entry> backup, long changes) {
           : chunks.check(catalog.store(), catalog.names().chunk(last)).head().to();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED || Failures.isAboutKey(e)) {
-        // Trust the chunk's name, because a node with a newer e2d version or another encryption key
-        // may have written the chunk.
+        // Trust the first revision in the chunk's name. The chunk is unreadable here, but a node
+        // with a newer e2d version or another encryption key may have written it.
         return last.from();
       }
       Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND);

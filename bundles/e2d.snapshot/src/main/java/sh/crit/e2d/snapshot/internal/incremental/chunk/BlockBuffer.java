@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/**
- * A byte buffer that grows in blocks, so that it never copies its content. One thread at a time.
- */
+/** A byte buffer that grows in blocks, so that it never copies its content. Not thread-safe. */
 public final class BlockBuffer extends OutputStream {
   private static final int BLOCK = 16 << 10;
 

@@ -5,11 +5,12 @@ import java.util.List;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
 /**
- * A chunk of changes that was read and is complete. A chunk is either an original, as recorded, or
- * is merged from several originals. A merged chunk takes its start from its first original, and its
- * end and hash from its last original.
+ * The metadata of a chunk, which is a stored batch of changes, after it was read and found
+ * complete. A chunk is either an original, as recorded, or is merged from several originals. A
+ * merged chunk takes its start from its first original, and its end and hash from its last
+ * original.
  *
- * @param object its name in the store
+ * @param object the chunk's name in the store
  * @param sha256 the hash of its content, hexadecimal
  * @param sealed whether it was encrypted
  * @param bytes its unpacked size
@@ -18,7 +19,9 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 public record Chunk(
     String object, Head head, String sha256, boolean sealed, long bytes, List<End> ends) {
 
-  /** The last revision of an original, its time, and the position in the raft log. */
+  /**
+   * The end of an original chunk: its last revision, with that revision's time and raft position.
+   */
   public record End(long revision, long millis, long term, long index) {}
 
   /** Describes the merged object that holds these adjacent chunks. */
@@ -59,17 +62,17 @@ public record Chunk(
   }
 
   /**
-   * The header of a chunk.
+   * The header of a chunk. The chunks after one full backup form a chain.
    *
-   * @param base the id of the backup that the chain follows
-   * @param number in the chain, from 1 on
-   * @param from its first revision
-   * @param to its last revision
-   * @param first when the first revision was observed, in milliseconds
+   * @param base the ID of the backup that the chain follows
+   * @param number the chunk's number in the chain, starting at 1
+   * @param from the chunk's first revision
+   * @param to the chunk's last revision
+   * @param first when the first revision was observed, to the millisecond
    * @param last when the last revision was observed
    * @param term a raft term that the chain reaches with this chunk; 0 if unknown
    * @param index a raft index up to which the chain is complete; 0 if unknown
-   * @param previous the SHA-256 of the previous chunk, or of the backup's object in the first one
+   * @param previous the SHA-256 of the previous chunk; for the first chunk, that of the backup
    */
   public record Head(
       String base,

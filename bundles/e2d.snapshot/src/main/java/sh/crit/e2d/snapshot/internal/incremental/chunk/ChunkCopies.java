@@ -9,17 +9,17 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Caches the chunks that are checked while searching for the state to restore, so that the restore
- * need not download, unpack and hash them again. The copies are optional: a missing one is
- * downloaded. Safe for several threads.
+ * Keeps local copies of the chunks (stored batches of changes) that are checked during the search
+ * for a state to restore, so that the restore need not download, unpack and hash them again. A
+ * chunk without a copy is simply downloaded again. Thread-safe.
  *
  * <p>The copies take at most a quarter of the free space, in an unnamed file. If no restore
  * follows, they are freed within about ten minutes.
  */
 public final class ChunkCopies {
   /**
-   * The copies take at most 1/SHARE of the spare space, because the node may join a cluster instead
-   * of restoring.
+   * The copies take at most 1/SHARE of the free space. The node may end up joining a cluster
+   * instead of restoring, and then needs the space.
    */
   private static final int SHARE = 4;
 
@@ -61,7 +61,9 @@ public final class ChunkCopies {
     used = true;
   }
 
-  /** Like {@link ChunkStore#check}. */
+  /**
+   * Like {@link ChunkStore#check}, but also keeps a copy of the chunk while a search is running.
+   */
   public Chunk check(Store store, String object) throws E2dException {
     Optional<Kept> into = wanted();
     if (into.isEmpty()) {

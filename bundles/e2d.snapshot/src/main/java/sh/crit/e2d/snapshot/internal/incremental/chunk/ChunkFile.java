@@ -19,9 +19,9 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Holds unpacked chunks between their download and their replay. The file has no name, so a killed
- * process leaves nothing behind. It consists of blocks, because several chunks of unknown sizes
- * arrive at a time. Safe for several threads.
+ * A temporary file that holds unpacked chunks (batches of changes) between their download and their
+ * replay. The file has no name, so a killed process leaves nothing behind. Space is allocated in
+ * blocks, because several chunks of unknown size arrive concurrently. Thread-safe.
  */
 public final class ChunkFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkFile.class);
@@ -91,7 +91,7 @@ public final class ChunkFile implements AutoCloseable {
     }
   }
 
-  /** A chunk that was checked, with its content unless writing that to disk failed. */
+  /** A checked chunk and its content in the file. The content is missing if writing it failed. */
   public final class Copy implements ChunkReader.Sink {
     private final List<Integer> used = new ArrayList<>();
     private long size;

@@ -32,9 +32,10 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Finds recorded changes by revision or time. A {@link Chain} is read from its beginning, whereas
- * this index relies on chunk names, and reads and checks only the requested chunks. It therefore
- * also finds the changes after a damaged chunk. Used by one thread.
+ * Finds recorded changes by revision or time. The changes after a backup are stored as a sequence
+ * of objects called chunks. A {@link Chain} reads that sequence from its beginning, whereas this
+ * index relies on chunk names, and reads and checks only the requested chunks. It therefore also
+ * finds the changes after a damaged chunk. Not thread-safe.
  */
 public final class ChunkIndex {
   private static final int MAX_TIMED = 4;
@@ -109,8 +110,8 @@ public final class ChunkIndex {
   }
 
   /**
-   * A chunk's name shows only where it begins, so a chunk without a successor must be read to find
-   * its end.
+   * Returns a backup's chunks with their last revisions. A chunk's name contains only its first
+   * revision, so a chunk without a successor must be read to find its end.
    */
   private List<Piece> pieces(Entry base, ChainFolder folder) throws E2dException {
     Set<BackupObjectNames.Place> places = new HashSet<>(folder.places());
@@ -167,8 +168,8 @@ public final class ChunkIndex {
    * Delivers the chunks in order. At an unusable chunk, drops it from the index and returns early.
    */
   private void deliver(List<Piece> way, Delivery delivery) throws E2dException {
-    // Allow a minimum of space however full the disk is, because an undelete needs it. The file
-    // holds only the few chunks that are read ahead.
+    // Allow the file a minimum of space however full the disk is, because restoring deleted keys
+    // depends on it. The file holds only the few chunks that are read ahead.
     long space = Math.max(DiskReserve.TO_RUN, DiskReserve.forRepair(chunks.spool()).balance(0));
     try (ChunkFile file = new ChunkFile(chunks.spool(), space);
         var ahead =
@@ -218,15 +219,15 @@ public final class ChunkIndex {
   }
 
   /**
-   * Drops an unusable chunk. A failure of the store is rethrown, because it says nothing about the
-   * chunk.
+   * Removes an unusable chunk from the index. If the store itself failed, rethrows the error
+   * instead, because the chunk may be intact.
    */
   private void drop(Piece piece, E2dException why) throws E2dException {
     if (!Failures.isDamage(why) && !Failures.isAboutKey(why)) {
       Failures.rethrowUnless(why, ErrorCode.NOT_FOUND);
     }
     // If the encryption key is the problem, drop the later chunks of that backup too, because they
-    // have the same key.
+    // are encrypted with the same key.
     pieces.removeIf(other ->
         other.equals(piece)
             || (Failures.isAboutKey(why)
@@ -278,8 +279,8 @@ public final class ChunkIndex {
 
   /** See {@link StoredHistory.Reading#revisionAt}. Uses a binary search over the revisions. */
   public long revisionAt(Instant wanted) throws E2dException {
-    // Start after the last backup before that time, because revisions recorded while a clock was
-    // ahead would mislead the search.
+    // Start the search after the last backup before the wanted time. Earlier revisions may have
+    // been recorded while a clock was ahead, and their times would mislead the search.
     long backup =
         pieces.stream()
             .map(Piece::base)

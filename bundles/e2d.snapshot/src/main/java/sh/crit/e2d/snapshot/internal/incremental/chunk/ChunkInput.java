@@ -6,8 +6,9 @@ import java.io.InputStream;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
- * The unpacked bytes of a chunk. A chunk has very many small fields, so they are hashed a block at
- * a time, and read without the locks of the JDK's buffered stream.
+ * A buffered stream of a chunk's unpacked bytes. A chunk has very many small fields, so this stream
+ * passes the bytes on for hashing a block at a time, and avoids the locks of the JDK's buffered
+ * stream.
  */
 final class ChunkInput extends InputStream {
   static final int BLOCK = 32 << 10;
@@ -20,7 +21,10 @@ final class ChunkInput extends InputStream {
   private int limit;
   private long count;
 
-  /** Receives the bytes that were read or skipped, at the latest in {@link #settle}. */
+  /**
+   * Receives the bytes that were read or skipped, when a block is used up or {@link #settle} is
+   * called.
+   */
   interface Receiver {
     void accept(byte[] bytes, int offset, int length);
   }

@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 
 /**
- * Reads a chunk. The caller may use the content only after the read has returned, because the
- * checksum is at the end.
+ * Parses a chunk, which is a stored batch of changes. The content is passed to a sink during the
+ * read, but must not be used until the read has returned, because the checksum is at the end.
  */
 public final class ChunkReader {
   private static final int BLOCK = 64 * 1024;
@@ -40,7 +40,10 @@ public final class ChunkReader {
   public interface Sink {
     void revision(Revision revision) throws E2dException;
 
-    /** Whether the sink wants a revision. Unwanted revisions are only checked. */
+    /**
+     * Whether the sink wants a revision. Unwanted revisions are checked, but not passed to the
+     * sink.
+     */
     default boolean wants(long revision) {
       return true;
     }
@@ -48,7 +51,10 @@ public final class ChunkReader {
     /** Receives the time to live of a lease; 0 if unknown. */
     default void lease(long id, long ttlSeconds) {}
 
-    /** Receives the unpacked bytes before the checksum, for {@link #readChecked}. */
+    /**
+     * Receives the chunk's unpacked bytes without the checksum. {@link #readChecked} can parse them
+     * later.
+     */
     default void content(byte[] bytes, int offset, int length) {}
   }
 
@@ -66,8 +72,8 @@ public final class ChunkReader {
   /**
    * Reads a chunk to its end.
    *
-   * @param object its name in the store
-   * @param sealed whether it was encrypted
+   * @param object the chunk's name in the store
+   * @param sealed whether the chunk was encrypted
    * @throws UnusableObjectException SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED
    */
   Chunk read(String object, boolean sealed, Sink sink) throws IOException, E2dException {
@@ -93,14 +99,14 @@ public final class ChunkReader {
     }
   }
 
-  /** Reads the {@link Sink#content} of chunks that {@link #read} has accepted. */
+  /** Parses bytes that {@link #read} has already checked and passed to {@link Sink#content}. */
   void readChecked(Sink sink) throws IOException, E2dException {
     while (plain.hasMore()) {
       records(head(), sink);
     }
   }
 
-  /** Reads records of consecutive revisions that are not yet wrapped in a chunk. */
+  /** Reads the records of consecutive revisions, without a chunk's header and checksum. */
   public void readRevisions(long first, Sink sink) throws IOException, E2dException {
     for (long next = first; in.read() == ChunkWriter.REVISION; next++) {
       revision(next, sink);
@@ -240,7 +246,7 @@ public final class ChunkReader {
     return length;
   }
 
-  /** Checks the SHA-256, and that nothing follows. */
+  /** Checks the trailing SHA-256 and that no data follows it. Returns the hash. */
   private String end() throws IOException {
     byte[] found = sha256.digest();
     byte[] written = plain.readNBytes(ChunkWriter.DIGEST_BYTES);

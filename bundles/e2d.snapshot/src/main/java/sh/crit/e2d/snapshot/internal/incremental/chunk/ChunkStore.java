@@ -38,10 +38,11 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Stores chunks, encrypted if backups are. Safe for several threads.
+ * Writes and reads chunks, which are stored batches of changes. Chunks are encrypted if backups are
+ * encrypted. Thread-safe.
  *
- * @param form the format of backups, which new chunks also use; existing chunks are recognised by
- *     their content
+ * @param form the format of backups, which new chunks also use; the format of an existing chunk is
+ *     detected from its content
  * @param spool the directory for revisions that are too large for the heap
  */
 public record ChunkStore(
@@ -118,9 +119,9 @@ public record ChunkStore(
   }
 
   /**
-   * Chooses the compression. If none is configured, zstd is used only for full chunks: they mean
-   * that etcd is busy, and zstd takes a fraction of gzip's CPU time. An idle node uses gzip, and
-   * saves the memory of the zstd library.
+   * Chooses the compression. If none is configured, zstd is used only for chunks that have reached
+   * the size limit: etcd is then busy, and zstd takes a fraction of gzip's CPU time. An idle node
+   * uses gzip, which saves the memory of the zstd library.
    */
   private CompressionSettings unencryptedPacking(boolean full) {
     return switch (form.packing().compression()) {
@@ -182,8 +183,9 @@ public record ChunkStore(
   }
 
   /**
-   * Whether the header is corrupt: its version is not one that a newer e2d could write, or it
-   * authenticates once its version number is replaced by a known one.
+   * Whether an encryption header with an unsupported version is corrupt, and not from a newer e2d.
+   * It is corrupt if no newer e2d could write that version, or if the header authenticates once its
+   * version is replaced by a known one.
    */
   private boolean isAltered(Path key, String url, byte[] header) throws IOException, E2dException {
     int found = ByteBuffer.wrap(header).getInt(SealFormat.SEALED.magic().length);
@@ -202,7 +204,7 @@ public record ChunkStore(
     return false;
   }
 
-  /** Returns the last revision of a chain; empty without a chunk. */
+  /** Reads the last revision of a chain; empty if the chain has no chunk. */
   public Optional<Revision> last(Store store, Chain chain) throws E2dException {
     AtomicReference<Revision> last = new AtomicReference<>();
     if (chain.last().isPresent()) {

@@ -16,12 +16,12 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.PendingRevisions;
 
-/** Writes the content of a chunk. */
+/** Encodes a chunk, which is a stored batch of changes, before compression and encryption. */
 public final class ChunkWriter {
   static final String MAGIC = "E2DELTA\n";
   static final int VERSION = 2;
 
-  /** Version 1, which has no position in the raft log. */
+  /** The first format version, whose header has no raft log position. */
   static final int FIRST_VERSION = 1;
 
   static final int DIGEST_BYTES = 32;
@@ -36,8 +36,8 @@ public final class ChunkWriter {
   /**
    * Writes a chunk.
    *
-   * @param leases the time to live of each lease that is used, in seconds; 0 if unknown
-   * @return its SHA-256, hexadecimal
+   * @param leases the TTL in seconds of each lease that the changes use, by lease ID; 0 if unknown
+   * @return the chunk's SHA-256, hexadecimal
    */
   static String write(
       Chunk.Head head, Map<Long, Long> leases, PendingRevisions revisions, OutputStream to)

@@ -16,8 +16,8 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Reads several objects of a store at a time, so that their latencies do not add up. Results and
- * failures are returned in the order of the objects. Used by one thread.
+ * Reads several objects of a store concurrently, so that their latencies do not add up. Results and
+ * failures are returned in the order of the objects. Not thread-safe.
  */
 public final class ReadAhead<T, R> implements AutoCloseable {
   private static final int MAX_OBJECTS = 32;

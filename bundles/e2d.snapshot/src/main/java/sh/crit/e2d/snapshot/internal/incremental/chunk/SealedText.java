@@ -17,9 +17,9 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A small text in a store, which is encrypted if backups are.
+ * A small text object in a store, which is encrypted if backups are encrypted.
  *
- * @param text empty if the object is unencrypted although encryption is required
+ * @param text the content; empty if the object is unencrypted although encryption is required
  */
 public record SealedText(String text, boolean sealed) {
   private static final String OPERATION = "snapshot.note";
@@ -39,7 +39,7 @@ public record SealedText(String text, boolean sealed) {
     }
   }
 
-  /** Decrypts what was downloaded from a URL. */
+  /** Returns the text of the bytes downloaded from a URL, decrypting them if necessary. */
   public static SealedText open(ChunkStore chunks, String url, byte[] bytes) throws E2dException {
     try {
       if (!SealFormat.of(bytes).equals(Optional.of(SealFormat.SEALED))) {
@@ -56,7 +56,7 @@ public record SealedText(String text, boolean sealed) {
     }
   }
 
-  /** Writes the text, encrypted if {@code sealed} is set or if this node encrypts. */
+  /** Writes the text, encrypted if {@code sealed} is set or if this node encrypts backups. */
   public void write(ChunkStore chunks, Store store, String object, Condition condition)
       throws E2dException {
     String url = store.url(object);

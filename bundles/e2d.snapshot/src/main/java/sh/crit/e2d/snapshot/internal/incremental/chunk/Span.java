@@ -18,14 +18,14 @@ public record Span(Instant from, long firstRevision, Instant to, long lastRevisi
   }
 
   /**
-   * Returns the first restorable second. A backup or a change takes effect at the first whole
-   * second after it.
+   * Returns the first restorable second. The time is rounded up, because a backup or a change can
+   * only be restored from the next whole second on.
    */
   public String firstSecond() {
     return HumanText.time(from.plusSeconds(1).minusNanos(1));
   }
 
-  /** See {@link #firstSecond}. */
+  /** Returns the last restorable second, rounded up as in {@link #firstSecond}. */
   public String lastSecond() {
     return HumanText.time(to.plusSeconds(1).minusNanos(1));
   }

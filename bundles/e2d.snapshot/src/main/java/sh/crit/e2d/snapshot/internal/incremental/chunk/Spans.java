@@ -13,15 +13,16 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 
 /**
- * Finds periods of history that have no gap. It reads only chunk names and the last chunk of each
- * chain, so it only knows of damage that this node has found, or that a command has recorded in a
- * backup's description. Safe for several threads.
+ * Finds periods that backups and recorded changes cover without a gap. Changes are stored in
+ * objects called chunks, and this class reads only their names and the last chunk after each
+ * backup. It therefore knows only of damage that this node has found, or that a command has
+ * recorded in a backup's metadata. Thread-safe.
  */
 public record Spans(Chains chains) {
 
   /**
-   * Returns the latest span of the current timeline; empty without a good backup. Anything stored
-   * while a clock was ahead counts as a gap.
+   * Returns the latest span of the current timeline; empty if there is no good backup. A backup or
+   * change that was stored while a clock was ahead is treated as a gap.
    */
   public Optional<Span> latest(Catalog catalog, Listing listing, Instant now) throws E2dException {
     WrongTimes times = new WrongTimes(listing, now);

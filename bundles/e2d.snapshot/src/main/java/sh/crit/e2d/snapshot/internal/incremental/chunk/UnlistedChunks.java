@@ -11,16 +11,16 @@ import sh.crit.e2d.snapshot.internal.incremental.merge.MergePlan;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Finds chunks that a listing does not show yet. Each chunk's name can be derived from the previous
- * chunk, so it can be requested directly.
+ * Finds chunks (stored batches of changes) that the store's listing does not show yet. Each chunk's
+ * name can be derived from the previous chunk, so it can be requested directly.
  */
 public final class UnlistedChunks {
   private UnlistedChunks() {}
 
   /**
-   * Returns the chunk that continues the chain of a backup.
+   * Returns the next chunk after a backup; empty if none is found.
    *
-   * @param last the end of that chain so far; empty at its beginning
+   * @param last the last known chunk after that backup; empty to find the first chunk
    * @param merged whether to also ask for each merged chunk that could begin there, which takes up
    *     to twelve more requests
    */
@@ -40,8 +40,8 @@ public final class UnlistedChunks {
   }
 
   /**
-   * Finds by name the merged chunk that contains a deleted chunk, while the folder still lists the
-   * deleted chunk's neighbours.
+   * Finds the unlisted merged chunk that contains a deleted chunk. Its possible names are derived
+   * from the neighbouring chunks, so this works only while the folder still lists them.
    */
   public static Optional<ChainFolder.Listed> holder(Store store, ChainFolder folder, Place wanted)
       throws E2dException {

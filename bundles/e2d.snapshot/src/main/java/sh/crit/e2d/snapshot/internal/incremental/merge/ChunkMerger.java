@@ -29,17 +29,18 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Merges small chunks as they age. It writes a merged chunk, reads it back, and only then deletes
- * the chunks that it contains. All relevant state is in the store, so any node can continue after
- * any step. One thread at a time.
+ * Merges small chunks (stored batches of changes) as they age. The chunks after one backup form a
+ * chain. The merger writes a merged chunk, reads it back, and only then deletes the original
+ * chunks. All relevant state is in the store, so any node can continue after any step. Not
+ * thread-safe.
  *
  * <p>If the store refuses deletions, merging continues and the originals stay.
  */
 public final class ChunkMerger {
-  /** The time between two rounds. */
+  /** The time between two rounds of merging. */
   public static final Duration INTERVAL = Duration.ofMinutes(1);
 
-  /** Younger chunks are not merged, because standbys and recorders find them by name. */
+  /** Chunks younger than this are not merged, because standbys and recorders find them by name. */
   public static final Duration AGE = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkMerger.class);
@@ -62,7 +63,7 @@ public final class ChunkMerger {
   }
 
   /**
-   * Merges what is due in the chains of a cluster.
+   * Merges the chunks of a cluster that are due for merging.
    *
    * @return whether there is nothing more to do until further changes are stored
    */
@@ -92,7 +93,9 @@ public final class ChunkMerger {
     return settled && refusal.isEmpty();
   }
 
-  /** Returns why the originals of merged chunks are not deleted; empty if they are. */
+  /**
+   * Returns why the store refuses to delete the originals of merged chunks; empty if it does not.
+   */
   public Optional<String> problem() {
     return refusal.map(Refusal::why);
   }
@@ -105,7 +108,7 @@ public final class ChunkMerger {
     return !object.modified().isAfter(clock.instant().minus(age));
   }
 
-  /** Merges what is due in one chain. Returns whether the chain is finished unless it grows. */
+  /** Merges the due chunks of one chain. Returns true if nothing is left to do until it grows. */
   private boolean visit(Catalog catalog, Entry base, Entry newest) throws E2dException {
     ChainFolder folder = ChainFolder.list(catalog, base.id());
     boolean quiet = folder.last().stream().allMatch(last -> isOlder(AGE, last.object()));
@@ -114,8 +117,8 @@ public final class ChunkMerger {
       return (skipped || !merge(catalog, folder, base)) && quiet;
     } catch (E2dException e) {
       if (Failures.isDamage(e)) {
-        // A source chunk may have become corrupt since it was checked. Clear the cache so that the
-        // recorder notices.
+        // A source chunk may have become corrupt since it was checked. Clear the chain's cached
+        // chunks, so that the recorder reads them again and notices the damage.
         chains.forget(catalog, base);
       }
       if (!Failures.isAboutKey(e)) {
@@ -170,8 +173,8 @@ public final class ChunkMerger {
 
   /**
    * Returns the chunks that may be merged: those before the last unmerged chunk that is old enough.
-   * That chunk is kept, so a missing merged chunk always leaves a gap, and never looks like the end
-   * of the chain.
+   * That chunk stays unmerged, so that a missing merged chunk always leaves a gap, and is never
+   * mistaken for the end of the chain.
    */
   private List<Chunk> aged(Chain chain, Map<String, ChainFolder.Listed> listed) {
     for (int i = chain.chunks().size() - 1; i > 0; i--) {
@@ -184,8 +187,8 @@ public final class ChunkMerger {
   }
 
   /**
-   * Writes a merged chunk, and returns what reading it back must yield. An existing object with
-   * that name is damaged, and is overwritten.
+   * Writes a merged chunk, and returns the metadata that reading it back must yield. If an object
+   * with that name is already listed, it must be damaged, and is overwritten.
    */
   private static Chunk write(
       Catalog catalog, List<Chunk> group, Map<String, ChainFolder.Listed> listed)

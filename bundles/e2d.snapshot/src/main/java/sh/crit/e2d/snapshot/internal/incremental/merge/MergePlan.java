@@ -9,14 +9,15 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
 
 /**
- * Decides which chunks are merged. A merged chunk holds an aligned block of original chunks: their
- * count is a power of two, and the block begins after a multiple of that count. So if two nodes
- * merge at the same time, either one result contains the other, or they do not overlap.
+ * Decides which chunks (stored batches of changes) are merged. A merged chunk holds an aligned
+ * block of original chunks: their count is a power of two, and the block begins after a multiple of
+ * that count. So if two nodes merge at the same time, either one result contains the other, or they
+ * do not overlap.
  */
 public final class MergePlan {
   /**
-   * A block that can still grow is merged only when its number of chunks is a power of this value,
-   * so that each change is uploaded only a few times.
+   * A block that may later become part of a larger one is merged only when its number of original
+   * chunks is a power of this value, so that each change is uploaded only a few times.
    */
   static final int FAN = 16;
 
@@ -30,9 +31,9 @@ public final class MergePlan {
   }
 
   /**
-   * Returns the groups to merge.
+   * Returns the groups of chunks to merge, each into one object.
    *
-   * @param chunks the beginning of a chain
+   * @param chunks consecutive chunks, beginning with the first one after a backup
    */
   static List<List<Chunk>> of(List<Chunk> chunks, ToLongFunction<Chunk> size) {
     MergePlan plan = new MergePlan(size);
@@ -41,8 +42,8 @@ public final class MergePlan {
   }
 
   /**
-   * Plans blocks of {@code count} originals. {@code largest} means that no larger block will ever
-   * hold them.
+   * Splits the chunks into blocks of {@code count} original chunks, and either plans to merge each
+   * block or splits it further. {@code largest} means that no larger block will ever hold them.
    */
   private void divide(List<Chunk> chunks, long count, boolean largest) {
     Map<Long, List<Chunk>> blocks =

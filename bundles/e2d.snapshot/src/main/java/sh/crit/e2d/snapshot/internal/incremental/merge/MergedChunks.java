@@ -28,14 +28,14 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * Writes and reads merged chunks. A merged chunk holds the stored bytes of the original chunks, so
- * merging changes no hash, time or encryption, and a reader can still get any original that it has
- * listed.
+ * Writes and reads merged chunks. A chunk is a stored batch of changes, and a merged chunk
+ * concatenates the stored bytes of several original chunks. Merging therefore changes no hash, time
+ * or encryption, and a reader can still get any original that it has listed.
  */
 public final class MergedChunks {
   /**
-   * A merged chunk is never larger than a full original, stored or unpacked, so readers need no
-   * extra memory for it.
+   * The size limit of a merged chunk, both stored and unpacked. It equals the limit of an original
+   * chunk, so that readers need no extra memory.
    */
   static final int MAX_BYTES = 4 << 20;
 
@@ -45,7 +45,7 @@ public final class MergedChunks {
 
   private MergedChunks() {}
 
-  /** Reads the stored bytes of one original. */
+  /** Decodes the stored bytes of one original chunk. */
   public interface Decoder {
     Chunk decode(InputStream stored) throws IOException, E2dException;
   }

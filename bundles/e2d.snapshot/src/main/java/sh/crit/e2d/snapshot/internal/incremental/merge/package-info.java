@@ -1,2 +1,2 @@
-/** Merges many small chunks into few large ones. */
+/** Merges many small chunks (incremental backups) into a few large ones. */
 package sh.crit.e2d.snapshot.internal.incremental.merge;

@@ -11,8 +11,8 @@ import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 
 /**
- * Records in the store that users or roles have changed, before any key that was written after the
- * change is stored. One thread at a time.
+ * Records in the store that etcd's users or roles have changed. This is recorded before any key
+ * that was written after that change is stored. Not thread-safe.
  */
 final class AuthChangeRecorder {
   private static final int KEPT = 64;
@@ -23,15 +23,17 @@ final class AuthChangeRecorder {
   /** For each auth version, the last revision at which etcd is known to have had that version. */
   private final TreeMap<Long, Long> until = new TreeMap<>();
 
-  /** For each backup, the auth version that is recorded next to it. */
+  /**
+   * For each backup ID, the latest auth version that was written to the note next to that backup.
+   */
   private final Map<String, Long> noted = new HashMap<>();
 
   private Optional<Entry> followed = Optional.empty();
   private long version;
 
   /**
-   * The first auth version seen after the followed backup. It is used if the backup has no auth
-   * version of its own.
+   * The first auth version seen since recording began after the {@code followed} backup. It is used
+   * if that backup has no auth version of its own.
    */
   private long first;
 
@@ -41,8 +43,8 @@ final class AuthChangeRecorder {
   }
 
   /**
-   * Reads etcd's auth version. The version is at least as recent as all changes that the watch has
-   * collected.
+   * Reads and remembers etcd's auth version. That version is at least as recent as all changes that
+   * the watch has collected.
    */
   void look(ChainWatch watch) {
     Entry base = watch.restorable().base();
@@ -50,7 +52,8 @@ final class AuthChangeRecorder {
       until.clear();
     }
     long reach = watch.chain().reach();
-    // A watch continues when authentication is enabled, even if that locks this node out.
+    // An open watch keeps running after authentication is enabled, even if that locks this node
+    // out. So pass the backup's auth version, under which etcd accepted this node.
     long reported = users.member().askAuthVersion(watch.source(), base.origin().authVersion());
     long settled = reported != 0 ? reported : users.versionAfter(reach, 0);
     if (settled != 0 && watch.chain().isConfirmed()) {
@@ -67,7 +70,10 @@ final class AuthChangeRecorder {
     followed = Optional.of(base);
   }
 
-  /** Records a change of users next to the watch's backups, before their next chunks are stored. */
+  /**
+   * If users have changed, writes a note next to the backups that the watch records for. Must be
+   * called before more of the watch's changes are stored.
+   */
   void note(ChainWatch watch) throws E2dException {
     note(watch.restorable().base());
     if (watch.next().isPresent()) {

@@ -11,13 +11,13 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 
 /**
  * Buffers changes while the backup that they will follow is being taken. A large backup takes so
- * long that etcd may compact those changes before it is complete. If buffering fails, the changes
- * are requested from etcd later. One thread at a time.
+ * long that etcd may compact those changes before the backup is complete. If buffering fails, the
+ * changes are requested from etcd later. Not thread-safe.
  */
 public final class AwaitedBackup {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitedBackup.class);
 
-  /** Limits the space that buffered changes take if the backup never arrives. */
+  /** Limits the chunks (stored batches of changes) that pile up if the backup never completes. */
   private static final int MAX_CHUNKS = 1_000;
 
   private final Recorder.Sources sources;
@@ -42,7 +42,7 @@ public final class AwaitedBackup {
     }
   }
 
-  /** Buffers changes for the given time, and returns the pause before the next turn. */
+  /** Buffers changes for the given time, and returns how long to wait before the next call. */
   Duration turn(Duration time) {
     start();
     if (watch.isEmpty()) {
@@ -65,7 +65,7 @@ public final class AwaitedBackup {
     return time;
   }
 
-  /** Hands over the watch, if it has the changes after this backup. */
+  /** Hands over the buffering watch, if that watch has all changes after the given backup. */
   public Optional<ChainWatch> takeFor(Entry backup) throws E2dException {
     return watch.isPresent() && watch.get().covers(backup) ? take() : Optional.empty();
   }
@@ -82,7 +82,8 @@ public final class AwaitedBackup {
   }
 
   /**
-   * Stops buffering without accessing the store. Pruning deletes the chunks that are left there.
+   * Stops buffering without accessing the store. Chunks that were already stored are deleted later,
+   * when the store is pruned.
    */
   void end() {
     take().ifPresent(ChainWatch::close);

@@ -13,15 +13,15 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
- * Requests the backups that the recorder needs, with growing pauses if they do not help. One thread
- * at a time.
+ * Requests the full backups that the recorder needs in order to record changes. If a request does
+ * not help, it is repeated after growing pauses. Not thread-safe.
  */
 public final class BackupRequests {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRequests.class);
 
   /**
-   * The wait before a first backup. By then a restored cluster has the marker that identifies the
-   * backup it was restored from.
+   * The wait before a cluster's first backup. By then a restored cluster has its marker, which
+   * identifies the backup that it was restored from.
    */
   static final Duration SETTLED = Duration.ofSeconds(5);
 
@@ -79,12 +79,12 @@ public final class BackupRequests {
   }
 
   /**
-   * Requests a new backup, and tries the chain again after a pause, because the problem may be
-   * temporary.
+   * Suspends recording after a backup, and requests a new backup. Recording after the old backup is
+   * tried again after a pause, because the problem may be temporary.
    */
   void giveUp(String base, String why) {
-    // Flag a repeated request, so that it does not cause a second backup. A large backup takes
-    // longer than the pause.
+    // A repeated request has its own cause, which starts no second backup while one is running. A
+    // large backup takes longer than the pause.
     boolean again = pause.filter(previous -> previous.subject().equals(base)).isPresent();
     pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
     LOG.warn(
@@ -100,12 +100,12 @@ public final class BackupRequests {
     }
   }
 
-  /** Whether this is the new backup that was awaited after a chain was given up. */
+  /** Whether the newest backup differs from the one for which {@code giveUp} was called. */
   boolean isAwaited(String newest) {
     return pause.filter(r -> !r.subject().equals(newest)).isPresent();
   }
 
-  /** Whether the chain of the newest backup was given up, and is not to be tried again yet. */
+  /** Whether {@code giveUp} was called for the newest backup, and its pause is not over yet. */
   boolean isPaused(String newest) {
     pause = pause.filter(r -> r.subject().equals(newest));
     return pause.filter(r -> !r.isOver(clock.instant())).isPresent();

@@ -21,9 +21,10 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * A chain that is being recorded: its last revision in the store, and the pending changes. After
- * any failure the recording is discarded, and a new one continues from the end of the chain in the
- * store. One thread at a time.
+ * The state of a chain that is being recorded: its last revision in the store, and the pending
+ * changes. A chain is the sequence of chunks (stored batches of changes) after one full backup.
+ * After any failure the recording is discarded, and a new one continues from the end of the chain
+ * in the store. Not thread-safe.
  */
 public final class ChainRecording {
   /** When more lease TTLs than this are cached, the cache is cleared to limit memory use. */
@@ -43,7 +44,7 @@ public final class ChainRecording {
 
   /**
    * The times at which the latest revisions were first observed. A revision that is read again,
-   * after a disconnect or for another chain, keeps its time. One thread at a time.
+   * after a disconnect or for another chain, keeps its time. Not thread-safe.
    */
   public static final class RecentTimes {
     private static final int KEPT = 1 << 16;
@@ -72,8 +73,10 @@ public final class ChainRecording {
 
   /**
    * @param chain the chain in the store
-   * @param overlap the chain's last revision, which etcd must have as well; empty without a chunk
-   * @param now the member's position in the log, so that the first chunk has a new leader's term
+   * @param overlap the chain's last revision, which etcd must send again unchanged; empty if the
+   *     chain has no chunk
+   * @param now the member's current raft log position, so that the first chunk has a new leader's
+   *     term
    */
   public ChainRecording(Chain chain, Optional<Revision> overlap, Optional<OwnMember.Position> now) {
     this.candidate = now;
@@ -95,7 +98,7 @@ public final class ChainRecording {
     return overlap.isEmpty() ? reach() + 1 : reach;
   }
 
-  /** Whether etcd has shown that it continues the history of the stored chunks. */
+  /** Whether etcd has confirmed the last stored revision, or there is none to compare. */
   boolean isConfirmed() {
     return overlap.isEmpty();
   }
@@ -114,7 +117,7 @@ public final class ChainRecording {
     return reach + pending.count();
   }
 
-  /** Describes in one line how far the changes are stored. */
+  /** Returns a one-line summary of the revision up to which changes are stored. */
   String summary() {
     return "changes are stored up to revision "
         + reach
@@ -151,7 +154,7 @@ public final class ChainRecording {
    * Adds a revision from etcd.
    *
    * @return false if it is the last stored revision, which etcd sends again for comparison
-   * @throws E2dException SNAPSHOT_DAMAGED when it does not continue the chain
+   * @throws E2dException SNAPSHOT_DAMAGED if the revision does not continue the chain
    */
   boolean take(Revision revision, RecentTimes times) throws E2dException {
     if (overlap.isPresent()) {
@@ -173,15 +176,15 @@ public final class ChainRecording {
   }
 
   /**
-   * Whether etcd has reused a stored revision for other changes. A compaction only removes changes,
-   * so missing ones are no contradiction.
+   * Whether etcd has reused a stored revision for other changes. Changes that etcd omits are no
+   * contradiction, because a compaction may have removed them.
    */
   static boolean contradicts(Revision sent, Revision stored) {
     return sent.number() == stored.number()
         && !Set.copyOf(stored.changes()).containsAll(sent.changes());
   }
 
-  /** Adds the pending changes of another recording that this one lacks. */
+  /** Adds those pending changes of another recording that this recording lacks. */
   void takePending(ChainRecording other, RecentTimes times, Path spool) throws E2dException {
     leases.putAll(other.used());
     other.pending.passTo(
@@ -197,7 +200,7 @@ public final class ChainRecording {
     return gap(base, reach(), what);
   }
 
-  /** The error for a chain that cannot be continued, so that a new backup is needed. */
+  /** Returns the error for a chain that cannot be continued, and thus needs a new backup. */
   public static E2dException gap(Entry base, long reach, String what) {
     return new E2dException(
         ErrorCode.SNAPSHOT_DAMAGED,
@@ -206,7 +209,10 @@ public final class ChainRecording {
         "the changes after backup " + base.id() + " end with revision " + reach + ": " + what);
   }
 
-  /** Advances the chain's raft log position to the latest known one that its changes cover. */
+  /**
+   * Advances the chain's raft log position to the latest known position that the received changes
+   * cover.
+   */
   private void locate(Optional<OwnMember.Position> now) {
     for (Optional<OwnMember.Position> place : List.of(candidate, now)) {
       place
@@ -219,7 +225,7 @@ public final class ChainRecording {
   /**
    * Stores the pending changes as the next chunk.
    *
-   * @param now the member's position in the log
+   * @param now the member's current raft log position
    */
   void flush(Catalog catalog, ChunkStore chunks, Optional<OwnMember.Position> now)
       throws E2dException {

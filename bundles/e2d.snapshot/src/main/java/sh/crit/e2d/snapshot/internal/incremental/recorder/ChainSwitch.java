@@ -17,13 +17,14 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * Switches a recording to the chain of a new backup. That chain must begin with the revision at
- * which the backup began, which may be long ago. The changes since then are copied from the
- * previous chain, so that etcd does not have to send them again. The copy is made in short steps,
- * and recording to the previous chain continues between them. One thread at a time.
+ * Switches a recording to the chain of a new backup. A chain is the sequence of chunks (stored
+ * batches of changes) after one backup. The new chain must begin at the revision at which its
+ * backup began, which may be long ago. The changes since then are copied from the previous chain,
+ * so that etcd does not have to send them again. The copy is made in short steps, and recording to
+ * the previous chain continues between them. Not thread-safe.
  */
 public final class ChainSwitch {
-  /** The time limit of a step, so that the watch is read again soon. */
+  /** The time limit of a step, so that the recorder soon returns to reading its etcd watch. */
   private static final Duration STEP = Duration.ofMillis(500);
 
   /**
@@ -64,8 +65,8 @@ public final class ChainSwitch {
    * @return whether the new chain has caught up with the previous chain
    */
   boolean step(Catalog catalog, ChainRecording source) throws E2dException {
-    // A standby needs every revision, so the previous chain continues until it reaches the start of
-    // the next one.
+    // Do not switch until the previous chain has reached the start of the new one, because a
+    // standby needs every revision.
     if (!source.isConfirmed() || source.reach() < target.reach()) {
       return false;
     }
@@ -94,7 +95,7 @@ public final class ChainSwitch {
     return done == left.size();
   }
 
-  /** Returns the chunks that have revisions which the new chain lacks. */
+  /** Returns the chunks of the previous chain that have revisions which the new chain lacks. */
   private List<Place> left(Catalog catalog, ChainRecording source) throws E2dException {
     if (source.stored() < target.from()) {
       return List.of();
@@ -104,7 +105,8 @@ public final class ChainSwitch {
     while (first + 1 < places.size() && places.get(first + 1).from() <= target.from()) {
       first++;
     }
-    // Skip later chunks: another node wrote them, and they were not compared with this member.
+    // Skip chunks beyond the end of this node's recording. Another node wrote them, and they were
+    // not compared with this node's etcd member.
     return places.stream().skip(first).filter(p -> p.number() <= source.chunks()).toList();
   }
 

@@ -26,22 +26,23 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 
 /**
- * One etcd watch, and the chain of chunks that it fills. After a new backup the watch stays open,
- * and only its chain is replaced. Must be closed. One thread at a time.
+ * One etcd watch, and the chain that it fills. A chain is the sequence of chunks (stored batches of
+ * changes) after one backup. After a new backup the watch stays open, and only its chain is
+ * replaced. Must be closed. Not thread-safe.
  *
  * <p>While there is no backup to follow, the chain is <em>provisional</em>: it buffers the changes
  * for the backup that is being taken. Changes that do not fit into memory are stored under an ID
  * that no backup has, where no restore finds them.
  *
- * <p>The watch is kept because opening a new one at a backup's revision would fail after a
- * compaction, and would delay etcd's writes. A chain cannot begin later than its backup either,
- * because earlier e2d versions would consider it damaged.
+ * <p>The watch stays open because opening a new one at a backup's revision would fail after a
+ * compaction, and would delay etcd's writes. Beginning the new chain at a later revision is not an
+ * option either, because earlier e2d versions would consider that chain damaged.
  */
 public final class ChainWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainWatch.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-  /** How soon a request to store the changes is noticed. */
+  /** How often {@code collect} checks for a request to store the pending changes immediately. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private static final String NO_SHA256 = "0".repeat(64);
@@ -120,9 +121,9 @@ public final class ChainWatch implements AutoCloseable {
   }
 
   /**
-   * Reads changes for some time, or until they fill a chunk.
+   * Reads changes for the given time, or until they fill a chunk.
    *
-   * @param wanted a revision that is to be stored without delay
+   * @param wanted supplies a revision that must be stored without delay, and so ends the reading
    */
   void collect(Duration time, LongSupplier wanted) throws E2dException {
     Instant end = clock.instant().plus(time);
@@ -152,9 +153,9 @@ public final class ChainWatch implements AutoCloseable {
   }
 
   /**
-   * Whether this watch has seen, or will see, all changes after a backup. A watch fails when its
-   * etcd stops, so a backup that this node has taken since the watch began has the same history as
-   * the watch.
+   * Whether this watch has seen, or will see, all changes after a backup. If this node has taken
+   * the backup since the watch began, their histories need no comparison, because the watch would
+   * have failed had etcd stopped in between.
    */
   public boolean covers(Entry backup) throws E2dException {
     Origin first = chain.base().origin();

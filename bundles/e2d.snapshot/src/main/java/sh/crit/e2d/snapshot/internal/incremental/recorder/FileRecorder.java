@@ -14,7 +14,8 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * Continues a chain from a member's database file, which has the changes that a watch would send.
+ * Records changes from a member's database file instead of from a watch, and appends them to a
+ * chain. A chain is the sequence of changes that are stored after one full backup.
  */
 public record FileRecorder(Recorder.Sources sources, MemberRemains member) {
 
@@ -33,7 +34,7 @@ public record FileRecorder(Recorder.Sources sources, MemberRemains member) {
    * Stores the changes that the chain of a backup lacks, and reads them back.
    *
    * @return false if that chain cannot be continued
-   * @throws E2dException PRECONDITION_FAILED if another node has continued it meanwhile
+   * @throws E2dException PRECONDITION_FAILED if another node has extended the chain meanwhile
    */
   public boolean append(Catalog catalog, Entry base) throws E2dException {
     if (sources.chunks().hasOtherFormThan(base)) {

@@ -20,11 +20,13 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember.Lineage;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Checks whether the member has the stored history, even if clients have written past its end after
- * a rollback. The last recorded change is compared first, which works for any size and version of
- * etcd. The hash is compared second, because computing it delays writes. Any thread.
+ * Checks whether the etcd member has the same history as a stored backup and its changes. This
+ * detects a rollback even if clients have since written past the last stored revision. The last
+ * recorded change is compared first, which works for any size and version of etcd. The hash of
+ * etcd's data is compared second, because computing it delays writes. Thread-safe.
  *
- * @param database the member's database file, from which the size of a backlog is measured
+ * @param database the member's database file, used to measure the backlog: the past changes that a
+ *     new watch would request
  */
 public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryProbe.class);
@@ -56,8 +58,8 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
       }
       LOG.debug("the last recorded change is not compared with the member", e);
     }
-    // Compare the hash even if the last change matches, because a client may have repeated its last
-    // write.
+    // Compare the hash even if the last change matches, because a client may have repeated the same
+    // write after a rollback.
     Lineage hashed = compareHash(chain);
     return hashed == Lineage.UNKNOWN && sameEnd ? Lineage.SAME : hashed;
   }

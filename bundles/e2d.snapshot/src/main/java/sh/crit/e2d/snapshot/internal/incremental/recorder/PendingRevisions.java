@@ -20,11 +20,12 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkReader;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkWriter;
 
 /**
- * The consecutive revisions that wait for the next chunk. One thread at a time.
+ * The consecutive revisions that are waiting to be stored as the next chunk (incremental backup).
+ * Not thread-safe.
  *
- * <p>They are encoded immediately, into a buffer that is reused under load. If kept as objects,
- * they would reach the old generation of the small heap, and cause a full garbage collection for
- * almost every chunk.
+ * <p>The revisions are encoded immediately, into a buffer that is reused under load. If kept as
+ * objects, they would reach the old generation of the small heap, and cause a full garbage
+ * collection for almost every chunk.
  */
 public final class PendingRevisions {
   /** A chunk that reaches this size is written immediately. */
@@ -107,7 +108,10 @@ public final class PendingRevisions {
     }
   }
 
-  /** Removes all revisions. The memory is kept only after a full chunk, when more are likely. */
+  /**
+   * Removes all revisions. The buffer's memory is kept only after a full chunk, because more full
+   * chunks are then likely.
+   */
   void clear() {
     if (isFull()) {
       buffer.reset();

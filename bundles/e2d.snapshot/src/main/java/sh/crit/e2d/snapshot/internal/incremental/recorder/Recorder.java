@@ -26,22 +26,23 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
- * Stores every change of the cluster soon after it was made. The leader's node does this, in
- * regular turns. All state is in the store: after a failure, the next turn finds the end of the
- * chain there. One thread at a time.
+ * Stores every change of the cluster soon after it was made. Changes are uploaded in objects called
+ * chunks, and the chunks after one full backup form a chain. The leader's node does this in
+ * repeated turns, each about one interval long. All state is in the store: after a failure, the
+ * next turn finds the end of the chain there. Not thread-safe, except where stated.
  *
  * <p>Recording costs one upload for each interval in which something changed, one more for every 4
  * MiB of changes, and up to 8 MiB of memory. After 5,000 chunks in one chain (a merged chunk counts
  * once) or 100,000 uploads, the next full backup is taken early. If recording falls more than
  * 100,000 revisions behind, or has to begin more than 256 MiB behind, a full backup is taken
  * instead of catching up, because sending so many changes would delay etcd's writes. A standby then
- * starts over from that backup. A node that is stopped cleanly first stores what it has recorded.
- * Each new chunk is read back before it counts as stored. The chunks after the newest backup are
- * checked against the listing every minute while keys are written, and otherwise at least every 15
- * minutes.
+ * starts over from that backup.
  *
- * <p>If a chunk is damaged or lost, a full backup is taken and the status shows a warning for a
- * day. The time between that chunk and the new backup may be impossible to restore.
+ * <p>A node that is stopped cleanly first stores its pending changes. Each new chunk is read back
+ * before it counts as stored. The chunks after the newest backup are checked against the store's
+ * listing every minute while keys are written, and otherwise at least every 15 minutes. If a chunk
+ * is damaged or lost, a full backup is taken and the status shows a warning for a day. The time
+ * between that chunk and the new backup may be impossible to restore.
  */
 public final class Recorder {
   private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
@@ -63,8 +64,8 @@ public final class Recorder {
   private String beginning = "";
   private String lastProblem = "";
   private boolean etcdFailed; // whether etcd has failed since the last successful turn
-  private boolean etcdWasDown; // whether the last problem was etcd failing before a session
-  private boolean takesOver; // whether this node is a new recorder that has stored nothing
+  private boolean etcdWasDown; // whether the last problem was an etcd failure with no open watch
+  private boolean takesOver; // whether nothing was stored since this node became the recorder
   private volatile boolean restart;
   private volatile Consumer<String> loss = line -> {};
   private volatile Consumer<Entry> rollback = backup -> {};
@@ -88,8 +89,8 @@ public final class Recorder {
   /**
    * @param interval the maximum delay before changes are stored
    * @param backupWanted called when the chain cannot be continued without a new backup
-   * @param listener receives how far changes are stored, and the reason if they are not being
-   *     stored; each is one line, or empty
+   * @param listener receives a summary of how far changes are stored, and the reason why they are
+   *     not being stored; each is one line, or empty
    */
   public Recorder(
       Duration interval,
@@ -109,23 +110,24 @@ public final class Recorder {
   }
 
   /**
-   * Sets the listener that receives a one-line message when the store has lost changes. Any thread.
+   * Sets the listener that receives a one-line message when the store has lost changes. May be
+   * called from any thread.
    */
   public void onLoss(Consumer<String> listener) {
     this.loss = listener;
   }
 
   /**
-   * Sets the listener that is called with a backup when the cluster lacks writes that are in that
-   * backup or its recorded changes. Any thread.
+   * Sets the listener for rollbacks. It receives a backup if the cluster lacks writes that are in
+   * that backup or its recorded changes. May be called from any thread.
    */
   public void onRollback(Consumer<Entry> listener) {
     this.rollback = listener;
   }
 
   /**
-   * Sets a check for whether the member's data was found to have diverged. While it is true, a turn
-   * discards what it has collected. Any thread.
+   * Sets a check for whether the member's data was found to have diverged. While the check returns
+   * true, each turn discards the changes that it has collected. May be called from any thread.
    */
   public void discardWhile(BooleanSupplier contradicted) {
     this.contradicted = contradicted;
@@ -140,26 +142,30 @@ public final class Recorder {
   }
 
   /**
-   * Sets the member's database file, from which the size of a backlog is measured. Must be called
-   * before the first turn.
+   * Sets the member's database file, which is used to measure the past changes that a new watch
+   * would request. Must be called before the first turn.
    */
   public void measureBacklogIn(Path database) {
     choice.measureBacklogIn(database);
   }
 
-  /** Makes the next turn look for a new backup. Any thread. */
+  /** Makes the next turn look for a new backup. May be called from any thread. */
   public void noteNewBackup() {
     choice.wantSearch();
   }
 
   /**
-   * Makes the recorder store the pending changes as soon as they include this revision. Any thread.
+   * Makes the recorder store the pending changes as soon as they include this revision. May be
+   * called from any thread.
    */
   public void flush(long revision) {
     reach.want(revision);
   }
 
-  /** Whether the member reports that it is not the leader. This is a cheap request. Any thread. */
+  /**
+   * Whether the member reports that it is not the leader. The request is cheap. May be called from
+   * any thread.
+   */
   public boolean readsFollower() {
     try {
       EtcdCluster.MemberStatus now = sources.member().status();
@@ -170,18 +176,18 @@ public final class Recorder {
     }
   }
 
-  /** Returns the recorder's progress. Any thread. */
+  /** Returns the recorder's progress. May be called from any thread. */
   public RecorderReach reach() {
     return reach;
   }
 
-  /** Makes the next turn open a new watch, after the newest backup. Any thread. */
+  /** Makes the next turn open a new watch for the newest backup. May be called from any thread. */
   public void restart() {
     restart = true;
   }
 
   /**
-   * Records changes for about one interval, which is one turn.
+   * Runs one turn, which records changes for about one interval.
    *
    * @param leads whether this node's member is the leader
    * @return the pause before the next turn
@@ -194,8 +200,8 @@ public final class Recorder {
     }
     String url = sources.member().url();
     if (!url.equals(watched)) {
-      // Close the old watch, because a watch of a lost machine does not fail but just delivers
-      // nothing.
+      // The member has changed, so close the old watch. If the old member's machine is lost, that
+      // watch would never fail, but just deliver nothing.
       watched = url;
       end();
     }
@@ -224,7 +230,10 @@ public final class Recorder {
     return interval.compareTo(BackupRequests.SETTLED) < 0 ? interval : BackupRequests.SETTLED;
   }
 
-  /** Continues the chain of this cluster's newest backup, if there is one. */
+  /**
+   * Opens a session, which is a watch that continues the chain of the cluster's newest backup.
+   * Returns false if the recorder has to wait for a backup.
+   */
   private boolean begin() throws E2dException {
     try (Catalog catalog = sources.store().open()) {
       choice.beginSearch();
@@ -245,8 +254,8 @@ public final class Recorder {
       session = Optional.of(choice.open(catalog, listing, chain, rollback));
       reach.reached(session.get().restorable().stored());
       if (takesOver) {
-        // Store these changes immediately: they have already waited, and this node may not stay
-        // leader for a whole interval.
+        // Store the changes since the leader change immediately: they have already waited, and this
+        // node may not stay leader for a whole interval.
         flush(sources.member().status().revision());
       }
       if (sources.chunks().hasOtherFormThan(base.get())) {
@@ -258,8 +267,8 @@ public final class Recorder {
   }
 
   /**
-   * Reports a new session. This clears a reported wait for a backup or for etcd, but not a problem
-   * with the store.
+   * Reports that recording has started. This clears the status of waiting for a backup or for etcd,
+   * but not a reported problem with the store.
    */
   private void announce(ChainWatch watch, Chain chain, boolean awaited) {
     if (etcdWasDown) {
@@ -330,8 +339,8 @@ public final class Recorder {
 
   /**
    * Collects changes. If etcd fails in companion mode, stores the pending changes, because etcd's
-   * data may be gone and only this node has them. In other modes the next leader's node reads them
-   * from its own member.
+   * data may be gone and only this node has them. In other modes the next leader's node reads those
+   * changes from its own member.
    */
   private void collect(ChainWatch watch) throws E2dException {
     try {
@@ -430,7 +439,8 @@ public final class Recorder {
 
   /**
    * Recovers from a turn that ended abruptly, for example for lack of memory. If that happens twice
-   * at the same changes, requests a new backup, which will contain them.
+   * with nothing stored in between, requests a new backup, which will contain the changes that
+   * cannot be recorded.
    */
   public void recover() {
     String base = session.map(watch -> watch.chain().base().id()).orElse(beginning);
@@ -438,7 +448,8 @@ public final class Recorder {
     end();
     if (again) {
       choice.abandon(base);
-      // Request the backup only once, because more are taken anyway when the changes are overdue.
+      // Request the backup only once. Further backups are taken anyway when incremental backups are
+      // overdue.
       if (!lastProblem.equals(BROKEN)) {
         lastProblem = BROKEN;
         requests.giveUp(base, BROKEN);
@@ -452,7 +463,7 @@ public final class Recorder {
     session = Optional.empty();
   }
 
-  /** Stops recording. Pending changes are read from etcd again later. */
+  /** Stops recording and drops the pending changes. They are read from etcd again later. */
   public void end() {
     endSession();
     waiting.end();

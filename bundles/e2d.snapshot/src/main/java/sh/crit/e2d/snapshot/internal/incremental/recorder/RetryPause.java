@@ -6,10 +6,10 @@ import java.util.Optional;
 import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
- * The pause before a chain that could not be continued is tried again, or a first backup is
- * requested again.
+ * The pause before the recorder tries again to record changes after a backup, or requests a
+ * cluster's first backup again.
  *
- * @param subject the backup that the chain follows, or the cluster that has none
+ * @param subject the ID of that backup, or of the cluster that has no backup
  */
 record RetryPause(String subject, Instant until, int failures) {
   private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(10));

@@ -1,2 +1,5 @@
-/** Watches etcd, and stores its changes as chunks. Start at {@code Recorder}. */
+/**
+ * Watches etcd, and stores its changes as chunks (incremental backups). Start reading at {@code
+ * Recorder}.
+ */
 package sh.crit.e2d.snapshot.internal.incremental.recorder;

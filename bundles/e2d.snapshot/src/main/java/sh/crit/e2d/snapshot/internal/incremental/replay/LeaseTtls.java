@@ -14,10 +14,10 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainRecording;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /**
- * Asks etcd for the TTL of the leases that changes use. A client may revoke a lease and grant
- * another with the same ID, which the changes do not show. So a known lease is queried again before
- * each chunk, unless the next version of the same key proves that the lease stayed alive. One
- * thread at a time.
+ * Asks etcd for the TTLs of the leases that recorded changes use. A client may revoke a lease and
+ * grant another with the same ID, which a watch does not show. So when a known lease is used again,
+ * its TTL is queried again before the changes are stored. The exception is a put of the next
+ * version of the same key, which proves that the lease stayed alive. Not thread-safe.
  */
 public final class LeaseTtls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -35,8 +35,8 @@ public final class LeaseTtls {
   }
 
   /**
-   * Looks up the TTL of each lease in a revision that the chain does not know yet, and adds it to
-   * the chain.
+   * Looks up the TTLs of the revision's leases that the recording does not know yet, and adds them
+   * to the recording.
    */
   public void take(Revision revision, ChainRecording chain) throws E2dException {
     if (lastPuts.size() > MAX_REMEMBERED) {
@@ -55,7 +55,9 @@ public final class LeaseTtls {
     }
   }
 
-  /** Updates the TTLs of the leases that may have been granted again. */
+  /**
+   * Updates the TTLs of the leases that may have been revoked and granted again with the same ID.
+   */
   public void confirm(ChainRecording chain) throws E2dException {
     for (long lease : doubtful) {
       ask(lease).ifPresent(seconds -> chain.lease(lease, seconds));

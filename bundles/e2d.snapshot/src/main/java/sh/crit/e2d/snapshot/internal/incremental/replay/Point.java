@@ -9,12 +9,12 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * A state that can be restored.
+ * A state that can be restored: a backup, plus the changes up to a revision.
  *
  * @param chain the backup and the changes that follow it
- * @param revision up to which the changes are replayed
- * @param exact whether the result must have exactly that revision; for a time, the backup may
- *     already have a later one
+ * @param revision the revision up to which the changes are replayed
+ * @param exact whether the result must have exactly that revision; false for a state that was
+ *     selected by time, whose backup may already contain a later revision
  */
 public record Point(Chain chain, long revision, boolean exact) {
   public static Point of(Entry backup) {
@@ -33,12 +33,12 @@ public record Point(Chain chain, long revision, boolean exact) {
     return new Point(copied, revision, exact);
   }
 
-  /** Returns the same state, but accepts a backup that is already past its revision. */
+  /** Returns the same state, but allows the backup to already contain a later revision. */
   public Point orLater() {
     return revision > chain.base().origin().revision() ? new Point(chain, revision, false) : this;
   }
 
-  /** Returns a position in the raft log that this state includes; 0 if unknown. */
+  /** Returns the last raft log position that this state is known to cover; 0 if unknown. */
   public OwnMember.Position position() {
     return chain.position(revision);
   }

@@ -28,7 +28,10 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.Spans;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
-/** Finds restorable states in backups and in the changes after them. Safe for several threads. */
+/**
+ * Finds restorable states. A state is a backup plus the changes up to a revision. The changes are
+ * stored in objects called chunks, and the chunks after one backup form its chain. Thread-safe.
+ */
 public final class Points {
   private static final Logger LOG = LoggerFactory.getLogger(Points.class);
   private static final String OPERATION = "snapshot.point";
@@ -62,8 +65,8 @@ public final class Points {
   /**
    * Finds a state.
    *
-   * @param id ID or ID@REVISION; empty for the newest
-   * @throws E2dException NOT_FOUND
+   * @param id the state as ID or ID@REVISION; empty for the newest
+   * @throws E2dException NOT_FOUND if there is no such state
    */
   public Point find(Catalog catalog, Listing listing, String id) throws E2dException {
     PointId wanted = PointId.parse(id);
@@ -89,16 +92,16 @@ public final class Points {
   }
 
   /**
-   * Returns all changes that follow a backup, including those in the chains of other backups. The
-   * leader's node records only into the chain of the newest backup that it knows of.
+   * Returns all changes that follow a backup. They may be in the chains of other backups, because
+   * the leader's node records only into the chain of the newest backup that it knows of.
    */
   public Chain after(Catalog catalog, Listing listing, Entry base) throws E2dException {
     return joined(catalog, listing, chains.follow(catalog, base), chain -> false, true);
   }
 
   /**
-   * Reads the chain until it is long enough. Asks for unlisted chunks by name only if the listed
-   * ones are not enough.
+   * Reads the changes after a backup until {@code enough} accepts the chain. Requests unlisted
+   * chunks of other backups by name only if the listed chunks are not enough.
    */
   Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
       throws E2dException {
@@ -137,8 +140,8 @@ public final class Points {
   }
 
   /**
-   * Adds the later changes from the chain of another backup. The last chunk of that chain shows
-   * whether it is worth reading.
+   * Extends a chain with the later changes from another backup's chain. That backup's last chunk is
+   * read first, to see whether its chain reaches any further.
    */
   private Chain continued(Catalog catalog, Chain chain, Entry other, ChainFolder.Listed last)
       throws E2dException {
@@ -152,16 +155,16 @@ public final class Points {
     if (further.broken().filter(Chains::isBreak).isPresent() && further.reach() <= chain.reach()) {
       further = logBreak(chains.beyond(catalog, other, chain.reach()).orElse(further));
     }
-    // If damage hides the later changes, append the chain anyway, so that the result reports the
-    // damage.
+    // If the other chain has later changes that damage makes unreachable, append it anyway, so that
+    // the result reports the damage.
     return further.reach() > chain.reach() || (beyond && chain.broken().isEmpty())
         ? chain.append(further)
         : chain;
   }
 
   /**
-   * Returns the other backups whose chains may reach further than the chain of the given backup.
-   * Reads only the last chunk of each chain.
+   * Returns the IDs of the other backups whose chains may reach further than the chain of the given
+   * backup. Reads only the last chunk of each chain.
    */
   public Set<String> continuing(Catalog catalog, Listing listing, Entry base) throws E2dException {
     long reach = new Spans(chains).listed(catalog, base).lastRevision();
@@ -176,8 +179,8 @@ public final class Points {
   }
 
   /**
-   * Returns the last stored revision of a backup's timeline. Unreadable changes do not count, so
-   * that they do not block a restore.
+   * Returns the last revision that can be reached from a backup with the stored changes. Unreadable
+   * changes are ignored, so that they do not block a restore.
    */
   public long reach(Catalog catalog, Listing listing, Entry base) throws E2dException {
     return readable(catalog, listing, base, true)
@@ -191,7 +194,10 @@ public final class Points {
     return reach > base.origin().revision() ? base.id() + "@" + reach : base.id();
   }
 
-  /** Returns the backups whose deletion would lose changes after the given backup. */
+  /**
+   * Returns the IDs of the backups whose chains hold changes after the given backup, and which
+   * therefore must not be deleted.
+   */
   public Set<String> needed(Catalog catalog, Listing listing, Entry base) throws E2dException {
     Optional<Chain> chain = readable(catalog, listing, base, false);
     // If the chain continues with changes that only a newer version can read, any backup may be
@@ -202,7 +208,7 @@ public final class Points {
   }
 
   /**
-   * Returns the changes after a backup; empty if they were encrypted with a key that was replaced.
+   * Returns the changes after a backup; empty if this node lacks their encryption key.
    *
    * @param now whether to use only the changes that are currently readable and listed by the store
    */
@@ -220,7 +226,7 @@ public final class Points {
     }
   }
 
-  /** Logs once why a chain has become shorter. */
+  /** Logs why a chain is broken, once for each message, and returns the chain. */
   private Chain logBreak(Chain chain) {
     String why = chain.broken().map(E2dException::getMessage).orElse("");
     if (!why.isEmpty() && logged.add(why)) {
@@ -230,11 +236,11 @@ public final class Points {
   }
 
   /**
-   * Returns the state with an ID.
+   * Returns the state that an ID specifies.
    *
    * @param base the backup that the ID specifies
-   * @throws E2dException NOT_FOUND when the chain ends before that state, or the reason why the
-   *     chain is broken
+   * @throws E2dException NOT_FOUND if the chain ends before that state; if the chain is broken
+   *     there, the error that broke it
    */
   public Point at(Catalog catalog, Listing listing, Entry base, PointId id) throws E2dException {
     if (id.revision().isEmpty()) {
