@@ -5,7 +5,7 @@ import sh.crit.e2d.launcher.internal.ProcessEnvironment;
 import sh.crit.e2d.launcher.internal.Program;
 import sh.crit.e2d.launcher.internal.node.LaunchLogging;
 
-/** The entry point of the JVM, for e2d and for each command. */
+/** The entry point of the JVM, both for a running node and for each CLI command. */
 public final class Main {
   private Main() {}
 

@@ -19,10 +19,10 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 /**
  * The discovery types and storage schemes that the installed OSGi bundles provide.
  *
- * @param types the entries of the bundle headers, each beginning with a value of {@code
- *     discovery.type}
+ * @param types the values for {@code discovery.type}, each optionally followed by a semicolon and
+ *     its requirements
  * @param schemes the URL schemes for {@code snapshot.file}
- * @param plugins the content of plugins/
+ * @param plugins a description of the plugins directory, for error messages
  */
 record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   private static final String TYPE = "discovery.type";
@@ -66,7 +66,10 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
     return loader.with(all, scheme -> true, "");
   }
 
-  /** Returns the configured values that no bundle provides, for a node that starts anyway. */
+  /**
+   * Returns a warning for the discovery type and for each storage scheme that is configured, but
+   * that no bundle provides. Used for a node that has data, and therefore starts anyway.
+   */
   List<ConfigurationProblem> missing(String type, Set<String> named, LoadResult read) {
     List<ConfigurationProblem> missing = new ArrayList<>();
     if (!type.equals("static") && !names().contains(type)) {
@@ -80,7 +83,8 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   }
 
   /**
-   * Returns the problems of discovery, such as missing credentials, for a node that starts anyway.
+   * Returns the discovery problems, such as missing credentials, as warnings. Used for a node that
+   * has data, and therefore starts anyway.
    */
   static List<ConfigurationProblem> tolerated(LoadResult read) {
     return read.problems().stream()

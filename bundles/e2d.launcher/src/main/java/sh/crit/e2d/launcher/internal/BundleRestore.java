@@ -42,7 +42,9 @@ final class BundleRestore {
   private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
   private static final Path SYSTEM_KEYS = Path.of("/etc/e2d/pki");
 
-  /** Matches the only line of the shipped configuration file that the installer changes. */
+  /**
+   * Matches the dataDir line, the only line of the shipped configuration that the installer edits.
+   */
   private static final Pattern DATA_DIR = Pattern.compile("(?m)^dataDir: /.*$");
 
   private final ProcessEnvironment around;
@@ -52,8 +54,10 @@ final class BundleRestore {
   /**
    * The plan of a restore.
    *
-   * @param replaces whether the configuration file exists, unchanged since installation
-   * @param store the directory that the backup is unpacked to; empty to use the previous store
+   * @param replaces whether an existing configuration file, unchanged since installation, is
+   *     replaced
+   * @param store the directory that the backup is unpacked to; empty to keep using the old
+   *     cluster's backup store
    */
   private record Plan(
       Path config,
@@ -115,7 +119,8 @@ final class BundleRestore {
     if (call.has("--passphrase-file")) {
       return bundles.passphrase(around.resolve(call.flag("--passphrase-file").orElseThrow()));
     }
-    // A shell that sets the variable from a file keeps any byte order mark and carriage return.
+    // Strips a byte order mark and a carriage return, which a shell keeps when it sets the variable
+    // from a file.
     return SavedText.withoutMark(around.environment().getOrDefault(VARIABLE, ""))
         .lines()
         .findFirst()
@@ -127,8 +132,8 @@ final class BundleRestore {
   }
 
   /**
-   * Returns the data directory of a configuration file that is unchanged since installation; empty
-   * if there is no file.
+   * Returns the data directory that the configuration file specifies; empty if there is no file.
+   * Refuses a file that has been changed since installation.
    */
   private Optional<Path> installedDataDir(Path config) throws IOException, E2dException {
     if (!FileTree.exists(config)) {

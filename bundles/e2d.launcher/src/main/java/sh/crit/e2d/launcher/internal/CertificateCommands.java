@@ -35,8 +35,9 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Issues and renews certificates in this process, which has the permissions of its user and needs
- * no node. The certificate, but never its key, is then sent to a running node.
+ * Issues and renews certificates in the CLI process, which has the permissions of its user and
+ * needs no node. A client certificate, but never its key, is then sent to the running node, so that
+ * the cluster can warn before it expires.
  */
 @CommandSpec(
     name = "certs issue",
@@ -65,8 +66,8 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
   private static final int MAX_BYTES = 1 << 20;
 
   /**
-   * The limit on the certificates sent to the node. Real chains are never longer, but a file may
-   * end with all CAs of a system.
+   * The maximum number of certificates of one file that are sent to the node. Real chains are never
+   * longer, but a file may have all of a system's CA certificates appended.
    */
   private static final int MAX_CHAIN = 6;
 
@@ -146,8 +147,8 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
     if (call.has("--ca")) {
       return local;
     }
-    // The configured CA takes precedence, because kubeadm stores the Kubernetes CA next to its
-    // certificate for etcd.
+    // The configured CA takes precedence over one next to the files, because kubeadm stores the
+    // Kubernetes CA in the same directory as its client certificate for etcd.
     Configuration node = context.node(choice).read().configuration();
     if (node.get(Keys.CA_CERT).isPresent() && node.get(Keys.CA_KEY).isPresent()) {
       return new Terms(
@@ -161,7 +162,7 @@ record CertificateCommands(OfflineContext context) implements OfflineCommand {
             + " has no tls.caKey; specify the directory of ca.crt and ca.key with --ca");
   }
 
-  /** Sends a certificate to the node, and returns the machine-readable result. */
+  /** Sends a client certificate to the node, and returns the command's JSON result for it. */
   private JsonObject announce(Signed signed, Terms terms, ConfigurationChoice choice)
       throws E2dException {
     if (signed.shortened()) {

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** {@code certs init}: creates the files of a CA and of the certificates that it signs. */
+/** {@code certs init}: creates a CA and certificates signed by it, and writes them to files. */
 @CommandSpec(
     name = "certs init",
     summary = "creates a CA and TLS certificates signed by it; keeps existing files",
@@ -35,7 +35,7 @@ record CertsInitCommand(OfflineContext context) implements OfflineCommand {
 
   private record Made(List<String> written, List<String> kept, List<String> warnings) {}
 
-  /** Creates the missing files. If it fails, no file is written. */
+  /** Creates the missing files. If the command fails, it writes none of them. */
   @Override
   public int run(Call call) throws E2dException {
     Made made;

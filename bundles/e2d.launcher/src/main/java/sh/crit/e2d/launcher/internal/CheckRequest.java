@@ -24,10 +24,10 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
 /**
- * A request to check whether the next start would accept a configuration. A command that runs as
- * root sends it as JSON to a process that runs as the service's user.
+ * A request to check whether a node's next start would accept a configuration. A command that runs
+ * as root sends the request as JSON to a process that runs as the user of the e2d system service.
  *
- * @param edited the content of the file after the change; unused if no keys are given
+ * @param edited the content of the configuration file after a change; unused if no keys are given
  * @param keys the names of the changed configuration keys; empty to validate the file as it is
  */
 record CheckRequest(
@@ -72,8 +72,8 @@ record CheckRequest(
   }
 
   /**
-   * Sends this request on standard input, because it may contain secrets. Returns empty if the
-   * command fails.
+   * Runs the command and returns its report, or empty if it fails. This request is passed on
+   * standard input, because it may contain secrets.
    */
   private Optional<Preflight.Report> send(List<String> command) {
     ProcessBuilder builder =
@@ -86,7 +86,7 @@ record CheckRequest(
       try (OutputStream in = process.getOutputStream()) {
         in.write(Gsons.UNESCAPED.toJson(this).getBytes(StandardCharsets.UTF_8));
       }
-      // Java may print warnings before the answer.
+      // Picks the JSON line, because the JVM may print warnings before it.
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> line.startsWith("{"))

@@ -23,9 +23,9 @@ import sh.crit.e2d.launcher.internal.process.SystemService;
 import sh.crit.e2d.spi.command.Command;
 
 /**
- * The node that a command addresses. If it is the system service that the package installs, its
- * configuration is read with the service's environment variables, and a command that runs as root
- * checks it with the service's permissions.
+ * The node that a command addresses. If that node is the system service from e2d's package, the
+ * configuration is read with the service's environment variables. A command that runs as root then
+ * also checks the configuration with the service's permissions.
  */
 final class ChosenNode implements StoredSettings.Loader {
   private final InstallLayout layout;
@@ -52,7 +52,7 @@ final class ChosenNode implements StoredSettings.Loader {
         service.map(each -> ConfigurationChoice.ofFile(each.file())).orElse(choice));
   }
 
-  /** The configured data directory; empty if this node is not the service. */
+  /** The configured data directory; empty if this node is not the system service. */
   Optional<Path> dataDirOfService() {
     return service.flatMap(any ->
         new ConfigurationLoader(Set.of()).dataDir(LibraryChecker.source(choice), environment));
@@ -62,7 +62,9 @@ final class ChosenNode implements StoredSettings.Loader {
     return checker.check(choice);
   }
 
-  /** Returns the implementation of the config commands for a configuration that no node uses. */
+  /**
+   * Returns the config commands that work directly on the file, for when no running node uses it.
+   */
   Command settings() {
     return new StoredSettings(
             LibraryChecker.source(choice), this, PluginSettings.in(layout.plugins()), environment)
@@ -97,8 +99,9 @@ final class ChosenNode implements StoredSettings.Loader {
   }
 
   /**
-   * Whether the node runs as root. A companion always does. Without systemd, so does a node whose
-   * data directory is owned by root.
+   * Whether the node runs as root. This is true of every companion (e2d alongside an externally
+   * managed etcd), and of a node that has no systemd unit and whose data directory is owned by
+   * root.
    */
   private boolean runsAsRoot(ConfigurationSource content) throws E2dException {
     if (load(content) instanceof LoadResult.Loaded loaded && loaded.configuration().isCompanion()) {

@@ -40,7 +40,7 @@ record ConfigurationCommands(OfflineContext context) implements OfflineCommand {
     };
   }
 
-  /** Answers a check request from an e2d command that runs as root. */
+  /** Answers a CheckRequest on standard input, sent by an e2d command that runs as root. */
   private int preflight() throws E2dException {
     CheckRequest request = Gsons.UNESCAPED.fromJson(context.standardInput(), CheckRequest.class);
     if (request == null) {

@@ -28,9 +28,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 @CommandSpec(name = "complete", arguments = "LINE...")
 record HelpCommands(OfflineContext context) implements OfflineCommand {
 
-  /**
-   * Like the other scripts, this one calls e2d on each Tab, so it also completes plugin commands.
-   */
+  /** Each completion script calls e2d on every Tab, so it also completes plugin commands. */
   private static final String BASH =
       """
       # bash completion for e2d

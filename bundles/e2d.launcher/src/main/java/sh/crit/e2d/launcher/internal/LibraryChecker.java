@@ -32,7 +32,9 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataLocation;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** Checks configurations with the same library that the OSGi configuration bundle contains. */
+/**
+ * Checks configurations without OSGi, using the same library as the node's configuration bundle.
+ */
 final class LibraryChecker implements ConfigurationChecker {
   private static final String UNKNOWN =
       "so the data directory is unknown, and no running node was started with this"
@@ -67,7 +69,7 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   private static LoadResult.Loaded valid(LoadResult result) throws E2dException {
-    // Throws the problems if the configuration was rejected.
+    // Called only for its exception, which lists the problems of a rejected configuration.
     result.configuration();
     return (LoadResult.Loaded) result;
   }
@@ -76,7 +78,10 @@ final class LibraryChecker implements ConfigurationChecker {
     return DataLocation.of(loaded.configuration(), choice, layout, environment);
   }
 
-  /** Returns a loader that accepts every discovery type, and can read the node's NodeMemory. */
+  /**
+   * Returns a loader that accepts every discovery type, and that can read the settings which the
+   * node remembers from earlier runs.
+   */
   ConfigurationLoader loader(ConfigurationSource source, Predicate<String> moreStorageSchemes) {
     List<Path> memory = DataLocation.memoryDirectories(file(source), layout, environment);
     return new ConfigurationLoader(Set.of(), moreStorageSchemes)
@@ -92,7 +97,10 @@ final class LibraryChecker implements ConfigurationChecker {
         : Optional.empty();
   }
 
-  /** Opens the plugins only if the configuration has settings for them. */
+  /**
+   * Returns the plugins' settings. The plugins are opened only if the configuration has any such
+   * settings.
+   */
   PluginSettings plugins(LoadResult.Loaded loaded) {
     return loaded.configuration().get(Keys.PLUGIN_SETTINGS).isEmpty()
         ? new PluginSettings(List.of())
@@ -104,10 +112,11 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /**
-   * A configuration that was read.
+   * The result of loading a configuration.
    *
    * @param result the validation result
-   * @param missing the configured values that no bundle provides, and that do not prevent a start
+   * @param missing warnings about configured values that no bundle provides, which do not prevent a
+   *     start
    */
   record Read(LoadResult result, List<ConfigurationProblem> missing) {}
 
@@ -140,8 +149,8 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /**
-   * Checks for a running process. A control socket proves nothing, because a copy of a data
-   * directory has one too.
+   * Whether an e2d process runs in this data directory. The control socket is no evidence, because
+   * a copy of a data directory contains one too.
    */
   private static boolean isInUse(NodeFiles files) {
     try {
@@ -151,7 +160,9 @@ final class LibraryChecker implements ConfigurationChecker {
     }
   }
 
-  /** The data directory of the e2d process that runs with this file. */
+  /**
+   * The data directory of the running e2d process that was started with this configuration file.
+   */
   Optional<Path> running(ConfigurationChoice choice) {
     return choice.text().isPresent()
         ? Optional.empty()
@@ -168,8 +179,8 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /**
-   * Loads a configuration. The bundles are read only if it uses a discovery type or storage scheme
-   * that is not built in.
+   * Loads a configuration. The OSGi bundles' manifests are read only if the configuration uses a
+   * discovery type or storage scheme that is not built in.
    */
   Read load(ConfigurationSource source) throws E2dException {
     Set<String> rareSchemes = new TreeSet<>();
@@ -217,7 +228,7 @@ final class LibraryChecker implements ConfigurationChecker {
         : new ConfigurationSource.None();
   }
 
-  /** A configuration that was read. */
+  /** A valid configuration, with the files and checks of the node that it configures. */
   private record CheckedNode(
       NodeFiles files,
       DataLocation location,

@@ -45,8 +45,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 @CommandSpec(name = "train")
 record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   /**
-   * The exit code for a temporary failure (EX_TEMPFAIL), after which service managers restart e2d
-   * at once.
+   * The exit code after a detach, which stops e2d but leaves etcd running. It is EX_TEMPFAIL, after
+   * which service managers restart e2d at once.
    */
   private static final int DETACHED = 75;
 
@@ -86,7 +86,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     if (!background || waited) {
       requireStartable(node);
     } else {
-      // The parent process has just run the other preflight checks.
+      // Skips the other preflight checks, because the parent process (e2d start) has just run them.
       StartChecks.require(node.files());
     }
     List<String> unremembered =
@@ -99,8 +99,8 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Whether e2d runs in a container, whose runtime mounts the volumes before the start. A systemd
-   * service has no such guarantee.
+   * Whether e2d runs in a container, where volumes are always mounted before e2d starts. False for
+   * a systemd service, which has no such guarantee.
    */
   private boolean isContainer() {
     Map<String, String> environment = context.process().environment();
@@ -169,9 +169,9 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Refuses a start if only the service's environment sets the data directory. Without that
-   * environment, the service's configuration file would start an empty cluster in the default
-   * directory.
+   * Refuses to start with the system service's configuration file if the data directory is set only
+   * in the service's environment. This command lacks that environment, so it would start an empty
+   * cluster in the default directory.
    */
   private void requireSameDataDir(Checked node, ConfigurationChoice choice) throws E2dException {
     Optional<Path> ofService = context.node(choice).dataDirOfService();
@@ -209,7 +209,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
         StopReport.ofDetached(ended, files) + "\n");
   }
 
-  /** Runs during installation, and records which classes e2d loads when it starts. */
+  /** Runs during installation, and records which classes e2d loads, for the JVM's class archive. */
   private int train() throws E2dException, InterruptedException {
     LaunchLogging.e2d(context.process().layout(), null);
     new ArchiveTraining(context.process().layout(), Versions.own()).run(context.checker());

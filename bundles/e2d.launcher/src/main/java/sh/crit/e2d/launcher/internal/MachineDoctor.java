@@ -35,7 +35,8 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * {@code e2d doctor}: asks the running node, or else checks this machine against its configuration.
+ * {@code e2d doctor}: has the running node do the checks. If no node runs, checks whether this
+ * machine is fit for its configuration.
  */
 @CommandSpec(
     name = "doctor",
@@ -112,8 +113,8 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Checks the backup store. A failure is only a warning, because the service may have other
-   * credentials than this command.
+   * Checks the backup store. A failure is only a warning, because the e2d service may have
+   * different credentials from this command.
    */
   private List<Finding> ofStore(String node, ConfigurationChoice choice) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
@@ -139,8 +140,8 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Refuses a companion, which runs alongside an externally managed etcd. The checks listen on
-   * etcd's ports, which that etcd needs for its next start.
+   * Returns the configuration, but refuses a companion, which runs alongside an externally managed
+   * etcd. The checks would occupy etcd's ports, which that etcd needs for its next start.
    */
   private static Configuration ofOwnCluster(ConfigurationChecker.Checked checked)
       throws E2dException {
@@ -155,8 +156,9 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * By default a machine with a member's data does not wait, because its service may restart the
-   * member at any moment, and the ports must then be free.
+   * Returns how long to listen on the node's ports for the other machines. The default is zero if
+   * the machine has a member's data, because its service may restart the member at any moment, and
+   * the ports must then be free.
    */
   private static Duration waitOf(Call call, NodeFiles files) {
     return call.flag("--wait")
@@ -166,7 +168,8 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
 
   private static List<Finding> ofConfiguration(String node, Preflight.Report report)
       throws E2dException {
-    // The other checks cannot run with unusable certificates or plugins.
+    // Throws on a TLS or plugin problem, because the other checks cannot run with unusable
+    // certificates or plugins.
     List<Key<?>> needed =
         Keys.all().stream().filter(key -> key.fullName().matches("(tls|plugins)\\..*")).toList();
     report.tolerating(problem -> !problem.isAbout(needed), "").require();

@@ -20,8 +20,9 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Creates files and directories for the service's user, and deletes them on close unless keep() was
- * called. Follows no symbolic link that this user could have created. Not thread-safe.
+ * Creates files and directories for the user that the e2d service runs as, and deletes them on
+ * close unless keep() was called. Follows no symbolic link that this user could have created. Not
+ * thread-safe.
  */
 final class NewFiles implements AutoCloseable {
   private static final String ROOT = "root";
@@ -53,8 +54,8 @@ final class NewFiles implements AutoCloseable {
   }
 
   /**
-   * Refuses a path that leads through a link below the directories of the service. When running as
-   * root, also refuses other users' links anywhere.
+   * Refuses a path that passes through a symbolic link inside the service's directories. When
+   * running as root, also refuses a link anywhere else that root does not own.
    */
   void requireNoLink(Path path) throws IOException {
     for (Path part = path.toAbsolutePath(); part.getParent() != null; part = part.getParent()) {
@@ -97,15 +98,17 @@ final class NewFiles implements AutoCloseable {
     }
   }
 
-  /** Creates a directory that nobody else can enter before {@link #complete}. */
+  /**
+   * Creates a staging directory, which no other user can enter until {@link #complete} is called.
+   */
   void staging(Path directory) throws IOException {
     directory(directory.getParent());
     created.push(Files.createDirectory(directory, Permissions.OWNER_DIRECTORY));
   }
 
   /**
-   * Creates a file atomically. An existing file is replaced only on request, and that cannot be
-   * undone.
+   * Creates a file atomically. With {@code replace}, overwrites an existing file, which close()
+   * does not undo.
    */
   void file(Path file, byte[] content, boolean replace) throws IOException {
     Path part = part(file, content);
@@ -113,7 +116,7 @@ final class NewFiles implements AutoCloseable {
     rename(part, file, replace);
   }
 
-  /** Atomically creates a file that root relies on, so the service's user can only read it. */
+  /** Atomically creates a file that the service's user can only read, because root relies on it. */
   void readOnlyFile(Path file, byte[] content, boolean replace) throws IOException {
     Path part = part(file, content);
     share(part, "rw-r-----");
@@ -139,9 +142,9 @@ final class NewFiles implements AutoCloseable {
   }
 
   /**
-   * Moves a directory from {@link #staging}, which the caller has filled, to its final name.
-   * Ownership is changed from the bottom up, because the new owner of a directory could swap its
-   * content.
+   * Renames a filled {@link #staging} directory to its final name, and transfers it to the
+   * service's user. Ownership is changed from the bottom up, because the new owner of a directory
+   * could swap its content.
    */
   void complete(Path part, Path name) throws IOException {
     requireNoLink(part);

@@ -18,7 +18,10 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
-/** Checks, with this process's permissions, whether the next start would accept a configuration. */
+/**
+ * Checks whether a node's next start would accept a configuration. The checks run with the
+ * permissions of this process.
+ */
 record NextStart(
     InstallLayout layout, Map<String, String> environment, ConfigurationChoice choice) {
   /** Checks the configuration as it is. */
@@ -30,7 +33,8 @@ record NextStart(
     NodeFiles files = new NodeFiles(loaded.configuration().dataDir());
     Preflight.Report report =
         machine().validate(loaded, checker().running(choice).orElse(files.dataDir()));
-    // A directory that is not mounted or created yet cannot be checked.
+    // Storage problems are ignored if the data directory is not mounted or created yet, because it
+    // cannot be checked.
     boolean comesLater =
         checker().location(loaded, choice).awaited().isPresent()
             || SystemService.willCreate(files.dataDir());

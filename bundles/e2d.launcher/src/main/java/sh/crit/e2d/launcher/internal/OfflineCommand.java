@@ -5,12 +5,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Runs a command in the CLI process, with the permissions of its user. The class declares the
- * command with {@link CommandSpec}, and has a constructor that takes the {@link OfflineContext}.
+ * A command that runs in the CLI process, with the permissions of its user. An implementing class
+ * declares its commands with {@link CommandSpec}, and has a constructor that takes the {@link
+ * OfflineContext}.
  */
 interface OfflineCommand {
 
-  /** Returns the exit code. */
+  /** Runs the command and returns the exit code. */
   int run(Call call) throws E2dException, InterruptedException;
 
   /** Returns the Tab completions for the word that follows the call's arguments. */

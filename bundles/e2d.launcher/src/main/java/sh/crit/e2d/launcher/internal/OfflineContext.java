@@ -64,10 +64,7 @@ final class OfflineContext {
     return catalog;
   }
 
-  /**
-   * Returns the implementation of a command in this process; empty if only the node runs the
-   * command.
-   */
+  /** Returns the CLI's own implementation of a command; empty if only the node implements it. */
   Optional<OfflineCommand> command(String name) throws E2dException {
     Optional<Declaration> declared = catalog().ofProgram(name);
     if (declared.isEmpty()) {
@@ -100,7 +97,9 @@ final class OfflineContext {
     return SUCCESS;
   }
 
-  /** Prints a value as one line of JSON if the call asks for that, and otherwise the text. */
+  /**
+   * Prints the value as one line of JSON if the call asks for JSON, and otherwise prints the text.
+   */
   int answer(Call call, Object value, String text) {
     return print(call.json() ? Gsons.UNESCAPED.toJson(value) + "\n" : text);
   }
@@ -122,8 +121,8 @@ final class OfflineContext {
   }
 
   /**
-   * The configuration file that is always used when root or the service's user calls the installed
-   * e2d without -c.
+   * Returns the system service's configuration file if root or the service's user runs the e2d from
+   * the package. Their commands without -c always use this file.
    */
   private Optional<Path> serviceFile() {
     if (!process.layout().home().equals(SystemService.HOME)) {

@@ -10,8 +10,8 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
  * The environment of the process.
  *
  * @param layout the installation of the e2d that was called
- * @param directory the user's working directory; the scripts change to e2d's own directory, where
- *     the shared class archive is valid
+ * @param directory the user's working directory. It is not the JVM's, because the start scripts
+ *     change to e2d's own directory, where the shared class archive is valid
  * @param environment the environment variables
  * @param in standard input
  * @param out standard output
@@ -30,8 +30,8 @@ public record ProcessEnvironment(
     boolean screen) {
 
   /**
-   * The scripts detect which streams are terminals, because Java cannot check standard input and
-   * output separately.
+   * The streams that are terminals. The start scripts detect them, because Java cannot check
+   * standard input and output separately.
    */
   private static final String TERMINALS = System.getProperty("e2d.terminals", "");
 
@@ -48,7 +48,7 @@ public record ProcessEnvironment(
         TERMINALS.contains("out"));
   }
 
-  /** Resolves a path relative to the user's directory. */
+  /** Resolves a path relative to the user's working directory. */
   Path resolve(String written) {
     return directory.resolve(written).normalize();
   }

@@ -23,7 +23,9 @@ public final class Program {
         LaunchLogging::queueStandardStreams);
   }
 
-  /** The supplier provides the non-blocking standard error stream that a running node uses. */
+  /**
+   * @param errorsOfNode supplies the non-blocking standard error stream that a running node uses
+   */
   Program(
       ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
     this.context = new OfflineContext(around, checker, errorsOfNode);

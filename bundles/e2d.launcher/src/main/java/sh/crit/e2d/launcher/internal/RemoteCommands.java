@@ -86,8 +86,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Whether the current user owns the node's files, so that no other user can be running the node.
-   * Links are not followed, because another user may have created them.
+   * Whether the current user owns the node's files, in which case no other user can be running the
+   * node. Symbolic links are not followed, because another user may have created them.
    */
   private static boolean isOwn(NodeFiles files) {
     try {
@@ -137,8 +137,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Returns the data that the node waits for. Empty for an invalid configuration, because no node
-   * waits with one.
+   * Returns what a starting node has to wait for before it can use its data, such as an unmounted
+   * disk. Empty if the configuration is invalid, because a node would not wait in that case.
    */
   private Optional<Awaited> awaitedData(Call call) {
     try {
@@ -165,8 +165,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * This process writes the report file, because the node has other permissions and another working
-   * directory.
+   * Fetches the report from the node and writes it to a file. The node cannot write the file
+   * itself, because it has different permissions and a different working directory.
    */
   private int report(Call call) throws E2dException {
     ControlClient client = client(call, context.checker().files(context.choice(call)));
@@ -191,7 +191,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
         files, timeout(call, context.catalog()), context.process().screen(), Call.Editor.NONE);
   }
 
-  /** Resolves the argument as a path, unless it is a version. */
+  /**
+   * Sends the upgrade command to the node. An argument that is not a version is sent as an absolute
+   * path.
+   */
   private int upgrade(Call call) throws E2dException {
     List<String> etcd =
         call.arguments().stream()
@@ -223,8 +226,8 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
             }
           });
     }
-    // The node includes --config in the command line that it prints for confirming a plan. Without
-    // the flag, that command could reach another node.
+    // Passes --config on, so that the node can include it in the --confirm command that it suggests
+    // to the user. Without the flag, that command could reach another node.
     call.flag("--config")
         .filter(file -> takes(command, "--confirm") && !file.equals(OfflineContext.STANDARD_INPUT))
         .ifPresent(file -> flags.addAll(List.of("--config", file)));
@@ -245,7 +248,10 @@ record RemoteCommands(OfflineContext context) implements OfflineCommand {
     return command.flags().stream().anyMatch(each -> each.longName().equals(flag));
   }
 
-  /** The timeouts of a command. An operation that makes a backup first may take long. */
+  /**
+   * Returns the timeouts of a command. A confirmed operation that makes a backup first has no time
+   * limit for its answer, because the backup may take long.
+   */
   static ClientTimeouts timeout(Call call, CommandCatalog catalog) {
     Declaration command = catalog.find(call.name()).orElseThrow();
     if (call.has("--timeout")) {

@@ -27,8 +27,9 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Lets the running node show and check settings, or does so in this process if no node uses the
- * configuration. This process writes the file in both cases, because the node may lack permission.
+ * The commands that show and change settings. The running node shows and checks the settings; if no
+ * node uses the configuration, the CLI process does. The CLI process always writes the file,
+ * because the node may lack permission.
  */
 @CommandSpec(name = "config show")
 @CommandSpec(name = "config get")
@@ -58,8 +59,9 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Returns the exit code of the node's answer, or empty if this process has to answer. The file
-   * can always be shown, but it is not changed while a running node is unreachable.
+   * Sends the command to the node, and returns its exit code, or empty if this process has to run
+   * the command itself. If a node is running but unreachable, a command that only reads falls back
+   * to the file, while a change fails.
    */
   private OptionalInt ask(Call call, ConfigurationChoice choice, boolean changes)
       throws E2dException {
@@ -97,7 +99,7 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
 
   /**
    * Returns the node's files, or empty if the data directory is unknown because of a configuration
-   * error. That error is reported later, when the file is read.
+   * error. That error is reported later, when the configuration file is read.
    */
   private Optional<NodeFiles> files(ConfigurationChoice choice) {
     try {

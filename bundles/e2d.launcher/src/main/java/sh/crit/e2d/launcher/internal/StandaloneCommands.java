@@ -64,8 +64,8 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Returns the separate WAL directory of a companion's etcd, which a restore into the data
-   * directory would miss.
+   * Returns the WAL directory of an externally managed etcd if it is configured in a separate
+   * location, where a restore into the data directory would miss it.
    */
   private Optional<Path> separateWal(ConfigurationChoice choice) {
     LoadResult result =
@@ -125,8 +125,8 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Copies the file that identifies the configured node's cluster into the data directory of the
-   * standalone run. An empty file means that the cluster is unknown.
+   * Copies the file that identifies the configured node's cluster into the data directory that the
+   * command uses in this process. Writes an empty file if the cluster is unknown.
    */
   private void copyClusterRecord(ConfigurationChoice choice, NodeFiles to) throws E2dException {
     try {

@@ -3,7 +3,7 @@ package sh.crit.e2d.launcher.internal;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.node.Stopper.Stopped;
 
-/** Reports which processes were stopped. */
+/** Formats the output of e2d stop and e2d detach, which says which processes were stopped. */
 final class StopReport {
   private StopReport() {}
 
@@ -22,9 +22,7 @@ final class StopReport {
     return "stopped " + (etcd.isEmpty() ? e2d : etcd + " and " + e2d);
   }
 
-  /**
-   * Returns the one-line report for an e2d process that has exited while its etcd keeps serving.
-   */
+  /** Returns the one-line report of a detach, which stops e2d but leaves etcd running. */
   static String ofDetached(Stopped ended, NodeFiles files) {
     String etcd = etcd(ended);
     String left =

@@ -19,7 +19,7 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
  *
  * @param e2d the version of e2d
  * @param java the version of the running JVM
- * @param etcd the entry of {@code etcds} that new clusters get
+ * @param etcd the bundled etcd version that new clusters use
  * @param etcds the versions of the bundled etcd binaries, oldest first
  */
 record Versions(String e2d, String java, String etcd, List<String> etcds) {

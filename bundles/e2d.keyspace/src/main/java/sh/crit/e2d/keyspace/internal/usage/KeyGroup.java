@@ -3,7 +3,7 @@ package sh.crit.e2d.keyspace.internal.usage;
 import java.util.List;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
-/** The sums over the records of one prefix, key or namespace. */
+/** Totals of the database records (key changes) of one prefix, key or namespace. */
 final class KeyGroup {
   final String name;
   long records;
@@ -13,7 +13,10 @@ final class KeyGroup {
   long leasedKeys;
   long liveBytes;
 
-  /** An upper bound for the weight of this group that a {@link GroupTable} has discarded. */
+  /**
+   * An upper bound for how much of this group's weight is missing from the totals, because a full
+   * {@link GroupTable} discarded the group earlier.
+   */
   long forgotten;
 
   KeyGroup(String name) {

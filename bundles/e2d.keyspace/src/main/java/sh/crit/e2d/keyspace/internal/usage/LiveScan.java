@@ -8,15 +8,16 @@ import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
- * Distinguishes live records from old ones without writing to the disk, which may be full. The scan
- * reads from newest to oldest, so the first record of each key is its current state.
+ * Scans the records (key changes) in etcd's database, and determines which are live, that is, the
+ * current state of their key. It reads from newest to oldest, so the first record of each key is
+ * the current one. It writes nothing to the disk, which may be full.
  *
  * <p>The scan remembers a 64-bit hash of each key that has been changed or deleted. The hashes are
- * divided into shards. If they exceed their memory limit, some shards are dropped, and another pass
- * resumes each of them where it stopped.
+ * divided into shards. If they exceed their memory limit, some shards are dropped, and a later pass
+ * resumes each dropped shard where it stopped.
  *
- * <p>If etcd compacts during a count, keys that were changed in the meantime may be missing from
- * the count. A value larger than a sixth of the heap makes the count fail.
+ * <p>If etcd compacts during a scan, keys that were changed in the meantime may be missed. A value
+ * larger than a sixth of the heap makes the scan fail.
  */
 public final class LiveScan {
   private static final int SHARD_BITS = 8;
@@ -25,8 +26,8 @@ public final class LiveScan {
   private static final long[] NO_SLOTS = {};
 
   /**
-   * After about half a millisecond of work the scan rests, so that etcd never waits long for a
-   * core.
+   * The scan pauses after this many bytes, about half a millisecond of work, so that etcd never
+   * waits long for a CPU.
    */
   private static final long WORK_BYTES = 512 << 10;
 
@@ -90,8 +91,8 @@ public final class LiveScan {
     int index = (int) (hash >>> (Long.SIZE - SHARD_BITS));
     if (index >= firstShard && index < endShard) {
       Shard shard = shards[index];
-      // The creation of a key needs no hash: the next older record of that key is a deletion, which
-      // is never live.
+      // A record that creates its key (version 1) need not be remembered: the next older record of
+      // that key is a deletion, which is never live.
       boolean newest = record.version() == 1 ? !shard.contains(hash) : shard.add(hash);
       if (record.position().isBefore(shard.reached)) {
         shard.reached = record.position();

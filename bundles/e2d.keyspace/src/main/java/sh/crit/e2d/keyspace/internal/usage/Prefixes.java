@@ -10,7 +10,7 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
  * is cheap to cut and to compare.
  */
 final class Prefixes {
-  /** Longer names are truncated, because a key may be a megabyte long. */
+  /** The maximum length of a group's name after the prefix. A key may be a megabyte long. */
   private static final int MAX_PART = 512;
 
   private Prefixes() {}
@@ -28,8 +28,8 @@ final class Prefixes {
   }
 
   /**
-   * Returns the key's group below a prefix of this length: its Kubernetes resource, or else
-   * everything up to the next slash, or else the key itself.
+   * Returns the name of the key's group under a prefix of the given length. The name is the key up
+   * to the end of its Kubernetes resource, or else up to the next slash, or else the whole key.
    */
   static String part(String key, int prefixLength) {
     int resource = KubernetesKey.resourcePrefixLength(key);

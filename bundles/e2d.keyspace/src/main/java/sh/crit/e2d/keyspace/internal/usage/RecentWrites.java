@@ -13,22 +13,26 @@ import sh.crit.e2d.internal.keyspace.UsageView.Share;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 
 /**
- * The recent writes to one prefix, from which the write rates of a usage report are computed.
+ * The recent writes to one prefix, from which the write rates of a usage report are computed. They
+ * are summed by part: a Kubernetes resource, a subprefix or a single key.
  *
- * <p>Rates are up to 5 seconds old, and reach back no further than the start of e2d and the last
+ * <p>Rates are up to 5 seconds old, and cover no time before the start of e2d or the last
  * compaction. A member that is catching up shows the rate at which it catches up.
  */
 final class RecentWrites {
   private static final int SHOWN = 10;
 
-  /** The extra weight of a write, in bytes. It keeps parts with many small writes in the table. */
+  /**
+   * The bytes added per write when parts are ranked, so that a part with many small writes is not
+   * evicted from the size-limited table of parts.
+   */
   private static final int WRITE_WEIGHT = 1024;
 
   private final Breakdown sums;
   private final List<KeyGroup> busiestKeys;
   private final double seconds;
 
-  /** Reads the records of the period, if one is known. */
+  /** Reads the records that were written during the period. Without a period, all rates are 0. */
   RecentWrites(DatabaseRecords records, String prefix, Optional<WritePace.Period> period)
       throws E2dException {
     sums = new Breakdown(prefix, group -> group.bytes + WRITE_WEIGHT * group.records);
@@ -54,7 +58,9 @@ final class RecentWrites {
     return sums.parts.descending(KeyGroup::records).limit(SHOWN).map(part -> part.name).toList();
   }
 
-  /** Returns the part to which the most bytes were written, with its rates only. */
+  /**
+   * Returns the write rates of the part that received the most bytes. Its counts and sizes are 0.
+   */
   Optional<Share> fastestGrowing() {
     return sums.parts
         .descending(KeyGroup::bytes)

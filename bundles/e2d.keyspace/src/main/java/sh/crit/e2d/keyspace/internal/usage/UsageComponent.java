@@ -24,7 +24,9 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 
-/** Provides the usage of this node's database, and the warning that reports what is filling it. */
+/**
+ * Reports which keys take up the space in this node's database, and warns when it is filling up.
+ */
 @Component(immediate = true)
 public final class UsageComponent implements KeyUsage, RecordListener, WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(UsageComponent.class);
@@ -39,8 +41,8 @@ public final class UsageComponent implements KeyUsage, RecordListener, WarningSo
   private final Thread thread;
 
   /**
-   * The warning is updated in its own thread, so that a count does not delay the thread that reads
-   * new records from the database.
+   * Starts a thread that updates the warning, so that counting the keys does not delay the thread
+   * that reads new records from the database.
    */
   @Activate
   public UsageComponent(@Reference DatabaseRecords records) {

@@ -22,15 +22,17 @@ import sh.crit.e2d.internal.keyspace.UsageView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 
 /**
- * Answers usage queries, one scan at a time. Operators always get a fresh count. Other callers may
- * get a cached count, and their scans together run for at most 5 % of the time.
+ * Answers queries about the space that keys use, running one database scan at a time. {@code count}
+ * always scans. {@code recent} may return a cached result, and its scans are limited to 5 % of the
+ * time in total.
  */
 final class UsageService implements KeyUsage {
   private static final int KEPT_ANSWERS = 12;
   private static final int SECONDS_PER_SECOND_OF_READING = 20;
 
   /**
-   * The scan time that may be used in one burst, for a user who drills down through the prefixes.
+   * The scan time that the rate limit allows in one burst, so that a user can drill down through
+   * the prefixes.
    */
   private static final long BURST = Duration.ofSeconds(15).toNanos();
 
@@ -41,7 +43,7 @@ final class UsageService implements KeyUsage {
   /** A result is reused for at least this multiple of the time it took to compute. */
   private static final int REUSE = 50;
 
-  /** A count is outdated once later writes amount to its total divided by this number. */
+  /** A count is outdated once later writes reach this fraction (1/n) of its bytes or records. */
   private static final int NOTICEABLE = 50;
 
   private final DatabaseRecords records;
@@ -125,7 +127,9 @@ final class UsageService implements KeyUsage {
     }
   }
 
-  /** Returns the newest count of a prefix, which may come from the count of its parent prefix. */
+  /**
+   * Returns the newest cached count of a prefix, which may be part of its parent prefix's count.
+   */
   private Optional<Counted> earlier(String prefix) {
     List<Counted> found = new ArrayList<>();
     answers.forEach((name, answer) -> {
@@ -167,7 +171,8 @@ final class UsageService implements KeyUsage {
     synchronized (answers) {
       answers.put(prefix, new Answer(counted, view, nanos.getAsLong() + lasts));
       if (answers.size() > KEPT_ANSWERS) {
-        // The count of all keys is never evicted, because every page and the warning need it.
+        // Evicts the least recently used answer, except the one for all keys (the empty prefix),
+        // which every web page and the database space warning need.
         answers.keySet().stream()
             .filter(name -> !name.isEmpty())
             .findFirst()

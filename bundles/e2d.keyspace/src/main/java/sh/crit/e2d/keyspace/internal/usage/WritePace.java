@@ -10,9 +10,9 @@ import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 
 /**
- * Remembers which revisions were written in the last minute, and how much. Key names are not
- * stored: a caller that needs them reads these revisions again, so that any prefix gets exact
- * rates.
+ * Remembers which revisions were written in the last minute, and how many records and bytes they
+ * had. Keys are not stored: to get exact rates for a prefix, a caller reads these revisions again
+ * from the database.
  */
 final class WritePace implements RecordListener {
   static final Duration WINDOW = Duration.ofMinutes(1);
@@ -69,7 +69,10 @@ final class WritePace implements RecordListener {
     return current().stream().reduce((earlier, later) -> later);
   }
 
-  /** Returns the last period of this length, or as much of it as is known and not compacted. */
+  /**
+   * Returns the most recent period of the given length. It is shorter if the earlier revisions are
+   * unknown or have been compacted.
+   */
   Optional<Period> last(Duration length, long compacted) {
     List<Sample> kept = current().stream().filter(mark -> mark.revision >= compacted).toList();
     return kept.size() < 2
@@ -80,7 +83,7 @@ final class WritePace implements RecordListener {
                 .orElse(new Period(kept.get(0), kept.get(kept.size() - 1))));
   }
 
-  /** Returns consecutive periods of at least this length, the last one first. */
+  /** Returns consecutive periods of at least the given length, newest first. */
   List<Period> periods(Duration length) {
     return periods(current(), length);
   }

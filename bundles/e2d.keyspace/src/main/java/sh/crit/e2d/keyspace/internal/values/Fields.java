@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 /**
  * Reads the fields of a Kubernetes object, whether it is stored in protobuf, JSON or CBOR.
  *
- * <p>A path gives each field's name and its protobuf number, as in {@code spec:2.claimRef:4}. A
- * field without a name exists only in protobuf, and a field without a number only in custom
- * resources. Damaged data is treated as absent.
+ * <p>A path gives each field's name and its protobuf number, as in {@code spec:2.claimRef:4}. The
+ * name is omitted for a field that exists only in protobuf, and the number for a field that exists
+ * only in custom resources. Damaged data is treated as absent.
  */
 public final class Fields {
   private static final byte[] PROTOBUF = {'k', '8', 's', 0};
@@ -34,7 +34,7 @@ public final class Fields {
     this.item = item;
   }
 
-  /** Returns the fields of a value, or none if it is encrypted or is not an object. */
+  /** Parses an etcd value. The result has no fields if the value is encrypted or not an object. */
   public static Fields of(Bytes value) {
     return envelope(value.toArray()).first(":2");
   }
@@ -45,13 +45,13 @@ public final class Fields {
     return envelope.text(":1.apiVersion:1") + "/" + envelope.text(":1.kind:2");
   }
 
-  /** Whether a value starts with a signature that only the API server writes. */
+  /** Whether a value starts with magic bytes that only the Kubernetes API server writes. */
   public static boolean hasSignature(Bytes value) {
     byte[] bytes = value.toArray();
     return begins(bytes, PROTOBUF) || begins(bytes, ENCRYPTED);
   }
 
-  /** The provider and key that have encrypted a value, such as {@code aesgcm:v1:key1}. */
+  /** Returns the provider and key name of an encrypted value, such as {@code aesgcm:v1:key1}. */
   public static Optional<Bytes> encryptionKey(Bytes value) {
     byte[] bytes = value.toArray();
     if (!begins(bytes, ENCRYPTED)) {
@@ -66,7 +66,10 @@ public final class Fields {
     return Optional.of(Bytes.of(bytes, ENCRYPTED.length, end - ENCRYPTED.length));
   }
 
-  /** In protobuf, a {@code runtime.Unknown} holds the type and the object. */
+  /**
+   * Returns the outermost item of a value. In protobuf, this is a {@code runtime.Unknown}, which
+   * wraps the type and the object. In JSON and CBOR, it is the object itself.
+   */
   private static Fields envelope(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
     if (begins(value, PROTOBUF)) {
@@ -113,7 +116,7 @@ public final class Fields {
     return first(path).item.text();
   }
 
-  /** The number at a path, unless it is negative. */
+  /** The number at a path; empty if it is missing or negative. */
   public OptionalLong number(String path) {
     String text = text(path);
     return text.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON value. No tree is built, because it would take ten times the size of a large object.
- * Escapes in strings are not decoded, because no name or UID contains any.
+ * A JSON value that is parsed on demand, because a full tree would need ten times the size of a
+ * large object. Escapes in strings are not decoded, because Kubernetes names and UIDs have none.
  */
 final class JsonItem implements NamedItem {
   private final ByteBuffer content;

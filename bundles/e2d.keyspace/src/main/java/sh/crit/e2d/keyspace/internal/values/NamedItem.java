@@ -2,7 +2,7 @@ package sh.crit.e2d.keyspace.internal.values;
 
 import java.util.List;
 
-/** An item of an encoding whose fields have names. */
+/** An item in JSON or CBOR, where fields are identified by name instead of by number. */
 interface NamedItem extends Item {
   /** The elements of a list, nothing for null, and otherwise the item itself. */
   List<Item> elements();

@@ -37,7 +37,10 @@ final class ProtobufItem implements Item {
     return found;
   }
 
-  /** A map is a repeated message, each of which is one entry. */
+  /**
+   * Returns this message as a single map entry, because protobuf encodes a map as one message per
+   * entry.
+   */
   @Override
   public List<Map.Entry<String, Item>> entries() {
     return get("", 1).stream()

@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.files.RecoveryFiles;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
- * Loads the OSGi bundles that handle certificates and recovery bundles as plain libraries, without
- * an OSGi framework.
+ * Provides the code for certificates and recovery bundles without an OSGi framework, by loading its
+ * OSGi bundles as plain jars.
  */
 public final class CryptoLibrary implements AutoCloseable {
   private static final String OPERATION = "launcher.crypto";
@@ -32,7 +32,7 @@ public final class CryptoLibrary implements AutoCloseable {
   }
 
   /**
-   * Loads the bundles.
+   * Loads the jars.
    *
    * @throws E2dException if they cannot be read
    */

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Closes a channel after a timeout, which ends blocking connects and reads; these have no deadline
+ * Closes a channel after a timeout. This aborts blocking connects and reads, which have no timeout
  * of their own.
  */
 final class ChannelTimeout {

@@ -6,15 +6,18 @@ import java.time.Duration;
  * The timeouts of a client. A running e2d process accepts a request immediately, regardless of the
  * state of etcd, but the answer may depend on the cluster.
  *
- * @param taken the time for e2d to accept the request
- * @param answered the time for each further part of the answer, such as a progress line; zero for
- *     no limit
+ * @param taken how long to wait for e2d to accept the request
+ * @param answered how long to wait for each further part of the answer, such as a progress line;
+ *     zero for no limit
  */
 public record ClientTimeouts(Duration taken, Duration answered) {
   public static final ClientTimeouts USUAL =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
-  /** For a cluster operation, which may take e2d up to two minutes, or a slow backup store. */
+  /**
+   * For commands that access a slow backup store or run a cluster operation, which may take up to
+   * two minutes.
+   */
   public static final ClientTimeouts OPERATION =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofMinutes(3));
 

@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Makes the running e2d process execute a command. Can be used by any thread; each call has its own
- * connection and blocks until the command has ended.
+ * Sends commands to the running e2d process. Thread-safe: each call has its own connection, and
+ * blocks until the command has finished.
  */
 public final class ControlClient {
   private final NodeFiles files;
@@ -26,8 +26,8 @@ public final class ControlClient {
   private final Call.Editor editor;
 
   /**
-   * Does not connect yet. For callers that parse the answers, and that do their own retries if the
-   * e2d process is not listening yet.
+   * Creates a client for callers that parse the answers, and that retry on their own if the e2d
+   * process is not listening yet. Does not connect yet.
    *
    * @param files the files of the node to talk to
    */
@@ -38,10 +38,10 @@ public final class ControlClient {
   /**
    * Does not connect yet.
    *
-   * @param files of the node to talk to
+   * @param files the files of the node to talk to
    * @param timeout how long to wait for an answer
    * @param screen whether answers go to a terminal with colours
-   * @param editor for commands that may change the configuration file
+   * @param editor applies the changes to the configuration file that a command requests
    */
   public ControlClient(
       NodeFiles files, ClientTimeouts timeout, boolean screen, Call.Editor editor) {
@@ -74,7 +74,9 @@ public final class ControlClient {
     return call(words, json, out, err, OutputStream.nullOutputStream());
   }
 
-  /** Runs a command that also sends a file, and copies its output and the file. */
+  /**
+   * Runs a command whose answer includes a file, and copies the output and the file to the streams.
+   */
   public int call(
       List<String> words, boolean json, OutputStream out, OutputStream err, OutputStream file)
       throws E2dException {
@@ -82,7 +84,7 @@ public final class ControlClient {
   }
 
   /**
-   * Runs lines of the shell's language and copies their output, without a time limit.
+   * Runs lines in the node's shell and copies their output, without a time limit.
    *
    * @return the exit code of the last line that failed, or 0
    * @throws E2dException as {@link #call}

@@ -47,8 +47,8 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * Like {@link #open}, but gives an e2d process that has just been started time to listen, because
-   * it starts etcd first.
+   * Like {@link #open}, but retries if the e2d process has just been started, because that process
+   * starts etcd before it opens its socket.
    *
    * @throws E2dException as {@link #open}
    */
@@ -87,8 +87,8 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * If the path of the data directory is very long, the socket is in a temporary directory of the
-   * node's user.
+   * Returns the path of the control socket. If the data directory's path is too long for a socket,
+   * the socket is in a temporary directory of the node's user, who may not be the current user.
    */
   private Path socket() throws IOException {
     Path own = files.controlSocket();
@@ -146,7 +146,7 @@ final class ControlConnection implements AutoCloseable {
     out.flush();
   }
 
-  /** May be called by any thread. */
+  /** Sends a frame. May be called from any thread. */
   synchronized void send(Frame frame) throws IOException {
     frame.write(out);
     out.flush();

@@ -23,8 +23,8 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Connects this terminal to the shell of the running e2d process. The terminal only transports
- * bytes; the server handles line editing, completion and history.
+ * Connects this terminal to the shell of the running e2d process. This client only relays bytes;
+ * the e2d process handles line editing, completion and history.
  */
 public final class ShellClient {
   private static final Logger LOG = LoggerFactory.getLogger(ShellClient.class);
@@ -38,7 +38,7 @@ public final class ShellClient {
   /**
    * Does not connect yet.
    *
-   * @param files of the node to talk to
+   * @param files the files of the node to talk to
    * @param timeout how long e2d may take to open the shell
    */
   public ShellClient(
@@ -50,10 +50,10 @@ public final class ShellClient {
   }
 
   /**
-   * Returns when the shell has ended.
+   * Runs the shell until it exits.
    *
    * @return the shell's exit code
-   * @throws E2dException NOT_RUNNING without an e2d process, UNREACHABLE if it disconnects
+   * @throws E2dException NOT_RUNNING if there is no e2d process, UNREACHABLE if it disconnects
    */
   public int run() throws E2dException {
     try (ControlConnection connection = ControlConnection.openWhenStarted(files, timeout.taken())) {
@@ -95,7 +95,10 @@ public final class ShellClient {
     terminal.setAttributes(attributes);
   }
 
-  /** Uses stty, because unpacking a native library would cost too much for one session. */
+  /**
+   * Opens the terminal through stty, because unpacking JLine's native library would cost too much
+   * for one session.
+   */
   private static Terminal terminal() throws IOException {
     return TerminalBuilder.builder()
         .system(true)
@@ -127,7 +130,7 @@ public final class ShellClient {
       for (int read = keyboard.read(keys); read >= 0; read = keyboard.read(keys)) {
         connection.send(new Frame(Frame.INPUT, watched.filter(Arrays.copyOf(keys, read))));
       }
-      // Closing the terminal ends the shell, like Ctrl-D.
+      // The terminal was closed, so this sends Ctrl-D to exit the shell.
       connection.send(new Frame(Frame.INPUT, new byte[] {4}));
     } catch (IOException e) {
       LOG.debug("cannot send any more keys", e);

@@ -12,7 +12,8 @@ import java.util.function.Consumer;
  */
 public final class ShellKeyboard {
   /**
-   * The time to answer a question. It is shorter than the node's timeout for a configuration edit.
+   * How long the user has to answer a question. It is shorter than the node's timeout for a
+   * configuration edit.
    */
   private static final long ANSWER_SECONDS = 25;
 
@@ -24,15 +25,18 @@ public final class ShellKeyboard {
   private volatile CompletableFuture<Byte> answer = CompletableFuture.completedFuture((byte) 0);
 
   /**
-   * @param lines receives each line that was typed or pasted without editing keys such as
-   *     Backspace; only the node knows the effect of those keys
+   * @param lines receives each line that was typed or pasted, except lines with editing keys such
+   *     as Backspace, whose effect only the node knows
    */
   public ShellKeyboard(Consumer<String> lines, PrintStream screen) {
     this.lines = lines;
     this.screen = screen;
   }
 
-  /** Returns the keys that are forwarded to the node. Called by one thread only. */
+  /**
+   * Returns the keystrokes to forward to the node: none if they answer a pending question. Called
+   * by one thread only.
+   */
   byte[] filter(byte[] keys) {
     if (keys.length > 0 && answer.complete(keys[0])) {
       return new byte[0];
@@ -59,7 +63,7 @@ public final class ShellKeyboard {
     answer =
         new CompletableFuture<Byte>()
             .completeOnTimeout((byte) 'n', ANSWER_SECONDS, TimeUnit.SECONDS);
-    // Resets the colours, because the node could use them to hide the question.
+    // Resets the colours first, because the node could have set colours that hide the question.
     screen.print("\033[0m\r\n" + question + " [y/N] ");
     screen.flush();
     byte key = answer.join();

@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** Finds out why no process listens on a control socket: whether e2d is absent or unreachable. */
+/** Explains why a control socket does not answer: e2d is either not running or unreachable. */
 final class SocketDiagnosis {
   private static final Duration JUST_STARTED = Duration.ofSeconds(15);
 
@@ -78,7 +78,7 @@ final class SocketDiagnosis {
   }
 
   /**
-   * The failure if there is a socket but no answer.
+   * Returns the error for a socket that exists but does not answer in time.
    *
    * @param taken whether the request was accepted
    */
@@ -106,7 +106,7 @@ final class SocketDiagnosis {
         ErrorCode.UNREACHABLE, "client.connect", files.controlSocket().toString(), message, cause);
   }
 
-  /** Whether an e2d process was started moments ago and has not opened its socket yet. */
+  /** Whether an e2d process was started moments ago, so that its socket may not be open yet. */
   static boolean hasJustStarted(NodeFiles files) throws E2dException {
     return recorded(files)
         .filter(e2d -> !NodeProcesses.suspended(e2d))

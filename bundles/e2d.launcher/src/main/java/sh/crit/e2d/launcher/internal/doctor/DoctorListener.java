@@ -27,7 +27,7 @@ import sh.crit.e2d.config.ValueTypes;
 final class DoctorListener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DoctorListener.class);
 
-  /** The threads per port, so that an idle connection does not hold up the others. */
+  /** The number of threads per port. With several, an idle connection does not block the others. */
   private static final int THREADS = 8;
 
   private static final int MAX_VERDICTS = 64;
@@ -40,7 +40,7 @@ final class DoctorListener implements AutoCloseable {
     this.self = self;
   }
 
-  /** Returns a finding for each port that cannot be used. */
+  /** Starts listening, and returns a finding for each port that cannot be bound. */
   List<Finding> listen(List<ValueTypes.Listener> listeners) {
     List<Finding> findings = new ArrayList<>();
     for (ValueTypes.Listener listener : listeners) {
@@ -72,8 +72,8 @@ final class DoctorListener implements AutoCloseable {
     while (!listener.isClosed()) {
       try (Socket socket = listener.accept()) {
         Greeting other = Greeting.read(socket);
-        // This process exits after the last verdict, so the answer is sent before the verdict is
-        // recorded.
+        // Answers before recording the verdict, because this process exits as soon as it has the
+        // last verdict.
         self.now(Optional.empty()).write(socket);
         note(other);
       } catch (IOException e) {
@@ -90,8 +90,8 @@ final class DoctorListener implements AutoCloseable {
   }
 
   /**
-   * Returns the greetings that have a verdict, keyed by run, as soon as there are enough or the
-   * deadline has passed.
+   * Waits until enough verdicts have arrived or the deadline has passed. Returns the greetings that
+   * contain them, keyed by the ID of the sending doctor run.
    */
   synchronized Map<String, Greeting> verdicts(Predicate<Set<String>> enough, long deadlineNanos)
       throws InterruptedException {

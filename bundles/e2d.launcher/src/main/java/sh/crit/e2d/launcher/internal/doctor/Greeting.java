@@ -14,10 +14,10 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
 
 /**
- * The message that two runs of {@code e2d doctor} exchange, once in each direction of a connection.
- * It is short, so that it passes a network path that drops large packets.
+ * The message that {@code e2d doctor} processes on two machines exchange, once in each direction of
+ * a connection. It is short, so that it gets through a network that drops large packets.
  *
- * @param run a random ID of the run
+ * @param run a random ID of the sending process
  * @param verdict the problems that the sender has found on the path to the receiver, "" for none;
  *     absent until the sender has checked
  */
@@ -31,8 +31,8 @@ record Greeting(
   static final int TIMEOUT_MILLIS = 2_000;
 
   /**
-   * Neither gossip nor TLS begins like this. The line ending makes an HTTP server reject the
-   * request at once.
+   * The first bytes of a greeting, which cannot be mistaken for gossip or TLS. The line ending
+   * makes an HTTP server reject them at once.
    */
   private static final byte[] OPENING = "e2d-doctor/1 greets another one\r\n".getBytes(UTF_8);
 

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Waits until {@code e2d doctor} runs on another machine, checks the network path to it, and sends
- * it the result.
+ * Waits until {@code e2d doctor} runs on another machine, checks the network path to that machine,
+ * and sends the result to the doctor there.
  */
 final class PeerCheck {
   private static final long PAUSE_MILLIS = 300;
@@ -30,17 +30,17 @@ final class PeerCheck {
   private final Map<Port, HostPort> presumed;
 
   /**
-   * Whether another program, such as a running node, has answered on a port. If so, e2d doctor will
-   * not listen there.
+   * Whether another program, such as a running node, has answered on one of the other machine's
+   * ports. If so, waiting is pointless, because e2d doctor cannot listen there.
    */
   private boolean occupied;
 
-  /** The findings, and the greeting of the other run if there was one. */
+  /** The findings, and the greeting of the other machine's doctor if it answered. */
   record Report(List<Finding> findings, Optional<Greeting> met) {}
 
   /**
-   * The presumed ports, which include the gossip port, are used until the other machine reports its
-   * own.
+   * @param presumed the other machine's gossip address and, optionally, its presumed peer and
+   *     client addresses, which are used until that machine reports the real ones
    */
   PeerCheck(Greeting self, Timers timers, Map<Port, HostPort> presumed) {
     this.self = self;
@@ -50,7 +50,7 @@ final class PeerCheck {
 
   Report until(long deadlineNanos) throws InterruptedException {
     while (!occupied && deadlineNanos - System.nanoTime() > 0) {
-      // Any of the ports may be the one that is blocked.
+      // Tries all ports, because any one of them may be blocked.
       for (Port port : List.of(Port.GOSSIP, Port.PEER, Port.CLIENT)) {
         Optional<Report> report =
             occupied
@@ -103,8 +103,8 @@ final class PeerCheck {
             .map(Finding::detail)
             .collect(Collectors.joining("; "));
     findings.add(checks.clock(() -> compareClocks(door)));
-    // If the other run has exited in the meantime, its closed ports prove nothing, so the findings
-    // are dropped.
+    // Sends the verdict. If that fails because the other doctor has exited in the meantime, its
+    // closed ports prove nothing, so the findings are dropped.
     return greet(door, Optional.of(verdict)).map(still -> new Report(findings, met));
   }
 

@@ -20,16 +20,17 @@ import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Checks the network together with the runs of {@code e2d doctor} on the other machines.
+ * Checks the network together with the {@code e2d doctor} processes on the other machines.
  *
  * <p>If a machine does not run the doctor but has the same gossip port as this node, it is probed
- * at this node's other port numbers too. A refused connection then counts as unchecked, and a
- * timeout as failed. This also covers the path from a new machine to a running cluster.
+ * at this node's peer and client port numbers too. A refused connection is then reported as
+ * unchecked, and a timeout as failed. This also tests the path from a new machine to a running
+ * cluster.
  */
 public final class Rendezvous {
   /**
-   * Extra time for another machine's doctor that was reached just before the deadline, and whose
-   * probes still have to time out.
+   * Extra time to wait for the result from another machine's doctor. That doctor may have been
+   * reached just before the deadline, and its probes may still have to time out.
    */
   private static final Duration GRACE = Duration.ofSeconds(15);
 
@@ -53,10 +54,10 @@ public final class Rendezvous {
   }
 
   /**
-   * Returns as soon as all network paths from and to this machine have been checked.
+   * Checks all network paths from and to this machine, and returns as soon as that is done.
    *
-   * @param peers gossip addresses, which may include this node's
-   * @param wait how long to wait for the other runs; zero to open no port
+   * @param peers the gossip addresses of the machines, which may include this node's
+   * @param wait how long to wait for the other machines' doctors; zero to open no port
    */
   public List<Finding> run(List<HostPort> peers, Duration wait) throws InterruptedException {
     long deadline = System.nanoTime() + wait.toNanos();
@@ -112,7 +113,10 @@ public final class Rendezvous {
         .equals(new InetSocketAddress(own.host(), own.port()));
   }
 
-  /** A machine with the same gossip port is presumed to have the same other ports too. */
+  /**
+   * Guesses another machine's addresses. If it has the same gossip port as this node, it is
+   * presumed to have the same peer and client ports too.
+   */
   private Map<Port, HostPort> presumedPorts(HostPort gossip) {
     return gossip.port() == network.gossip().port()
         ? Map.of(
@@ -130,7 +134,8 @@ public final class Rendezvous {
       throws InterruptedException {
     Map<String, Greeting> others = new HashMap<>();
     reports.forEach(report -> report.met().ifPresent(other -> others.put(other.run(), other)));
-    // Machines that are unknown here may still know this machine, and send a verdict.
+    // Also expects results from the cluster's machines that are missing from the list of peers,
+    // because they may have this machine on their own list.
     int expected = others.size() + size - 1 - reports.size();
     others.putAll(
         standIn.verdicts(

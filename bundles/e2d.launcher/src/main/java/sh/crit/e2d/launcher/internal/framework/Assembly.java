@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The OSGi bundles and default configurations that the features list.
+ * The OSGi bundles and default configurations that e2d's feature files list.
  *
- * @param bundles in their start order
+ * @param bundles the bundles in their start order
  * @param configurations default configurations by PID, or by factory~name for factories
  * @param plugins whether there are plugins, which may import from any bundle and replace it
  */
@@ -25,9 +25,7 @@ public record Assembly(
         .toList();
   }
 
-  /**
-   * Returns the bundles that start later if the argument is true, and otherwise the other bundles.
-   */
+  /** Returns the bundles that start after etcd if {@code later} is true, and otherwise the rest. */
   List<BundleEntry> bundles(boolean later) {
     return bundles.stream().filter(entry -> entry.later() == later).toList();
   }

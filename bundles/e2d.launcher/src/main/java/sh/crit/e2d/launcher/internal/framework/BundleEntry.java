@@ -7,12 +7,12 @@ import java.util.List;
  * A bundle to install.
  *
  * @param name the artifact's name, for messages
- * @param jar its file
+ * @param jar the bundle's file
  * @param startOrder bundles with lower values start earlier and stop later; at least 1
- * @param optional whether e2d continues without it if it does not start
- * @param library whether it only provides classes and is never started
- * @param later whether it starts only after the node's etcd has had time to start
- * @param onDemand the needs that cause it to be started; empty if it always starts
+ * @param optional whether e2d continues if the bundle does not start
+ * @param library whether the bundle only provides classes and is never started
+ * @param later whether the bundle starts only after the node's etcd has had time to start
+ * @param onDemand the triggers that start the bundle (see PluginLoader); empty if it always starts
  */
 public record BundleEntry(
     String name,

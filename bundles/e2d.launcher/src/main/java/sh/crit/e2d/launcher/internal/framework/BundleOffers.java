@@ -18,7 +18,7 @@ import sh.crit.e2d.commands.Declaration;
 /**
  * The discovery types and storage schemes that the OSGi bundles of e2d provide. They are read from
  * the bundles' manifests before the framework runs, so that e2d reports a misspelt name as an error
- * instead of waiting for a bundle that provides it.
+ * instead of waiting for a bundle to provide it.
  */
 public enum BundleOffers {
   /** The values of {@code discovery.type}. */
@@ -44,10 +44,10 @@ public enum BundleOffers {
 
   /**
    * Collects the values from e2d's bundles, from the plugins, and from plugins/available. An
-   * unreadable plugin or plugins directory provides no values. It must not prevent a start, and is
-   * reported while the node runs.
+   * unreadable plugin or plugins directory is skipped, because it must not prevent a start. The
+   * running node reports it.
    *
-   * @throws IOException if the bundles cannot be read
+   * @throws IOException if e2d's own bundles cannot be read
    */
   public Set<String> of(InstallLayout layout) throws IOException {
     Set<String> names = new TreeSet<>();
@@ -56,8 +56,8 @@ public enum BundleOffers {
     }
     Set<String> own = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
     for (Path plugin : pluginJars(layout)) {
-      // A plugin has not been accepted yet at this point, so it must not change the requirements of
-      // e2d's own types.
+      // Skips entries for values that e2d itself provides. The plugin may still be rejected, so it
+      // must not change their requirements, such as mandatory settings.
       namesOf(plugin).stream().filter(name -> !own.contains(offered(name))).forEach(names::add);
     }
     Set<String> taken = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
@@ -78,7 +78,7 @@ public enum BundleOffers {
     }
   }
 
-  /** Returns the value of a header entry without its requirements. */
+  /** Returns the name in a header entry, without the requirements that follow the semicolon. */
   static String offered(String entry) {
     return entry.split(";", 2)[0].strip();
   }

@@ -20,16 +20,15 @@ import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * Reads the OSGi feature files of e2d. It uses five keys of a bundle's metadata: {@code
- * start-order} (a number), {@code optional} (if true, the node serves without the bundle), {@code
- * library} (if true, the bundle is never started), {@code on-demand} (see {@link PluginLoader}) and
- * {@code later}.
+ * start-order} (a number), {@code optional} (if true, the node can serve without the bundle),
+ * {@code library} (if true, the bundle is never started), {@code on-demand} (see {@link
+ * PluginLoader}) and {@code later}.
  *
- * <p>{@code later} makes the bundle start after etcd. With {@code true}, it always does. With
- * {@code without-ca-key}, it does only if the configuration has no {@code caKey}, in which case
- * nothing before etcd needs protection. With {@code without-plugins}, it does only if there is no
- * plugin. With {@code unless-backups-needed}, it does unless etcd may have to wait for the backup
- * store. With {@code unless-discovery-NAME}, it does unless {@code discovery.type} is NAME or
- * begins with NAME and a slash.
+ * <p>The value of {@code later} says when the bundle starts after etcd instead of before it: {@code
+ * true} (always), {@code without-ca-key} (if no {@code caKey} is configured, so that no keys have
+ * to be derived from it first), {@code without-plugins} (if there is no plugin), {@code
+ * unless-backups-needed} (unless etcd may have to wait for the backup store), or {@code
+ * unless-discovery-NAME} (unless {@code discovery.type} is NAME, or begins with NAME and a slash).
  */
 public final class FeatureReader {
   private static final String START_ORDER = "start-order";
@@ -43,9 +42,9 @@ public final class FeatureReader {
   private static final String UNLESS_DISCOVERY = "unless-discovery-";
 
   /**
-   * The features that builds before 1.0.0 had in features/. Their files remain if an archive is
-   * unpacked over the installation. They are ignored, because they would bring a node's bundles
-   * into every mode.
+   * The names of obsolete features from versions before 1.0.0. Their files remain in features/ if
+   * an archive is unpacked over the installation. They are ignored, because they would add a node's
+   * bundles to every mode.
    */
   private static final Set<String> PREVIOUS =
       Set.of("core", "db", "discovery", "recovery", "report", "vitals", "web");
@@ -61,7 +60,7 @@ public final class FeatureReader {
 
   /**
    * @param caKey whether the configuration has a {@code caKey}
-   * @param needsBackups whether etcd may have to wait for the store
+   * @param needsBackups whether etcd may have to wait for the backup store
    * @param discoveryType the configuration's {@code discovery.type}
    */
   public FeatureReader(
@@ -78,8 +77,8 @@ public final class FeatureReader {
   }
 
   /**
-   * Whether there are plugins. Also true if their directory cannot be listed, which must not
-   * prevent the start; the plugins bundle warns about it.
+   * Whether there are plugins. Also true if their directory cannot be listed: that error must not
+   * prevent the start, and the bundle that manages plugins warns about it.
    */
   public static boolean mayHavePlugins(InstallLayout layout) {
     try {

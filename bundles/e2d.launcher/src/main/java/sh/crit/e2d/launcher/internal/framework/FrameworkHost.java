@@ -34,7 +34,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 public final class FrameworkHost {
   private static final Logger LOG = LoggerFactory.getLogger(FrameworkHost.class);
 
-  /** The start order of discovery: after the configuration and the plugins, before core. */
+  /**
+   * The start order at which discovery plugins are loaded: after the bundles for the configuration
+   * and for plugins, and before the core bundle.
+   */
   private static final int DISCOVERY_ORDER = 12;
 
   private final Framework framework;
@@ -44,9 +47,10 @@ public final class FrameworkHost {
   /**
    * Starts nothing yet.
    *
-   * @param storage the framework's own files; those of an earlier run are deleted
-   * @param properties available to bundles through {@code BundleContext.getProperty}
-   * @param available starts the bundles and plugins that are loaded on demand
+   * @param storage the directory for the framework's own files; files from an earlier run are
+   *     deleted
+   * @param properties the values that bundles can read through {@code BundleContext.getProperty}
+   * @param available the loader that starts bundles and plugins on demand
    */
   public FrameworkHost(Path storage, Map<String, String> properties, PluginLoader available) {
     this.available = available;
@@ -78,7 +82,8 @@ public final class FrameworkHost {
     }
     Map<BundleEntry, Bundle> installed = install(assembly.bundles(false));
     if (assembly.plugins()) {
-      // Plugins may import from bundles that start later, and replace them.
+      // Already installs the bundles that start later, because plugins may import from them or
+      // replace them.
       install(assembly.bundles(true));
     }
     resolve(installed);
@@ -162,19 +167,20 @@ public final class FrameworkHost {
   }
 
   private static void start(Bundle bundle) throws BundleException {
-    // Honours the activation policy of a bundle: lazy ones load nothing before they are used.
-    // Starts it transiently, because recording the start on disk costs time and is never read.
+    // Honours the bundle's activation policy, so that a lazy bundle loads nothing before it is
+    // used. The start is transient, because saving it to disk costs time, and the saved state is
+    // never read.
     bundle.start(Bundle.START_ACTIVATION_POLICY | Bundle.START_TRANSIENT);
   }
 
-  /** Whether a bundle still has its original content, and no plugin has replaced it. */
+  /** Whether a bundle still has its original content, that is, no plugin has replaced it. */
   private boolean isShipped(BundleEntry entry, Bundle bundle) {
     return bundle.getLastModified() == installedAt.getOrDefault(entry.name(), -1L);
   }
 
   /**
-   * Falls back to the original bundle, because a plugin that replaces one of e2d's own bundles must
-   * not prevent the start of a node.
+   * Starts e2d's original bundle after the plugin that replaces it has failed to start. Such a
+   * plugin must not prevent the start of a node.
    */
   private void startShipped(BundleEntry entry, Bundle bundle, BundleException plugin)
       throws E2dException {
@@ -201,7 +207,10 @@ public final class FrameworkHost {
     LOG.error("{}; continuing without it", line, e);
   }
 
-  /** A resolver's message has many lines; the first one names what is missing. */
+  /**
+   * Returns the first line of the root cause's message. A resolver's message has many lines, and
+   * the first says what is missing.
+   */
   private static String firstLine(BundleException e) {
     Throwable cause = e;
     while (cause.getCause() != null) {
@@ -211,7 +220,9 @@ public final class FrameworkHost {
     return message.lines().findFirst().orElse(cause.getClass().getSimpleName());
   }
 
-  /** Applies the default configurations as soon as Configuration Admin is available. */
+  /**
+   * Applies the default configurations. Returns false if Configuration Admin is not available yet.
+   */
   private boolean configure(Map<String, Map<String, Object>> configurations) throws E2dException {
     BundleContext context = framework.getBundleContext();
     ServiceReference<ConfigurationAdmin> reference =
@@ -236,8 +247,8 @@ public final class FrameworkHost {
   }
 
   /**
-   * Returns a service of a bundle, or null if there is none. If its type is not in a shared
-   * package, its class comes from the bundle's own class loader.
+   * Returns the service with this class name, or null if there is none. Unless the launcher shares
+   * the class's package with the bundles, the class comes from a bundle's own class loader.
    */
   public Object service(String type) {
     BundleContext context = framework.getBundleContext();
@@ -265,7 +276,7 @@ public final class FrameworkHost {
     }
   }
 
-  /** Offers a service of the launcher to the bundles. The framework must have been started. */
+  /** Registers a service of the launcher for the bundles. The framework must have been started. */
   public <T> void register(Class<T> type, T service) {
     framework.getBundleContext().registerService(type, service, null);
   }

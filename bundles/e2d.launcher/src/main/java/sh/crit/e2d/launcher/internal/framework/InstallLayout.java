@@ -54,7 +54,7 @@ public record InstallLayout(Path home, Path plugins) {
     return home.resolve("lib").resolve("available-plugins");
   }
 
-  /** The commands of the command line: those of e2d, and those that plugins declare. */
+  /** Returns the CLI commands: e2d's own, and those that plugins declare. */
   public CommandCatalog commands() throws E2dException {
     try {
       List<Declaration> all = CommandCatalog.shipped(home);

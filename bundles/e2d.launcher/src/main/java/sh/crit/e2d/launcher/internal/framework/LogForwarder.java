@@ -16,10 +16,13 @@ import org.slf4j.event.Level;
  * listener must not throw, because the OSGi log cannot handle a failing listener.
  */
 final class LogForwarder implements LogListener {
-  /** Bundle, service and framework events are numerous, and only useful for debugging. */
+  /**
+   * The logger name prefix of bundle, service and framework events. They are logged at a lower
+   * level, because they are numerous and only useful for debugging.
+   */
   private static final String EVENTS = "Events.";
 
-  /** Forwards the log service of a framework for as long as the framework runs. */
+  /** Forwards the entries of a framework's log service for as long as the framework runs. */
   static void attach(BundleContext context) {
     LogForwarder forwarder = new LogForwarder();
     new ServiceTracker<LogReaderService, LogReaderService>(context, LogReaderService.class, null) {

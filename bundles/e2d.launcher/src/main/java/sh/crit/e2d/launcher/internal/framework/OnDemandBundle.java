@@ -9,8 +9,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A bundle of the e2d process that is installed, but neither resolved nor started until it is
- * needed. Because it is installed, the values it provides are known, and a plugin can replace it.
+ * An OSGi bundle that is installed, but neither resolved nor started until it is needed. Because it
+ * is installed, its discovery types and storage schemes are known, and a plugin can replace it.
  * Thread-safe.
  */
 final class OnDemandBundle {
@@ -30,7 +30,10 @@ final class OnDemandBundle {
     this.start = start;
   }
 
-  /** Returns the bundle's on-demand triggers (needs) that have this prefix, without the prefix. */
+  /**
+   * Returns the triggers that start this bundle and have the given prefix, such as "storage:". The
+   * prefix is removed.
+   */
   List<String> needs(String kind) {
     return needs.stream()
         .filter(need -> need.startsWith(kind))
@@ -38,7 +41,7 @@ final class OnDemandBundle {
         .toList();
   }
 
-  /** Starts the bundle only once, so that it stays stopped if an operator stops it. */
+  /** Starts the bundle on the first call only, so that it stays stopped if an operator stops it. */
   synchronized Bundle load() throws E2dException {
     if (!started) {
       start.run();
@@ -47,7 +50,7 @@ final class OnDemandBundle {
     return bundle;
   }
 
-  /** Passes a call on to the bundle's service that has this method. */
+  /** Starts the bundle if necessary, and invokes the method on the service that implements it. */
   Object call(Method method, Object[] arguments) throws Throwable {
     Class<?> type = method.getDeclaringClass();
     for (ServiceReference<?> each : PluginLoader.services(load())) {

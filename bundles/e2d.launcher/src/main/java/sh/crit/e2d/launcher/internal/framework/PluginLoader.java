@@ -39,14 +39,14 @@ import sh.crit.e2d.spi.storage.Store;
 /**
  * Starts an {@link AvailablePlugin} when it is needed: when the configuration specifies one of its
  * discovery types, or when a backup store is opened with one of its URLs. To notice the latter,
- * this class acts as a proxy for the plugins' storage providers. A plugin is never loaded for
- * something that an installed bundle provides.
+ * this class acts as a proxy for the plugins' storage providers. A plugin is never loaded for a
+ * type or scheme that an installed bundle provides.
  *
- * <p>Starts an {@link OnDemandBundle} in the same way. The key {@code on-demand} of its feature
- * lists the triggers (needs) that start it, separated by commas: {@code discovery:NAME} (the
- * discovery type is NAME, or begins with NAME and a slash), {@code storage:SCHEME} (as in {@link
- * StorageOffers}), {@code pid:PID} (Config Admin has this configuration) and {@code
- * service:INTERFACE} (this service of api or spi is called).
+ * <p>Starts an {@link OnDemandBundle} in the same way. The bundle's {@code on-demand} key in the
+ * feature file lists the triggers that start it, separated by commas: {@code discovery:NAME} (the
+ * discovery type is NAME, or begins with NAME and a slash), {@code storage:SCHEME} (a URL matches,
+ * see {@link StorageOffers}), {@code pid:PID} (Config Admin has this configuration) and {@code
+ * service:INTERFACE} (this service from e2d.api or e2d.spi is called).
  *
  * <p>Thread-safe.
  */
@@ -100,8 +100,8 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     storage = framework.registerService(StorageProvider.class, this, schemes());
     framework.registerService(ConfigurationListener.class, this, null);
     framework.addBundleListener(event -> {
-      // The uninstalled bundle may have been a plugin that took precedence over the available
-      // plugin.
+      // Checks again whether a discovery plugin must be loaded, because the uninstalled bundle may
+      // have provided the configured type.
       if (event.getType() == BundleEvent.UNINSTALLED) {
         loadDiscovery();
       }
@@ -159,8 +159,8 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
   }
 
   /**
-   * Prefers the type in Config Admin, because the configuration file may have changed since the
-   * launcher read it.
+   * Returns the discovery type. The value in Config Admin takes precedence, because the
+   * configuration file may have changed since the launcher read it.
    */
   private String discoveryType() {
     return configuration(CORE)
@@ -303,8 +303,9 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
   }
 
   /**
-   * Copies the plugin and verifies the copy's hash. An available plugin needs no signature, so it
-   * must be exactly the file from the build, no matter who can write to plugins/.
+   * Copies the plugin and verifies the copy's hash. The plugins that come with e2d need no
+   * signature, so the hash must prove that the file is the one from the build, no matter who can
+   * write to plugins/.
    */
   private Path copy(AvailablePlugin plugin) throws IOException {
     Path copy = context.getDataFile(plugin.jar().getFileName().toString()).toPath();

@@ -17,10 +17,10 @@ import org.osgi.framework.Constants;
  */
 public final class SystemPackages {
   /**
-   * The shared libraries. Logging is shared because the launcher configures it, and JLine because
-   * it does not find the terminal when it runs as a bundle. The others are used by several bundles:
-   * a separate bundle for each would slow the start, and would have to be restarted together with
-   * its users anyway.
+   * The symbolic names of the shared libraries. Logging is shared because the launcher configures
+   * it, and JLine because it does not find the terminal when it runs as a bundle. The others are
+   * used by several bundles. As bundles of their own, they would slow the start, and could only be
+   * restarted together with the bundles that use them anyway.
    */
   private static final Set<String> SHARED =
       Set.of(

@@ -31,16 +31,18 @@ import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
  * A training run that shows the JVM which classes to put into its shared class archive. It
- * bootstraps a single-node cluster on the loopback address, kills its etcd so that it is restarted
- * as after a power cycle, and stops gracefully. The node has TLS, a store and discovery, because
- * each loads many classes. Leaves no files behind.
+ * bootstraps a single-node cluster on the loopback address, kills etcd so that it is restarted as
+ * after a power cycle, and stops gracefully. The node uses TLS, a backup store and discovery,
+ * because each loads many classes. Leaves no files behind.
  *
- * <p>Starts no plugins, because an installation runs this as root and plugins are third-party code.
+ * <p>Starts no plugins, because the installer runs this as root and plugins are third-party code.
  */
 public final class ArchiveTraining {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveTraining.class);
 
-  /** Only a broken start takes this long. Without class archives, a busy machine needs a minute. */
+  /**
+   * A start that takes this long has failed. Without class archives, a busy machine needs a minute.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration FOR_ETCD = Duration.ofSeconds(10);
@@ -79,8 +81,8 @@ public final class ArchiveTraining {
       trainer.start();
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
       InstallLayout withoutPlugins = new InstallLayout(layout.home(), plugins);
-      // What the node remembers between starts is stored in the temporary directory, so that it is
-      // deleted with that directory.
+      // Keeps the node's state between starts in the temporary directory, so that it is deleted
+      // with that directory.
       new NodeRun(withoutPlugins, version, List.of(directory.resolve("memory")), List.of())
           .run(node, choice);
       trainer.join();
@@ -109,7 +111,9 @@ public final class ArchiveTraining {
     }
   }
 
-  /** Repeats the start as after a power failure, until etcd serves. */
+  /**
+   * Starts etcd the way e2d does after a power failure, before the OSGi framework, and stops it.
+   */
   private void startAgain(ConfigurationChoice choice, NodeFiles files, NamedPeers peers)
       throws IOException, E2dException, InterruptedException {
     RestartRecord record = RestartRecord.parse(Files.readString(files.etcdRestart())).orElseThrow();
@@ -127,8 +131,9 @@ public final class ArchiveTraining {
   }
 
   /**
-   * Writes a stand-in for the node's bookmark of the owner's record in the backup store. It points
-   * to another file, because the node would write the real one only much later.
+   * Writes a fake bookmark, which is the node's copy of the record of which cluster owns the backup
+   * store. The node would write the real bookmark only much later. The fake links to a local file
+   * that does not change.
    */
   private static void bookmark(NodeFiles files, RestartRecord record) throws IOException {
     Path unchanged = files.etcdRestart();
@@ -172,7 +177,10 @@ public final class ArchiveTraining {
             directory.resolve("store/etcd.snapshot").toUri());
   }
 
-  /** Runs in its own thread, concurrently with the node. Halts the process after a failure. */
+  /**
+   * Waits for etcd, kills it, waits for its restart, and shuts the node down. Runs in its own
+   * thread, concurrently with the node. Halts the process after a failure.
+   */
   private static void train(NodeFiles files) {
     ControlClient client = new ControlClient(files);
     try {
