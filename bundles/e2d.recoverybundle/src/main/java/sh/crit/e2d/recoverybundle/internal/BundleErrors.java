@@ -7,7 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 
-/** The failures of recovery bundles. */
+/** Creates the exceptions for errors in making or reading a recovery bundle. */
 final class BundleErrors {
   private BundleErrors() {}
 

@@ -86,8 +86,8 @@ final class BundleFile implements BundleTarget {
   }
 
   /**
-   * Uses a hard link, which never replaces a file. Falls back to a move, because the file systems
-   * of USB sticks have no links.
+   * Gives the temporary file its final name. Uses a hard link, which never replaces an existing
+   * file. Falls back to a move, because the file systems of USB sticks do not support links.
    */
   private void giveFinalName(Path part) throws IOException {
     try {

@@ -25,8 +25,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * The recovery bundles of one cluster at {@code bundle.url}. Bundles of other clusters are never
- * counted or deleted, because after a disaster they are all that is left of the previous cluster.
+ * The recovery bundles of one cluster at {@code bundle.url}. Bundles of other clusters are ignored
+ * and never deleted, because after a disaster they are all that is left of the previous cluster.
  */
 final class BundleFolder implements BundleTarget, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFolder.class);
@@ -40,7 +40,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
   private final String suffix;
   private final int keep;
 
-  /** Opens stores. */
+  /** Opens the object store or directory at a URL. */
   interface Opener {
     Store open(String url) throws E2dException;
   }
@@ -61,7 +61,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
                     ErrorCode.BAD_USAGE,
                     "bundle.url",
                     "specify the FILE to write, or set bundle.url"));
-    // Insert the name before the query, which holds the settings of an S3 server.
+    // Insert the name before the URL's query string, which holds the settings of an S3 server.
     String object = url.replaceFirst("/?(\\?|$)", "/" + NAME + "$1");
     try {
       return new BundleFolder(stores.open(object), clusterId, settings.keep());
@@ -71,8 +71,8 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
   }
 
   /**
-   * When the newest bundle was made. A bundle that a wrong clock has dated in the future is
-   * ignored.
+   * Returns when the newest bundle was made. Bundles dated in the future are ignored, because a
+   * wrong clock has produced their time.
    */
   Optional<Instant> newest(Instant now) throws E2dException {
     return names().stream()
@@ -81,7 +81,7 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
         .findFirst();
   }
 
-  /** Newest first. */
+  /** Returns the names of this cluster's bundles, newest first. */
   private List<String> names() throws E2dException {
     return store.list(PREFIX).stream()
         .map(StoredObject::name)
@@ -131,8 +131,8 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
   }
 
   /**
-   * Deletes an unverified bundle, even after a cancellation. The interrupt is cleared first,
-   * because it would abort the store's request at once.
+   * Deletes an unverified bundle, even after a cancellation. The thread's interrupt flag is cleared
+   * for the duration, because it would abort the delete request immediately.
    */
   private void giveUp(String name) {
     boolean interrupted = Thread.interrupted();
@@ -148,8 +148,8 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
   }
 
   /**
-   * Deletes old bundles. A failure is only logged, because a store that forbids deletion is a good
-   * place for bundles.
+   * Deletes old bundles. A failure is only logged, because the store may deliberately forbid
+   * deletion to protect the bundles.
    */
   private void prune(String made) {
     try {

@@ -40,7 +40,7 @@ final class BundleMaker implements RecoveryBundles {
   private final ReentrantLock turn = new ReentrantLock();
 
   /**
-   * Deletes any files that a killed node has left behind.
+   * Deletes any temporary files that a killed e2d process has left behind.
    *
    * @param work a directory that exists only while a bundle is made
    */
@@ -157,8 +157,8 @@ final class BundleMaker implements RecoveryBundles {
     } catch (IOException e) {
       throw BundleErrors.unwritable(work, e);
     }
-    // The copy holds the backup twice (it is also published under a fixed name), and the
-    // incremental backups may reach half its size.
+    // The copy holds the full backup twice, because it is also stored under a fixed name. The
+    // incremental backups may add up to half the size of the full backup.
     long storedSize = newest.base().storedSize();
     long changes = newest.revision() > newest.base().revision() ? storedSize / 2 : 0;
     try {

@@ -24,7 +24,7 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.files.RecoveryFiles;
 
-/** Reads recovery bundles as streams, so that their size does not matter. */
+/** Reads recovery bundles as streams, so that they need not fit into memory. */
 public final class BundleReader implements RecoveryFiles {
   private static final int LARGEST_SMALL = 2 << 20;
   private static final int MAX_SMALL = 12;
@@ -128,7 +128,7 @@ public final class BundleReader implements RecoveryFiles {
       }
       return Gsons.COMPACT.fromJson(json, Description.class);
     } catch (RuntimeException e) {
-      // Gson has an unchecked exception for each kind of wrong field.
+      // Gson throws a different unchecked exception for each kind of invalid field.
       throw BundleErrors.notABundle(source, "its " + BundleWriter.DESCRIPTION + " is not valid");
     }
   }

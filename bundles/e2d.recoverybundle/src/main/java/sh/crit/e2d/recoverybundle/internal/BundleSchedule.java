@@ -15,9 +15,9 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Makes a recovery bundle on the leader's node when the newest bundle in the store is one interval
- * old, no matter which node made it. One thread calls {@link #tick}; any thread may read the
- * warnings.
+ * Makes recovery bundles on a schedule. The leader's node makes a bundle when the newest one at
+ * {@code bundle.url} is one interval old, no matter which node made that one. One thread calls
+ * {@link #tick}; any thread may read the warnings.
  *
  * <p>A fenced cluster makes no bundle.
  */

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The keys {@code bundle.*} of the configuration.
+ * The {@code bundle.*} settings, which configure recovery bundles.
  *
- * @param interval zero for no schedule
+ * @param interval the time between scheduled bundles; zero disables the schedule
  */
 record BundleSettings(
     Optional<String> url, Optional<Path> passphraseFile, Duration interval, int keep) {
-  /** Reads the properties of Config Admin. */
+  /** Creates the settings from the properties in OSGi Config Admin. */
   static BundleSettings of(Map<String, Object> properties) {
     return new BundleSettings(
         text(properties, "url"),

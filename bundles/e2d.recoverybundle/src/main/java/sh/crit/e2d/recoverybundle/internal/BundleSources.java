@@ -16,8 +16,9 @@ interface BundleSources {
   /**
    * The node that makes a recovery bundle.
    *
-   * @param clusterId empty while the node has no cluster
-   * @param due whether the node is the leader and knows of a backup
+   * @param clusterId the cluster's ID; empty while the node has no cluster
+   * @param due whether this node should make the scheduled bundles: it is the leader and knows of a
+   *     backup
    * @param versions the versions of e2d, etcd and Java
    * @param plugins the versions of the files in {@code plugins/}
    */
@@ -32,7 +33,10 @@ interface BundleSources {
 
   EffectiveConfiguration.Export configuration() throws E2dException;
 
-  /** Ensures that the backup store has all acknowledged writes, and returns its newest state. */
+  /**
+   * Ensures that the backup store has all acknowledged writes, and returns its latest restore
+   * point.
+   */
   Snapshots.Target newest(Consumer<String> progress) throws E2dException;
 
   /** Copies the newest backup and its incremental backups to the given URL. */

@@ -40,7 +40,7 @@ final class BundleTar {
   }
 
   /**
-   * Reads an archive strictly. On its own, the library ignores checksums and does not notice a
+   * Reads an archive strictly. The base class ignores header checksums and does not notice a
    * missing end marker.
    */
   static final class Entries extends TarArchiveInputStream {
@@ -68,7 +68,7 @@ final class BundleTar {
           || (header != null && (isEOFRecord(header) || TarUtils.verifyCheckSum(header)))) {
         return header;
       }
-      // The library throws the same exception for a checksum that is not a number.
+      // Use the exception type that the library throws for a checksum that is not a number.
       throw new IllegalArgumentException("not a tar header");
     }
   }

@@ -11,11 +11,11 @@ interface BundleTarget {
   /**
    * A recovery bundle that was written and read back.
    *
-   * @param size in bytes
+   * @param size the size in bytes
    */
   record Written(String url, long size) {}
 
-  /** Writes the bundle and reads it back; leaves nothing after a failure. */
+  /** Writes the bundle and reads it back. Leaves nothing behind after a failure. */
   Written put(BundleWriter bundle, String passphrase, Consumer<String> progress)
       throws E2dException;
 

@@ -22,12 +22,12 @@ import sh.crit.e2d.internal.files.RecoveryFiles.Description;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /**
- * The content of a recovery bundle that is to be written.
+ * Holds the content of a recovery bundle, and writes it as an encrypted archive.
  *
- * <p>The bundle is not padded, so it reveals the compressed size of backups that are not encrypted
- * themselves. Its keys and configuration are never compressed.
+ * <p>The bundle is not padded, so its size reveals the compressed size of the backups, unless they
+ * are encrypted themselves. The private keys and the configuration are never compressed.
  *
- * @param small all entries except the description and the backup, by name
+ * @param small all archive entries except the description and the backup, by name
  * @param store a directory with the backup and its incremental backups
  */
 record BundleWriter(Description description, Map<String, byte[]> small, Path store) {
@@ -37,7 +37,7 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   static final String KEYS = EffectiveConfiguration.FOLDER + "/";
   static final String BACKUP = "backup/";
 
-  /** Reads the certificates and keys. */
+  /** Creates a writer, and reads the configured certificates and private keys into memory. */
   static BundleWriter of(
       Description description, EffectiveConfiguration.Export configuration, Path store)
       throws E2dException {
@@ -107,8 +107,8 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   }
 
   /**
-   * Lists the files to archive. Leaves out the published object, which is a second copy of the
-   * backup, and the store's own files.
+   * Lists the files to archive. Leaves out the second copy of the backup, which is stored under a
+   * fixed name, and the backup store's bookkeeping files.
    */
   private List<Path> objects() throws IOException {
     try (Stream<Path> all = Files.walk(store)) {
@@ -123,8 +123,9 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
   }
 
   /**
-   * Wraps the stream of a file in the given directory so that it leaves free space for etcd. The
-   * temporary copy of the backup store is on etcd's disk, and so identifies that disk.
+   * Wraps the stream of a file in the given directory so that writes fail before they use the space
+   * reserved for etcd. To find out whether the directory shares etcd's disk, it is compared with
+   * the temporary copy of the backup, which is on that disk.
    */
   OutputStream withDiskReserve(Path directory, OutputStream file) {
     DiskReserve reserve = DiskReserve.of(directory, description().databaseSize());

@@ -10,9 +10,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.SavedText;
 
-/** Reads passphrases from files as editors save them. */
+/** Reads passphrases from text files, in the formats that common editors save. */
 final class Passphrases {
-  /** The minimum length, because anyone who has a bundle can try passphrases without limit. */
+  /** The minimum length. Anyone who has a recovery bundle can guess passphrases without limit. */
   private static final int MIN = 12;
 
   private static final int LARGEST_FILE = 4096;
@@ -35,8 +35,9 @@ final class Passphrases {
   }
 
   /**
-   * Reads the passphrase for a new recovery bundle. Pipes and terminals are refused, because the
-   * node reads the file, and would get its own input instead of the operator's.
+   * Reads the passphrase for a new recovery bundle, and refuses a short one. Pipes and terminals
+   * are refused too, because the node's process opens the file, and would read its own input
+   * instead of the operator's.
    */
   static String readStrong(Path file) throws E2dException {
     if (Files.exists(file)

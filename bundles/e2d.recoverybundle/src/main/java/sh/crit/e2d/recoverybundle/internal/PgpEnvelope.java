@@ -24,13 +24,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * OpenPGP encryption with a passphrase, in the form that every version of GnuPG reads. Ciphers and
- * digests are Java's own, which use hardware acceleration.
+ * OpenPGP encryption with a passphrase, in a format that every version of GnuPG can read. It uses
+ * the JDK's ciphers and digests, which are hardware-accelerated.
  */
 final class PgpEnvelope {
   private static final int BUFFER = 1 << 16;
 
-  /** The highest iteration count of OpenPGP: the key is derived by hashing 65 MB. */
+  /** OpenPGP's highest iteration count, in encoded form: the key is derived by hashing 65 MB. */
   private static final int KEY_ITERATIONS = 0xff;
 
   private static final int BEGINNING = 5;
@@ -42,12 +42,12 @@ final class PgpEnvelope {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Reads what was decrypted, which is not authenticated yet. */
+  /** Reads the decrypted data. Its integrity is verified only afterwards. */
   interface Reading<T> {
     T from(InputStream in) throws IOException, E2dException;
   }
 
-  /** Encrypts; does not close the stream. */
+  /** Encrypts the plaintext and writes it to the stream, which is left open. */
   static void seal(OutputStream out, String passphrase, Plaintext plaintext) throws IOException {
     OutputStream buffered = new BufferedOutputStream(out, BUFFER);
     PGPEncryptedDataGenerator cipher =
@@ -74,11 +74,12 @@ final class PgpEnvelope {
   }
 
   /**
-   * Decrypts and authenticates. A format error from the reader is reported only if the data is
-   * authentic, and not merely damaged.
+   * Decrypts the stream, passes the plaintext to the reader, and verifies its integrity. A format
+   * error from the reader is reported only if the integrity check passes; otherwise the data is
+   * reported as damaged.
    *
-   * @param source the name in messages
-   * @throws IOException if the stream has failed
+   * @param source the name of the input, for error messages
+   * @throws IOException if reading the underlying stream fails
    */
   static <T> T open(InputStream in, String source, String passphrase, Reading<T> reading)
       throws IOException, E2dException {
@@ -92,7 +93,8 @@ final class PgpEnvelope {
       }
       return read;
     } catch (IOException | PGPException | RuntimeException e) {
-      // The library's parsers throw all of these for damaged packets.
+      // The library's parsers throw any of these exceptions for damaged packets, so report damage
+      // unless the underlying stream has failed.
       if (watched.failure != null) {
         throw watched.failure;
       }
@@ -126,7 +128,10 @@ final class PgpEnvelope {
     return read;
   }
 
-  /** Accepts only a version 4 passphrase packet whose key derivation is not memory-intensive. */
+  /**
+   * Checks that the stream begins with a version 4 passphrase packet whose key derivation is not
+   * memory-intensive.
+   */
   private static void requireEnvelope(InputStream in, String source)
       throws IOException, E2dException {
     in.mark(BEGINNING);
@@ -174,8 +179,8 @@ final class PgpEnvelope {
   }
 
   /**
-   * Records I/O failures, to distinguish a disk or network failure from damaged data. It is read
-   * only through a buffered stream.
+   * Records I/O failures, to distinguish a disk or network failure from damaged data. Only bulk
+   * reads are covered, because this stream is always wrapped in a buffered stream.
    */
   private static final class Watched extends FilterInputStream {
     private IOException failure;
@@ -195,8 +200,7 @@ final class PgpEnvelope {
     }
 
     /**
-     * Does not delegate, because a channel's stream would ask for its position, which a pipe does
-     * not have.
+     * Always returns 0. A channel's stream would query the file position, which fails for a pipe.
      */
     @Override
     public int available() {

@@ -7,11 +7,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * Makes recovery bundles: the newest backup with its incremental backups, the configuration and its
- * TLS keys in one encrypted file. An OSGi service, registered while {@code snapshot.file} is
- * configured.
+ * Makes recovery bundles. A recovery bundle is one encrypted file with the newest backup, its
+ * incremental backups, the configuration and the TLS keys. This is an OSGi service, registered
+ * while {@code snapshot.file} is configured.
  *
- * <p>Threading and errors: as {@link Snapshots}.
+ * <p>Threading and errors are the same as for {@link Snapshots}.
  */
 public interface RecoveryBundles {
   /**
@@ -36,10 +36,11 @@ public interface RecoveryBundles {
       String passphraseFile) {}
 
   /**
-   * Makes a bundle. Nothing is overwritten, and nothing is left after a failure.
+   * Makes a bundle. Nothing is overwritten, and nothing is left behind after a failure.
    *
-   * @param file an absolute path; empty for a new object at {@code bundle.url}
-   * @param passphraseFile an absolute path; empty for {@code bundle.passphraseFile}
+   * @param file the absolute path to write to; empty to create a new object at {@code bundle.url}
+   * @param passphraseFile the absolute path of the passphrase file; empty to use {@code
+   *     bundle.passphraseFile}
    */
   Made make(Optional<Path> file, Optional<Path> passphraseFile, Consumer<String> progress)
       throws E2dException;

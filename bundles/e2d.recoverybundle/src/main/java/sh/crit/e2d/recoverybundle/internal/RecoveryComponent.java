@@ -23,7 +23,9 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Provides recovery bundles to the commands. Has a thread only while bundles are scheduled. */
+/**
+ * Makes recovery bundles for commands and on a schedule. Runs a thread only if a schedule is set.
+ */
 @Component(
     immediate = true,
     configurationPid = "sh.crit.e2d.recovery",
@@ -40,7 +42,7 @@ public final class RecoveryComponent implements RecoveryBundles, WarningSource {
   private Loop loop;
   private Thread thread;
 
-  /** Used by the framework. */
+  /** Called by the OSGi framework to activate the component. */
   @Activate
   public RecoveryComponent(BundleContext context, Map<String, Object> properties) {
     sources = new ServiceSources(context);

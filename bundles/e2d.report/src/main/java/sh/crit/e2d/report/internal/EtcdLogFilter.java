@@ -12,9 +12,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.json.ConsoleLog;
 
-/** Keeps only the parts of etcd's log and stack dumps that are known to be harmless. */
+/**
+ * Redacts etcd's log and stack dumps, keeping only the parts that are known to be safe to share.
+ */
 final class EtcdLogFilter {
-  /** The fields whose text is kept. Numbers and booleans are kept in all fields. */
+  /**
+   * Matches the names of the log fields whose text is kept. Numbers and booleans are always kept.
+   */
   private static final Pattern OPEN_FIELD =
       Pattern.compile(
           "level|ts|logger|caller|msg|error|reason|signal|alarm|status|from|to|remote|remote-addr"
@@ -27,7 +31,10 @@ final class EtcdLogFilter {
   private static final String STEP =
       "\"trace\\[\\d+\\] '[a-zA-Z' -]+' +\\(duration: [\\d.µnms]+\\)\"";
 
-  /** The fields of slow requests that are kept if their JSON has this form. */
+  /**
+   * The fields of slow-request log entries that are kept only if their JSON value matches the
+   * pattern.
+   */
   private static final Map<String, Pattern> OPEN_FORMS =
       Map.of(
           "prefix", Pattern.compile("\"(read-only range )?\""),
@@ -36,8 +43,8 @@ final class EtcdLogFilter {
           "steps", Pattern.compile("\\[(?:" + STEP + ",?){0,50}\\]"));
 
   /**
-   * Matches the lines of a Go stack dump. Call arguments are not captured, because they are memory
-   * contents.
+   * Matches the lines of a Go stack dump. The groups capture the parts to keep. They omit call
+   * arguments, which are raw memory contents.
    */
   private static final Pattern STACK =
       Pattern.compile(
@@ -62,7 +69,8 @@ final class EtcdLogFilter {
   }
 
   private static String entry(JsonObject entry, Redactor redactor) {
-    // JSON without these fields is not a log entry, and may be a value that a panic has printed.
+    // JSON without these fields is not a log entry. It may be an etcd value that a panic has
+    // printed.
     if (!entry.keySet().containsAll(Set.of("level", "ts", "caller", "msg"))) {
       return HIDDEN;
     }

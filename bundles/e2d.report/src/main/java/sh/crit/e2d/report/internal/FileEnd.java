@@ -19,8 +19,9 @@ record FileEnd(Path path, int length, LineFilter filter) {
   private static final int WINDOW = 256 << 10;
 
   /**
-   * Reads whole lines, starting at a position. The filter never gets a partial line, whatever
-   * position is requested, because it could mistake the middle of a value for an entry.
+   * Reads and redacts whole lines, starting at a position. The filter never gets a partial line,
+   * whatever position is requested, because it could mistake the middle of a logged value for a log
+   * entry.
    */
   ReportPiece read(long position, Redactor redactor) throws IOException {
     try (FileChannel file = FileChannel.open(path)) {

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
- * Hides known secrets in any text: the values of environment variables, and the values that the
- * configuration does not disclose.
+ * Hides known secrets in any text: the values of environment variables, and the values of secret
+ * configuration settings.
  */
 final class KnownSecrets {
   private static final Pattern OPEN_VARIABLE =
@@ -26,13 +26,14 @@ final class KnownSecrets {
       Pattern.compile("(?i)secret|token|pass|credential|key$");
 
   /**
-   * Shorter values, such as "true" and "etcd", are hidden only if their name indicates a secret.
+   * Values shorter than this, such as "true" and "etcd", are hidden only if the name of their
+   * variable or setting indicates a secret.
    */
   private static final int DISTINCT = 8;
 
   /**
-   * Pieces of a value are hidden too, because a message may repeat only one argument of a command,
-   * or one segment of a URL.
+   * Matches the parts of a value that are also hidden on their own, because a message may repeat
+   * only one argument of a command, or one segment of a URL.
    */
   private static final Pattern PIECE = Pattern.compile("[\\p{L}\\w+%-]{" + DISTINCT + ",}");
 

@@ -16,7 +16,7 @@ interface LineFilter {
   Stream<String> filter(Stream<String> lines, Redactor redactor);
 
   /**
-   * Filters the history of the status page. Skips partial lines, which a power failure may leave.
+   * Filters the status page's history files. Skips partial lines, which a power failure may leave.
    */
   static Stream<String> history(Stream<String> lines, Redactor redactor) {
     return lines.flatMap(line -> object(line).stream()).map(each -> redactor.tree(each).toString());

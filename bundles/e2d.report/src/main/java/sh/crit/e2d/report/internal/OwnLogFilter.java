@@ -9,16 +9,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Keeps the entries of e2d's log whose text e2d wrote itself. For entries of plugins, libraries and
- * e2db, only the time, the level, the logger and the stack trace remain.
+ * Redacts e2d's log. Messages are kept only if e2d or JGroups wrote them. For the entries of
+ * plugins, other libraries and the object mapper e2db, only the time, the level, the logger and the
+ * stack trace remain.
  */
 final class OwnLogFilter {
   private static final Pattern ENTRY =
       Pattern.compile("(?s)(\\d{4}-[\\d:.TZ+-]+ ([A-Z]+) +)(\\[.*?\\] )([\\w.$-]+) - (.*)");
 
   /**
-   * The loggers whose messages are kept. The log abbreviates package names. The package of e2db is
-   * {@code sh.crit.e2d.db.internal}.
+   * Matches the loggers whose messages are kept, also with abbreviated package names, as the log
+   * writes them. It excludes {@code sh.crit.e2d.db.internal}, the package of e2db.
    */
   private static final Pattern OPEN_LOGGER =
       Pattern.compile(
@@ -32,7 +33,8 @@ final class OwnLogFilter {
           "(\t*(?:Caused by: |Suppressed: )?([a-z]+\\.[\\w.$]+(?:Exception|Error)))(?:: (.*))?");
 
   /**
-   * The exceptions whose messages are kept. Others, such as those of parsers, quote their input.
+   * The exceptions whose messages are kept. Other exceptions, such as a parser's, may quote their
+   * input.
    */
   private static final Pattern OPEN_EXCEPTION =
       Pattern.compile(

@@ -37,15 +37,18 @@ import sh.crit.e2d.internal.runtime.RecentLog;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * The files that this node contributes to a report. They are redacted here, so only redacted
- * content leaves the node. No state is kept between requests. Thread-safe.
+ * The files that this node contributes to a diagnostic report. They are redacted here, so only
+ * redacted content leaves the node. No state is kept between requests. Thread-safe.
  *
- * <p>A node contributes the last 256 KiB that it has logged, its own entries in the last 4 MiB of
- * its log files, the last 2 MiB of etcd's log, and the last 1 MiB of the two previous logs and of
- * the newest stack dump.
+ * <p>A node contributes the last 256 KiB that it has logged, e2d's entries in the last 4 MiB of its
+ * log files, the last 2 MiB of etcd's log, and the last 1 MiB each of etcd's two previous logs and
+ * newest stack dump.
  */
 final class OwnShare implements AutoCloseable {
-  /** The file name that requests a node's list of files. The list lets later versions add files. */
+  /**
+   * The special file name for requesting a node's list of files. Because each node supplies the
+   * list, later e2d versions can add files.
+   */
   static final String INDEX = "";
 
   private static final int MIB = 1 << 20;
@@ -58,8 +61,8 @@ final class OwnShare implements AutoCloseable {
   private final Map<String, FileEnd> stored = new LinkedHashMap<>();
 
   /**
-   * A separate worker for files on disk, so that a hanging disk blocks one thread and only those
-   * files.
+   * Reads the files on disk. It is a separate worker, so that a hanging disk blocks only one thread
+   * and does not delay the rest of the report.
    */
   private final ExecutorService disk = worker();
 
@@ -131,10 +134,11 @@ final class OwnShare implements AutoCloseable {
   }
 
   /**
-   * Reads a piece of a file.
+   * Reads and redacts a piece of a file.
    *
-   * @param position 0, or the next position from the previous piece
-   * @throws E2dException with a message that is redacted too
+   * @param position 0 for the first piece, or else the next position that the previous piece
+   *     specifies
+   * @throws E2dException if the file cannot be read; the message is redacted too
    */
   ReportPiece read(String file, long position) throws E2dException {
     FutureTask<ReportPiece> task = new FutureTask<>(() -> redacted(file, position));
@@ -210,7 +214,8 @@ final class OwnShare implements AutoCloseable {
   }
 
   /**
-   * Hides the reason, because it may be an exception from the plugin that contains its settings.
+   * Hides the reason for a plugin's state, because it may be an exception message that contains the
+   * plugin's settings.
    */
   private static PluginView withoutReason(PluginView plugin) {
     String reason = plugin.reason().isEmpty() ? "" : KeyNames.HIDDEN;

@@ -17,9 +17,9 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
- * Redacts a message of e2d or etcd, so that only the message's own wording remains. Most rules
- * match by pattern, because a message may come from another node, an earlier version or a previous
- * configuration, whose secrets this node does not know.
+ * Redacts a message of e2d or etcd, so that its fixed wording remains but secrets and user data do
+ * not. Most rules match by pattern, because a message may come from another node, an earlier
+ * version or a previous configuration, whose secrets this node does not know.
  */
 final class Redactor {
   private static final int MAX = 4000;
@@ -50,23 +50,28 @@ final class Redactor {
 
   private static final List<Rule> URLS =
       List.of(
-          // Go's errors quote their URL before the reason.
+          // Go's errors put the URL in quotes. Remove them, or the reason that follows would be
+          // hidden as quoted text.
           Rule.of(" \"(https?://[^\\s\"]*)\":", " $1:"),
           Rule.of("://\\S*@\\S*", "://" + HIDDEN),
           Rule.of("(://[\\w.:\\[\\]-]*+)[/?#]\\S+?(?=[:;,\"]?(?:\\s|$))", "$1/" + HIDDEN));
 
   /**
-   * Matches likely tokens. No word, number or ID of e2d or etcd mixes this many letters and digits.
+   * Matches strings that are probably secret tokens: 20 or more mixed letters and digits. No word,
+   * number or ID that e2d or etcd writes has this form.
    */
   private static final Pattern TOKEN =
       Pattern.compile(
           "(?<!\\p{Alnum})(?=\\p{Alpha}*+\\d)(?=\\d*+\\p{Alpha})(?!\\d{8}T)\\p{Alnum}{20,}");
 
-  /** Matches the cluster token at the beginning of the name that identifies a bootstrap. */
+  /** Matches the cluster token in the name of a bootstrap, which has the form TOKEN-UUID-NUMBER. */
   private static final Pattern BOOTSTRAP =
       Pattern.compile("(?<![^\\s\"])[^\\s\"]+(?=-\\p{XDigit}{8}-[\\p{XDigit}-]{27}-\\d)");
 
-  /** Text that looks like a path may be an etcd key, or a part of a backup store's URL. */
+  /**
+   * Matches text that looks like a path. It may be an etcd key or a part of a backup store's URL,
+   * so it is hidden unless it is a known file system path.
+   */
   private static final Pattern PATH =
       Pattern.compile("(?<![\\w/»\\]])/(?!/)\\S+?(?=(?::\\d+)?[:;,\")]*+(?:\\s|$))");
 

@@ -24,14 +24,16 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.json.ViewJson;
 
-/** Fetches the files of several nodes at the same time, and writes them as one zip archive. */
+/**
+ * Fetches the diagnostic files of several nodes concurrently, and writes them as one zip archive.
+ */
 final class ReportArchive {
   private static final int NODES_AT_ONCE = 7;
   private static final Duration TIME_OF_NODE = Duration.ofMinutes(2);
 
   /**
-   * The limit on the bytes from all nodes together. The data stays in memory, compressed, until it
-   * is written.
+   * The maximum number of bytes from all nodes together. The data stays in memory, compressed,
+   * until the archive is written.
    */
   private static final int SPACE = 10 << 20;
 
@@ -40,10 +42,16 @@ final class ReportArchive {
 
   private static final int MAX_FILES = 100;
 
-  /** Another node must not be able to specify a path outside of its folder. */
+  /**
+   * The accepted file names. A node must not be able to specify a path outside its folder in the
+   * archive.
+   */
   private static final Pattern FILE_NAME = Pattern.compile("(\\w{1,40}/)?\\w[\\w.-]{0,80}");
 
-  /** Reads as {@link OwnShare#read} does. After UNREACHABLE, the node gets no further requests. */
+  /**
+   * Reads a piece of a node's file, like {@link OwnShare#read}. After an UNREACHABLE error, the
+   * node gets no further requests.
+   */
   interface PieceReader {
     ReportPiece read(String file, long position) throws E2dException;
   }
@@ -76,7 +84,7 @@ final class ReportArchive {
     }
   }
 
-  /** What has arrived from one node. */
+  /** Fetches the files of one node, and holds them until they are written. */
   private static final class Download implements Callable<Download> {
     private final Source source;
     private final Map<String, List<ReportPiece>> files = new LinkedHashMap<>();
@@ -108,7 +116,7 @@ final class ReportArchive {
       return this;
     }
 
-    /** Returns whether to go on with the next file. */
+    /** Fetches one file, and returns whether to continue with the next one. */
     private boolean fetch(String file) throws IOException {
       try {
         long position = 0;

@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
 /**
- * Makes reports, and contributes this node's files to the reports of other nodes. Requires no other
- * service.
+ * Makes diagnostic reports, and contributes this node's files to the reports of other nodes. It has
+ * no mandatory service dependencies.
  */
 @Component(service = Reports.class, immediate = true)
 public final class ReportComponent implements Reports {
@@ -80,7 +80,8 @@ public final class ReportComponent implements Reports {
     status.ifPresent(
         now -> now.members().forEach(each -> members.put(each.peerUrl(), each.name())));
     if (members.isEmpty()) {
-      // Without a quorum, the member list in the node's data still shows which nodes are missing.
+      // Without a quorum, use the member list in this node's data directory, so that the report can
+      // still show which nodes are missing.
       gossip.flatMap(Gossip::published).stream()
           .flatMap(self -> self.data().members().stream())
           .forEach(each ->

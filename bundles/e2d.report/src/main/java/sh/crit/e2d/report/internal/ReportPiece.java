@@ -16,10 +16,10 @@ import java.util.zip.GZIPOutputStream;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * As much of a file as fits into one answer to another node, which gets it as JSON.
+ * A piece of a diagnostic report's file, small enough for one JSON answer to another node.
  *
- * @param packed the text in gzip and Base64; empty if there is none
- * @param next the position from which to ask for more, or {@link #END}
+ * @param packed the text, compressed with gzip and encoded in Base64; empty if there is no text
+ * @param next the position from which to request the next piece, or {@link #END}
  */
 record ReportPiece(String packed, long next) {
   static final long END = -1;

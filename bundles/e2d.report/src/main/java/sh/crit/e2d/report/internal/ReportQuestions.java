@@ -19,7 +19,9 @@ final class ReportQuestions {
   static final String TOPIC = "report-file";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** A non-member that has been unreachable for this long is left out of the report. */
+  /**
+   * A node that is not a member is left out of the report once it has been unreachable this long.
+   */
   private static final Duration GONE = Duration.ofSeconds(30);
 
   private record Wanted(String file, long position) {}
@@ -69,7 +71,7 @@ final class ReportQuestions {
     return new ReportArchive.Source(
         peer.name(),
         (file, position) -> {
-          // Compact JSON, because a question cannot contain line breaks.
+          // Use compact JSON, because a request to another node must not contain line breaks.
           String question = ViewJson.tree(new Wanted(file, position)).toString();
           Questions.Reply reply = questions.ask(peer, TOPIC, question, TIMEOUT).join();
           return switch (reply.outcome()) {

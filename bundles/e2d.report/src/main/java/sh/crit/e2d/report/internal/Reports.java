@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Collects diagnostics for support. An OSGi service, registered while e2d.report is active.
  *
- * <p>Threading: any thread.
+ * <p>May be called from any thread.
  */
 public interface Reports {
   /**
@@ -23,12 +23,12 @@ public interface Reports {
   }
 
   /**
-   * Asks all nodes, and writes a zip archive that contains no secrets and no etcd keys or values.
-   * Needs no quorum. Blocks until the nodes have answered or timed out, or until the calling thread
-   * is interrupted.
+   * Collects diagnostics from all nodes, and writes a zip archive that contains no secrets and no
+   * etcd keys or values. Needs no quorum. Blocks until the nodes have answered or timed out, or
+   * until the calling thread is interrupted.
    *
-   * @param archive is closed at the end
-   * @return this node first, then the others by name
+   * @param archive the stream to write to; it is closed at the end
+   * @return each node's contribution: this node's first, then the others sorted by node name
    */
   List<Share> write(OutputStream archive) throws IOException;
 }

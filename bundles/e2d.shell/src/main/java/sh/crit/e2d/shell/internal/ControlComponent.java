@@ -22,7 +22,10 @@ import sh.crit.e2d.shell.internal.control.Limits;
 import sh.crit.e2d.shell.internal.terminal.Gogo;
 import sh.crit.e2d.shell.internal.terminal.OsgiBuiltins;
 
-/** Keeps the control socket open while the shell is configured and Gogo is available. */
+/**
+ * Keeps the control socket open while the shell is configured and Gogo, the OSGi shell, is
+ * available.
+ */
 @Component(
     service = {},
     immediate = true,
@@ -38,7 +41,7 @@ public final class ControlComponent {
   /**
    * Opens the socket.
    *
-   * @throws E2dException if that fails; the failure was logged
+   * @throws E2dException if the socket cannot be opened; the failure has already been logged
    */
   @Activate
   public ControlComponent(

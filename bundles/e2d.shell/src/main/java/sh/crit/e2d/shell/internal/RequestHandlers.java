@@ -12,9 +12,9 @@ import sh.crit.e2d.shell.internal.terminal.LineConversation;
 import sh.crit.e2d.shell.internal.terminal.ShellConversation;
 
 /**
- * Selects the handler for a request. The classes for the Gogo shell are referenced only in their
- * own branches, because they load a terminal library whose memory a daemon without a shell does not
- * need.
+ * Selects the handler for a request on the control socket. The classes for the Gogo shell are
+ * referenced only in the switch cases that need them. They load a terminal library, which would
+ * waste memory if no user opens a shell.
  */
 record RequestHandlers(NodeFiles files, CommandSource commands, Gogo gogo)
     implements Conversation.Opener {

@@ -14,15 +14,15 @@ import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
- * Describes the requirements of a bundle that nothing provides, in the terms of the manifest. The
- * messages of the resolver are hard to read.
+ * Describes the requirements of an OSGi bundle that no bundle provides. It uses the manifest's
+ * header names, because the resolver's own messages are hard to read.
  */
 final class MissingRequirements {
   private MissingRequirements() {}
 
   /**
-   * Describes the missing requirements in one line. Empty if none is missing, in which case the
-   * problem is something else.
+   * Describes the missing requirements in one line. Empty if none is missing, which means that the
+   * bundle has failed to resolve for another reason.
    */
   static Optional<String> of(Bundle bundle, FrameworkWiring framework) {
     String missing =
@@ -36,10 +36,7 @@ final class MissingRequirements {
         .map(text -> text + ", which no bundle here provides");
   }
 
-  /**
-   * Whether a requirement can prevent a start. It cannot if it is optional, or not effective at
-   * resolve time.
-   */
+  /** Whether a requirement must be met for the bundle to resolve, and thus to start. */
   private static boolean isMandatory(BundleRequirement need) {
     String resolution = need.getDirectives().get(Constants.RESOLUTION_DIRECTIVE);
     String effective = need.getDirectives().get(Constants.EFFECTIVE_DIRECTIVE);

@@ -13,7 +13,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 
-/** The bundles of e2d itself. */
+/** The OSGi bundles that ship with e2d, as opposed to plugins. */
 public final class ShippedBundles {
   private static final String OURS = "e2d.";
   private static final String BY_REFERENCE = "reference:";
@@ -48,14 +48,14 @@ public final class ShippedBundles {
         .toList();
   }
 
-  /** Whether the launcher starts this bundle on demand, and it has not been needed so far. */
+  /** Whether the launcher starts this bundle only on demand, and has not started it yet. */
   public boolean awaitsDemand(Bundle bundle) {
     String names = String.valueOf(context.getProperty("e2d.available.bundles"));
     return bundle.getState() == Bundle.INSTALLED
         && List.of(names.split(",", -1)).contains(bundle.getSymbolicName());
   }
 
-  /** Returns why a plugin must not have this symbolic name; empty if it may. */
+  /** Returns why a plugin must not have this symbolic name; empty if the name is allowed. */
   public Optional<String> objection(String symbolicName) {
     if (FIXED.contains(symbolicName)) {
       return Optional.of("is " + symbolicName + ", which all other bundles need;" + REMEDY);
@@ -74,7 +74,10 @@ public final class ShippedBundles {
     return Optional.empty();
   }
 
-  /** What a plugin lacks to replace e2d's own bundle. */
+  /**
+   * Describes the services, components and packages that e2d's own bundle offers and the plugin
+   * that is to replace it lacks. Empty if the plugin lacks none.
+   */
   static Optional<String> missing(Bundle own, BundleIdentity plugin) {
     Set<String> missing =
         new TreeSet<>(BundleIdentity.promises(header -> own.getHeaders("").get(header)));

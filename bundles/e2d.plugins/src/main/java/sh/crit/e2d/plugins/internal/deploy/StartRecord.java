@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in a file which plugin is being started, because a plugin that terminates the process
- * would prevent the node from ever starting. A power failure at that moment looks the same, so a
- * plugin is skipped only after two such exits in a row. Used by one thread.
+ * Records in a file which plugin is being started, so that a plugin that terminates the process
+ * cannot prevent the node from ever starting. A power failure during the start leaves the same file
+ * behind, so a plugin is skipped only after two such exits in a row. Used by one thread.
  */
 final class StartRecord {
   private static final Logger LOG = LoggerFactory.getLogger(StartRecord.class);
@@ -21,13 +21,13 @@ final class StartRecord {
   private final Path file;
 
   /**
-   * @param file the file of the record; its directory may be missing
+   * @param file the file to record in; its directory need not exist
    */
   StartRecord(Path file) {
     this.file = file;
   }
 
-  /** Why this content must not be started. */
+  /** Returns why this plugin must not be started; empty if it may be started. */
   Optional<String> objection(BundleContent content) {
     return ends(content) < MAX_ENDS
         ? Optional.empty()
@@ -59,7 +59,7 @@ final class StartRecord {
     }
   }
 
-  /** Records that the process has survived the start. */
+  /** Deletes the record, because the process has survived the plugin's start. */
   void end(BundleContent content) {
     if (content.digest().isEmpty()) {
       return;

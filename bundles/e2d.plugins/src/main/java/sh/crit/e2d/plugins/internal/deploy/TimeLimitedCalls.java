@@ -14,8 +14,9 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * Makes calls into bundles that may never return. A bundle that hangs is not called again, because
- * the framework holds its lock and further calls would hang as well.
+ * Calls into OSGi bundles with a time limit, because such a call may never return. A bundle that
+ * hangs is not called again, because the framework holds its lock and further calls would hang as
+ * well.
  */
 final class TimeLimitedCalls {
   private static final String REMEDY = "; remove its file and restart the node";
@@ -53,10 +54,10 @@ final class TimeLimitedCalls {
   }
 
   /**
-   * Makes a framework change during which the framework notifies its listeners, one after the
-   * other.
+   * Makes a change to the framework on another thread, and stops waiting after the timeout. The
+   * change may hang, because the framework notifies its listeners synchronously.
    *
-   * @param what the change, worded to follow "has not" in a message
+   * @param what describes the change; it follows "the framework has not" in the error message
    * @throws BundleException if the call fails, or if a listener does not return
    */
   void change(String what, Call call) throws BundleException {

@@ -70,7 +70,7 @@ final class Wiring {
   }
 
   /**
-   * Starts a bundle. If a requirement is missing, the bundle waits for a plugin that provides it.
+   * Starts a bundle. Returns Waiting if a requirement is missing, which a plugin may provide later.
    */
   ChangeResult start(Bundle bundle) {
     try {
@@ -121,7 +121,10 @@ final class Wiring {
     }
   }
 
-  /** Stops a bundle. An exception is only logged if the bundle has stopped despite it. */
+  /**
+   * Stops a bundle. If the call fails but the bundle has stopped, the error is logged and not
+   * thrown.
+   */
   private void stop(Bundle bundle) throws BundleException {
     checkHanging(bundle);
     try {
@@ -135,8 +138,8 @@ final class Wiring {
   }
 
   /**
-   * The active bundles that use this bundle's classes, and are therefore stopped whenever it
-   * changes.
+   * Returns the active bundles that use this bundle's classes. They are stopped whenever this
+   * bundle changes.
    */
   Set<Bundle> activeUsers(Bundle bundle) {
     return framework.getDependencyClosure(Set.of(bundle)).stream()
@@ -169,7 +172,7 @@ final class Wiring {
     }
   }
 
-  /** The interfaces of e2d that a bundle provides services for. */
+  /** Returns the interfaces of e2d for which a bundle has registered services. */
   static Set<String> interfaces(Bundle bundle) {
     Set<String> all = new TreeSet<>();
     ServiceReference<?>[] registered = bundle.getRegisteredServices();
@@ -183,7 +186,7 @@ final class Wiring {
     return all;
   }
 
-  /** Waits until a replacement provides the services of the previous version. */
+  /** Waits until an updated bundle provides all services that its previous version provided. */
   ChangeResult awaitInterfaces(Bundle bundle, Set<String> wanted) {
     long begin = System.nanoTime();
     CountDownLatch never = new CountDownLatch(1);
@@ -211,8 +214,8 @@ final class Wiring {
   }
 
   /**
-   * Returns the first line of the innermost message, because the resolver's messages have many
-   * lines.
+   * Returns only the first line of the root cause's message, because the resolver's messages have
+   * many lines.
    */
   static String cause(Throwable thrown) {
     Throwable cause = thrown;

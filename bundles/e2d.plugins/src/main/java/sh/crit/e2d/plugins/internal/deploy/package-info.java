@@ -1,2 +1,2 @@
-/** Changes of bundles in the framework, and how to undo them. */
+/** Applies changes to the bundles in the OSGi framework, and undoes them. */
 package sh.crit.e2d.plugins.internal.deploy;

@@ -43,7 +43,7 @@ public final class PluginsComponent implements Plugins, WarningSource {
     String signers() default "";
   }
 
-  /** Returns when the plugins in the directory are installed. */
+  /** Blocks until the plugins in the directory have been installed. */
   @Activate
   public PluginsComponent(BundleContext context, Config config) {
     Path trials = new NodeFiles(Path.of(context.getProperty("e2d.dataDir"))).home().resolve(TRIALS);
@@ -52,8 +52,8 @@ public final class PluginsComponent implements Plugins, WarningSource {
   }
 
   /**
-   * The launcher specifies the directory in a property. Other hosts of the framework, such as
-   * tests, might not.
+   * Returns the plugin directory. The launcher sets it in a property, but tests and other
+   * applications that embed the framework might not.
    */
   private static Path directory(BundleContext context) {
     String named = context.getProperty("e2d.plugins");

@@ -29,9 +29,9 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
 /**
- * The commands that the installed OSGi bundles declare, and the components that run them. The
- * commands of e2d's bundles that are not installed are known too, so that the user can be told why
- * they are unavailable.
+ * Finds the commands that the installed OSGi bundles declare, and the components that run them. It
+ * also knows the commands of bundles that ship with e2d but are not installed, so that the user can
+ * be told why those are unavailable.
  */
 @Component
 public final class BundleCommands implements CommandSource {
@@ -110,7 +110,7 @@ public final class BundleCommands implements CommandSource {
         .map(context::getService);
   }
 
-  /** {@inheritDoc} Waits for a component that is being replaced. */
+  /** {@inheritDoc} If the component is being replaced, waits briefly for the new one. */
   @Override
   public <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException {
     do {

@@ -5,8 +5,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * A failed command: one line for the operator, and the exit code. Gogo prints the result of {@link
- * #toString}, so that is only this line, safe for a terminal.
+ * A failed command, with a one-line message for the operator and an exit code. The Gogo shell
+ * prints the result of {@link #toString}, so that method returns only the message, sanitized for a
+ * terminal.
  */
 public final class CommandFailure extends Exception {
   private static final long serialVersionUID = 1L;
@@ -15,8 +16,8 @@ public final class CommandFailure extends Exception {
 
   public CommandFailure(E2dException failure) {
     super(failure.getMessage(), failure);
-    // A running e2d process has a valid configuration, so unusable storage, such as a missing
-    // bucket, gets the exit code of a failure and not that of wrong usage.
+    // Unusable storage, such as a missing bucket, normally has the exit code for wrong usage.
+    // Report a failure instead, because the configuration of a running e2d process is valid.
     ErrorCode code = failure.code();
     this.exitCode = (code == ErrorCode.STORAGE_UNUSABLE ? ErrorCode.FAILED : code).exitCode();
   }

@@ -22,10 +22,9 @@ public record CommandRunner(CommandSource source) {
   /**
    * Runs the command.
    *
-   * @param progress receives the progress of long work, one line at a time, on a thread that may
-   *     wait for the reader. It receives all lines before this method returns, unless the calling
-   *     thread is interrupted
-   * @param download as in {@link Call}
+   * @param progress receives progress lines on a separate thread, and may block. It has received
+   *     all lines when this method returns, unless the calling thread is interrupted
+   * @param download writes to a file on the client's side; see {@link Call}
    */
   public CommandResult<?> run(Call call, Consumer<String> progress, Optional<OutputStream> download)
       throws E2dException {
@@ -73,7 +72,7 @@ public record CommandRunner(CommandSource source) {
         : command.unavailable();
   }
 
-  /** The Tab completions for a command's arguments; none if the command is unavailable. */
+  /** Returns the Tab completions for a command's arguments; none if the command is unavailable. */
   public List<String> complete(Call call) {
     try {
       Optional<Declaration> command = source.catalog().ofNode(call.name());

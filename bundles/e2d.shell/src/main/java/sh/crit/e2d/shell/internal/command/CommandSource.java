@@ -10,13 +10,16 @@ import sh.crit.e2d.spi.command.Command;
 /** The source of the shell's commands, which may come and go at any time. Thread-safe. */
 public interface CommandSource {
 
-  /** The commands that are declared now, whether or not they can be carried out. */
+  /** Returns the commands that are currently declared, whether or not they are available. */
   CommandCatalog catalog();
 
-  /** The node's service, while the core bundle is active. */
+  /** Returns the node's service; empty while the core bundle is not active. */
   Optional<NodeService> nodeService();
 
-  /** Applies an action to the component of a command; empty if the component is unavailable. */
+  /**
+   * Applies an action to the OSGi component that implements a command, and returns the result.
+   * Empty if the component is unavailable.
+   */
   <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException;
 
   /** An action on a command's component. */

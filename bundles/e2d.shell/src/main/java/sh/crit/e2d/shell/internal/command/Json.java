@@ -9,14 +9,14 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 public final class Json {
   private Json() {}
 
-  /** Indented JSON, without a line end after the last line. */
+  /** Returns indented JSON without a trailing newline. */
   public static String of(Object view) {
     return ViewJson.indented(ViewJson.tree(view, Json::fields));
   }
 
   /**
-   * Returns a view's fields. For a backup, {@code verified} becomes a boolean, and the times get
-   * their own fields.
+   * Returns the JSON fields of a result record. For a backup, {@code verified} becomes a boolean,
+   * and the times of the verification and the restore test get their own fields.
    */
   private static Map<String, Object> fields(Record view) {
     Map<String, Object> fields = ViewJson.fields(view);

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Passes progress lines to their reader, on a separate thread that starts with the first line. A
- * reader that stops reading (a suspended client, a terminal after Ctrl-S) must not delay a backup
- * and everything that waits for it. If lines are not read in time, the oldest are dropped.
+ * Passes progress lines to their reader, on a separate thread that starts with the first line. This
+ * way, a reader that stops reading (a suspended client, a terminal after Ctrl-S) cannot delay the
+ * work, such as a backup. If lines are not read in time, the oldest are dropped.
  */
 final class ProgressPump implements Consumer<String>, AutoCloseable {
   private static final int KEPT = 64;
@@ -19,7 +19,7 @@ final class ProgressPump implements Consumer<String>, AutoCloseable {
   private boolean ended;
 
   /**
-   * @param reader receives every line on one thread, and may block
+   * @param reader receives the lines, always on the same thread, and may block
    */
   ProgressPump(Consumer<String> reader) {
     this.reader = reader;
@@ -55,7 +55,8 @@ final class ProgressPump implements Consumer<String>, AutoCloseable {
   }
 
   /**
-   * Waits until all lines were read, so that the answer comes last. Does not wait if interrupted.
+   * Waits until the reader has received all lines, so that the command's result is printed after
+   * them. Does not wait if the calling thread is interrupted.
    */
   @Override
   public void close() {

@@ -23,7 +23,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 
-/** Runs one command of e2d, by its name. */
+/** Runs a single e2d command for a client of the control socket. */
 public final class CommandConversation implements Conversation {
   private static final Logger LOG = LoggerFactory.getLogger(CommandConversation.class);
 
@@ -46,7 +46,7 @@ public final class CommandConversation implements Conversation {
       write(Frame.ERROR, HumanText.withoutFractions(failure.toString()));
       return failure.exitCode();
     } catch (RuntimeException | LinkageError e) {
-      // Logs no arguments, because a password may have been typed by mistake.
+      // Do not log the arguments, because a password may have been typed by mistake.
       List<String> words = request.words();
       LOG.warn("Command {} failed", words.isEmpty() ? "" : words.get(0), e);
       write(
@@ -84,8 +84,8 @@ public final class CommandConversation implements Conversation {
   }
 
   /**
-   * A failed write is only logged: the thread that reads from the client detects the disconnect,
-   * and cancels the work.
+   * Sends a progress line. A failed write is only logged, because the thread that reads from the
+   * client detects the disconnect and cancels the command.
    */
   private void progress(String line) {
     try {

@@ -17,9 +17,8 @@ import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.SocketStreams;
 
 /**
- * The connection of one client. One thread reads from the client as long as it is connected, while
- * another thread runs the command. Reading all the time detects a client that disconnects while its
- * command runs.
+ * The connection of one client to the control socket. One thread runs the command, while another
+ * keeps reading from the client, so that a disconnect is detected even during the command.
  */
 final class Connection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -82,7 +81,9 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Whether a command is running. Unlike an interactive shell, a command finishes on its own. */
+  /**
+   * Whether the client runs a command, which finishes on its own, rather than an interactive shell.
+   */
   boolean answering() {
     return answering;
   }

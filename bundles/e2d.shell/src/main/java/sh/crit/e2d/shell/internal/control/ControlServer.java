@@ -52,9 +52,9 @@ public final class ControlServer implements AutoCloseable {
   }
 
   /**
-   * Listens and starts to serve clients.
+   * Opens the control socket and starts serving clients.
    *
-   * @throws E2dException if another e2d process listens, or the socket cannot be created
+   * @throws E2dException if another e2d process listens on the socket, or it cannot be created
    */
   public static ControlServer open(NodeFiles files, Conversation.Opener opener, Limits limits)
       throws E2dException {
@@ -74,7 +74,7 @@ public final class ControlServer implements AutoCloseable {
         LOG.warn("Cannot accept a client of the control socket: {}", e.toString());
         pause();
       } catch (RuntimeException | Error e) {
-        // For example, the heap is full. The pause comes first, because the log needs memory too.
+        // The heap may be full. Pause before logging, because logging needs memory too.
         pause();
         report(e);
       }
@@ -107,9 +107,9 @@ public final class ControlServer implements AutoCloseable {
   }
 
   /**
-   * Rejects a client, and sends it the reason without using a thread. The socket stays open for a
-   * moment: if it were closed before the client has sent its request, the client would fail instead
-   * of reading the reason.
+   * Rejects a client, and sends it the reason without starting a thread. The socket stays open for
+   * a moment: if it were closed before the client has sent its request, the client would fail
+   * instead of reading the reason.
    */
   private void refuse(SocketChannel client) throws IOException {
     client.configureBlocking(false);
@@ -141,14 +141,14 @@ public final class ControlServer implements AutoCloseable {
     }
   }
 
-  /** Pauses without allocating memory. The interrupt on close cuts the pause short. */
+  /** Pauses without allocating memory. Closing the server interrupts the pause. */
   private static void pause() {
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(PAUSE_SECONDS));
   }
 
   /**
-   * Stops listening, gives running commands a moment to finish (the command that requested the
-   * shutdown needs its exit code), then closes all connections.
+   * Stops listening, gives running commands a moment to finish, and then closes all connections.
+   * The wait lets the command that requested the shutdown send its exit code.
    */
   @Override
   public void close() {

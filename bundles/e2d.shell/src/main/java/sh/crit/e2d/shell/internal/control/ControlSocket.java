@@ -21,10 +21,10 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The listening control socket. While it listens, it holds a lock file in the node's directory,
- * even if the socket has to be elsewhere. Without the lock, two e2d processes that start together
- * could both find a stale socket, and the slower one would delete the live socket of the faster
- * one.
+ * The listening control socket. While it listens, it holds a lock on a file in the node's
+ * directory, even if the socket itself is in another directory. Without the lock, two e2d processes
+ * that start together could both find a stale socket, and the slower one would delete the live
+ * socket of the faster one.
  */
 final class ControlSocket implements AutoCloseable {
   private final Path path;
@@ -73,8 +73,8 @@ final class ControlSocket implements AutoCloseable {
   }
 
   /**
-   * Stops listening and deletes the socket, which belongs to this process as long as it holds the
-   * lock.
+   * Stops listening and deletes the socket file. That is safe, because no other process can have
+   * replaced the file while this one holds the lock.
    */
   @Override
   public void close() throws IOException {

@@ -20,19 +20,19 @@ public interface Conversation {
    */
   int run() throws IOException, InterruptedException;
 
-  /** Receives pressed keys. */
+  /** Receives the client's keystrokes. */
   default void keyboard(byte[] bytes) throws IOException {}
 
-  /** The size of the client's terminal has changed. */
+  /** Called when the size of the client's terminal has changed. */
   default void resize(int columns, int rows) {}
 
-  /** The client has disconnected. */
+  /** Called when the client has disconnected. */
   default void hangUp() {}
 
   /** Creates conversations. */
   @FunctionalInterface
   interface Opener {
-    /** Must not block; {@link Conversation#run} may. */
+    /** Creates the conversation for a request. Must not block, unlike {@link Conversation#run}. */
     Conversation open(Request request, FrameWriter frames) throws IOException;
   }
 }

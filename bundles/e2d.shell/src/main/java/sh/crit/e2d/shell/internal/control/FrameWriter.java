@@ -19,7 +19,7 @@ public final class FrameWriter {
     this.out = new DataOutputStream(new BufferedOutputStream(out, LARGEST));
   }
 
-  /** Sends bytes at once, in as many frames as needed. */
+  /** Sends bytes immediately, in as many frames as needed. */
   public synchronized void write(int kind, byte[] bytes, int offset, int length)
       throws IOException {
     if (ended) {
@@ -33,8 +33,8 @@ public final class FrameWriter {
   }
 
   /**
-   * Confirms the request with an empty frame. The answer may take long, and a client that receives
-   * nothing would report that this process is stuck.
+   * Acknowledges the request with an empty frame. The answer may take a long time, and a client
+   * that receives nothing would report that this process is stuck.
    */
   synchronized void accept() throws IOException {
     send(new Frame(Frame.OUTPUT, new byte[0]));

@@ -8,6 +8,6 @@ package sh.crit.e2d.shell.internal.control;
  * @param drainMillis how long a closing server waits for commands to end, in milliseconds
  */
 public record Limits(int connections, long requestMillis, long drainMillis) {
-  /** Enough for one or two operators and their scripts. */
+  /** The default limits, which are enough for one or two operators and their scripts. */
   public static final Limits DEFAULT = new Limits(16, 5_000, 2_000);
 }

@@ -16,8 +16,8 @@ final class SocketDirectory {
   private SocketDirectory() {}
 
   /**
-   * Creates a directory within the node's own files, and makes it private. An existing directory
-   * may be a link, because the operator may have moved it.
+   * Creates a directory within the node's data directory, and restricts it to its owner. An
+   * existing path may be a symbolic link, because the operator may have moved the directory.
    */
   static void prepareOwn(Path directory) throws E2dException {
     try {
@@ -29,9 +29,9 @@ final class SocketDirectory {
   }
 
   /**
-   * Creates a directory in a place where every user can write. An existing one is used only if it
-   * is a real directory of this process's user. Otherwise another user may have created a link
-   * there, or could still replace its content.
+   * Creates a private directory in a place where every user can write. An existing one is used only
+   * if it is not a link and belongs to this process's user. Another user could have created a link
+   * there, or could replace the content of a directory that they own.
    */
   static void prepareShared(Path directory) throws E2dException {
     try {
@@ -55,8 +55,8 @@ final class SocketDirectory {
   }
 
   /**
-   * The numeric user ID, read from a new file, because the user's name may be unknown in a
-   * container.
+   * Returns this process's numeric user ID. It is read from a newly created file, because in a
+   * container the user may have no name.
    */
   private static Object ownUser() throws IOException {
     Path probe = Files.createTempFile("e2d", null);

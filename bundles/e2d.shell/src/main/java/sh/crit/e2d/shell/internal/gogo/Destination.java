@@ -4,10 +4,10 @@ import java.util.List;
 import org.apache.felix.gogo.runtime.Parser;
 import org.apache.felix.service.command.Process;
 
-/** The destination of the output of the statement that this thread runs. */
+/** Where the output goes for the Gogo shell statement that the current thread runs. */
 public enum Destination {
   SCREEN,
-  /** To the next command of a pipe. */
+  /** The output goes to the next command of a pipe. */
   PIPE,
   /** The statement has {@code > FILE} or {@code >> FILE}. */
   FILE,
@@ -23,8 +23,8 @@ public enum Destination {
     if (!pipe.get(pipe.size() - 1).equals(process)) {
       return PIPE;
     }
-    // At the end of a pipe, Gogo exposes only the text of the whole pipe, and not the statement's
-    // redirections.
+    // For the last command of a pipe, Gogo exposes only the text of the whole pipe, and not the
+    // redirections. Assume a file unless the pipe is nested in another statement.
     boolean file =
         process.job().command() instanceof Parser.Statement statement
             ? statement.redirections().stream().anyMatch(r -> r.toString().matches("[1&]?>>?"))

@@ -38,14 +38,14 @@ import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * Provides the commands to Gogo, the OSGi shell. They are functions and not methods, because Gogo
- * converts a method's arguments (such as {@code null} or {@code 1e5}), while a name or an ID must
- * stay as typed. They return view records, which scripts can process and {@link ViewConverter}
- * formats as text.
+ * Provides e2d's commands to Gogo, the OSGi shell. They are registered as functions and not as
+ * methods, because Gogo converts a method's arguments (such as {@code null} or {@code 1e5}), while
+ * a name or an ID must stay as typed. The commands return views: records that scripts can process
+ * and that {@link ViewConverter} formats as text.
  */
 @Component(service = {})
 public final class GogoCommands {
-  /** The scope of the commands. */
+  /** The Gogo scope of e2d's commands, which is the prefix in {@code e2d:status}. */
   public static final String SCOPE = "e2d";
 
   /** A Gogo command that is easily mistaken for {@code e2d:log}. */
@@ -57,7 +57,7 @@ public final class GogoCommands {
   /** The session variable that holds the {@link Call.Editor} of the session's client. */
   public static final String EDITOR = ".e2d.editor";
 
-  /** The variable that only a session with a terminal has. */
+  /** The session variable for the line reader. It is set only in interactive sessions. */
   private static final String LINE_READER = ".reader";
 
   private final BundleContext context;
@@ -101,7 +101,8 @@ public final class GogoCommands {
     for (String alias : source.catalog().aliases().keySet()) {
       functions.put(alias, alias(source, plain, alias));
     }
-    // Gogo also has a history command, which lists the typed lines and takes no etcd key.
+    // Both e2d and Gogo have a history command: e2d's takes an etcd key, and Gogo's lists the typed
+    // lines. The arguments decide which one runs.
     functions.computeIfPresent(
         "history",
         (name, ofKeys) ->
@@ -117,8 +118,8 @@ public final class GogoCommands {
 
   /**
    * Returns the function for an alias. If a plugin has registered a command of the same name
-   * directly with Gogo, that command runs instead. Gogo searches e2d's scope first, so the alias
-   * would otherwise hide it.
+   * directly with Gogo, the function runs that command instead. The alias would otherwise hide the
+   * plugin's command, because Gogo searches e2d's scope first.
    */
   private static Function alias(
       CommandSource source, Supplier<Map<String, String>> plain, String alias) {
@@ -133,7 +134,7 @@ public final class GogoCommands {
     };
   }
 
-  /** Accepts a command as it is typed on the command line, such as {@code e2d status}. */
+  /** Returns the function named e2d, so that {@code e2d status} works in the shell too. */
   private static Function commandLine(CommandSource source, Function help) {
     return (session, arguments) -> {
       String first = arguments.isEmpty() ? "help" : String.valueOf(arguments.get(0));
@@ -145,8 +146,8 @@ public final class GogoCommands {
   }
 
   /**
-   * Whether the arguments are meant for Gogo's history command: a flag that only that command has,
-   * or line numbers.
+   * Whether the arguments are meant for Gogo's history command rather than e2d's: they contain a
+   * flag that only Gogo's has, or nothing but line numbers.
    */
   private static boolean meansTypedLines(List<Object> arguments) {
     List<String> words = arguments.stream().map(String::valueOf).toList();
@@ -157,7 +158,7 @@ public final class GogoCommands {
   /**
    * Runs a command.
    *
-   * @return its view, or text if the usage or JSON is wanted
+   * @return the command's view, or text if the user asked for help or for JSON
    */
   private static Object run(
       CommandSource source, CommandSession session, String name, List<Object> arguments)
@@ -197,7 +198,7 @@ public final class GogoCommands {
     }
   }
 
-  /** Prints a streamed answer until Ctrl-C, or until its reader is gone. */
+  /** Prints a streamed answer until the user presses Ctrl-C or the output is closed. */
   private static void follow(EndlessAnswer feed, CommandSession session, boolean json) {
     PrintStream out = Process.Utils.current().out();
     boolean asJson = json || SessionResults.of(session).wantsJson();
@@ -216,7 +217,8 @@ public final class GogoCommands {
   }
 
   /**
-   * Progress goes to standard error, so that scripts and the next command of a pipe do not read it.
+   * Returns the stream for progress lines. It is standard error, so that scripts and the next
+   * command of a pipe do not read them.
    */
   private static PrintStream beside(CommandSession session) {
     Process process = Process.Utils.current();

@@ -13,13 +13,14 @@ import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.CommandResult;
 
 /**
- * The results of the commands of a session. Gogo gets only their values, which scripts can process,
- * so this class maps a value back to its format and exit code. Thread-safe.
+ * The results of the commands of a Gogo shell session. Gogo receives only a result's value, so that
+ * scripts can process it. This class maps the value back to the result, which has the text format
+ * and the exit code. Thread-safe.
  */
 public final class SessionResults {
   private static final String VARIABLE = ".e2d.results";
 
-  /** The last result for each type of record, or list of records. */
+  /** The last result for each record class, whether its value was one record or a list of them. */
   private final Map<Class<?>, CommandResult<?>> byType = new ConcurrentHashMap<>();
 
   private final AtomicInteger failure = new AtomicInteger();
@@ -55,7 +56,7 @@ public final class SessionResults {
         .orElseGet(() -> session.format(value, Converter.INSPECT));
   }
 
-  /** Records the exit code of a command or a line. */
+  /** Records the exit code of a command or an input line, if it indicates a failure. */
   public void ended(int exitCode) {
     if (exitCode != 0) {
       failure.set(exitCode);
@@ -67,9 +68,10 @@ public final class SessionResults {
     return failure.get();
   }
 
-  /** Keeps a result, and returns the value for Gogo. */
+  /** Remembers a result, and returns the value to pass to Gogo. */
   Object keep(CommandResult<?> result, boolean asJson) {
-    // A copy, because all empty lists may be the same object.
+    // Copy a list, because values are looked up by identity, and all empty lists may be the same
+    // object.
     Object plain = result.value() instanceof List<?> list ? new ArrayList<>(list) : result.value();
     Object value = asJson ? Json.of(plain) : plain;
     type(plain).ifPresent(type -> byType.put(type, result));
@@ -78,8 +80,9 @@ public final class SessionResults {
   }
 
   /**
-   * Finds the result for the value that a command has just returned, for one of its records, or for
-   * a list that a script has built from such records. Empty for values of other commands.
+   * Finds the result for a value. The value may be the one that a command has just returned, one of
+   * its records, or a list that a script has built from such records. Empty if the value is not
+   * from one of e2d's commands.
    */
   @SuppressWarnings("ReferenceEquality") // The shell passes on the same instance.
   public Optional<CommandResult<?>> find(Object value) {
@@ -109,7 +112,8 @@ public final class SessionResults {
         : Optional.empty();
   }
 
-  @SuppressWarnings("unchecked") // The record type and the list shape are the same.
+  @SuppressWarnings("unchecked") // The cast is safe: the record type is the same, and the value is
+  // a list only if the result's is.
   private static <T> Optional<CommandResult<?>> with(CommandResult<T> result, Object value) {
     boolean many = result.value() instanceof List;
     if (!many && value instanceof List) {

@@ -22,10 +22,11 @@ import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * The shell's {@code help}, for commands that bundles declare to e2d and for plain commands, which
- * are registered directly with Gogo.
+ * The {@code help} command of the Gogo shell. It covers the commands that bundles declare to e2d,
+ * and the plain commands, which are registered directly with Gogo.
  *
- * @param plain supplies the plain commands of e2db and of plugins, with their descriptions
+ * @param plain supplies the plain commands of the object mapper e2db and of plugins, with their
+ *     descriptions
  */
 record ShellHelp(CommandSource source, Supplier<Map<String, String>> plain) implements Function {
   private static final String OF_GOGO =
@@ -75,7 +76,9 @@ record ShellHelp(CommandSource source, Supplier<Map<String, String>> plain) impl
     }
   }
 
-  /** The command that Gogo runs for a name, unless that is an alias. */
+  /**
+   * Returns the scoped name of the command that Gogo runs for a typed name, ignoring e2d's aliases.
+   */
   private static Optional<String> scoped(
       CommandSession session, String typed, CommandCatalog catalog) {
     String name = typed.toLowerCase(Locale.ROOT);
@@ -89,8 +92,8 @@ record ShellHelp(CommandSource source, Supplier<Map<String, String>> plain) impl
   }
 
   /**
-   * Never runs a plugin's command with --help, because it might do its work instead of printing
-   * help.
+   * Returns the help for a plain command. A plugin's command is never run with --help, because it
+   * might do its work instead of printing help.
    */
   private Object about(CommandSession session, String name) throws Exception {
     if (name.matches("(gogo|e2db):.*") && !WITHOUT_FLAGS.contains(name)) {

@@ -14,12 +14,12 @@ import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.spi.command.TextLayout;
 
-/** Formats the views of e2d in a Gogo session, for the width of its terminal. */
+/** Formats views, the records that e2d's commands return, for the terminal of a Gogo session. */
 @Component(service = Converter.class)
 public final class ViewConverter implements Converter {
   private static final String TYPED = GogoCommands.SCOPE + ":";
 
-  /** Gogo only needs views as text and never reads them back. */
+  /** Converts nothing, because views are only formatted as text and never parsed. */
   @Override
   public Object convert(Class<?> desiredType, Object value) {
     return null;
@@ -40,8 +40,8 @@ public final class ViewConverter implements Converter {
   }
 
   /**
-   * Formats a part of a view. Gogo itself would list the getters of these values, such as the
-   * declaring class of an enum constant.
+   * Formats a part of a view. Gogo's default format would list the getters of these values, such as
+   * the declaring class of an enum constant.
    */
   private static CharSequence part(Object value, int level, CommandSession session) {
     return switch (value) {

@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Shows the end of the log, and follows it. */
+/** Shows the latest entries of e2d's log, and optionally streams new ones. */
 @Component
 @CommandSpec(
     name = "log",
@@ -75,8 +75,8 @@ public final class LogCommand implements Command {
   }
 
   /**
-   * Reads at the pace of its user, and reports how many entries were dropped before it could read
-   * them.
+   * Streams new log entries as fast as the client reads them, and reports how many were dropped
+   * because the client was too slow.
    */
   private static final class Follower implements EndlessAnswer {
     private final NodeLog log;

@@ -25,8 +25,9 @@ import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
 /**
- * Shows and sets the levels of the log. Only e2d and its plugins may log below INFO, because
- * libraries then write whole requests and configurations, with their passwords and tokens.
+ * Shows and sets log levels. Only the loggers of e2d and its plugins may be set to DEBUG or TRACE,
+ * because at those levels libraries log whole requests and configurations, including passwords and
+ * tokens.
  */
 @Component
 @CommandSpec(
@@ -85,7 +86,10 @@ public final class LogLevelCommand implements Command {
     return answer(List.of(level(logger)));
   }
 
-  /** The loggers of e2d and of its plugins, whose packages are named like their bundles. */
+  /**
+   * Returns the top-level loggers of e2d and its plugins. A plugin's Java package is assumed to
+   * have the name of its bundle.
+   */
   private Stream<String> owners() {
     return Stream.concat(
         Stream.of(OWN),
@@ -103,8 +107,8 @@ public final class LogLevelCommand implements Command {
   }
 
   /**
-   * Refuses an unknown logger. The hint matches on the last part of the name, because the log
-   * abbreviates names and that part may be all that the user knows.
+   * Refuses an unknown logger, and suggests one whose name ends with the same segment. The log
+   * abbreviates logger names, so the user may know only the last segment.
    */
   private void requireKnown(String logger) throws E2dException {
     List<String> names = names();

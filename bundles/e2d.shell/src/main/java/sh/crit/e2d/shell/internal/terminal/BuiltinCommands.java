@@ -10,8 +10,9 @@ import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.service.command.CommandProcessor;
 
 /**
- * Gogo's own commands, grouped by the object that runs them. Leaves out those that make no sense
- * for a daemon: editors, terminal multiplexers, and everything that would exit the process.
+ * The built-in commands of the Gogo shell, grouped by the object that runs them. Leaves out those
+ * that make no sense for a daemon: editors, terminal multiplexers, and everything that would exit
+ * the process.
  */
 final class BuiltinCommands {
   private static final List<String> BUILTIN =
@@ -40,7 +41,8 @@ final class BuiltinCommands {
   private BuiltinCommands() {}
 
   /**
-   * Creates the objects, which loads the terminal library.
+   * Returns the objects that run the commands, each with its command names. Creating them loads the
+   * terminal library.
    *
    * @param properties looks up the framework's properties
    */

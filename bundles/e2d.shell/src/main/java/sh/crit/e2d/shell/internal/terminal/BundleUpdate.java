@@ -10,10 +10,11 @@ import org.osgi.framework.wiring.FrameworkWiring;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Felix's command {@code update}, made safe for the bundles that the shell itself needs. Updating
- * such a bundle interrupts all sessions, and Felix leaves a bundle stopped after an interrupt, so
- * the update runs in its own thread. It also refreshes the dependent bundles, because the shell
- * cannot restart with the old classes, and without a shell nobody could type {@code refresh}.
+ * Wraps Felix's {@code update} command so that it can update the bundles that the shell itself
+ * needs. Updating such a bundle interrupts all sessions, and Felix leaves a bundle stopped after an
+ * interrupt, so the update runs on its own thread. That thread also refreshes the dependent
+ * bundles, because the shell cannot restart with the old classes, and without a shell nobody could
+ * type {@code refresh}.
  */
 record BundleUpdate(Function update) implements Function {
   @Override

@@ -17,7 +17,7 @@ import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
-/** Lets the Tab key offer what {@link Completer} finds for the commands of e2d. */
+/** Provides Tab completion for e2d's commands in the Gogo shell, using {@link Completer}. */
 final class Completions {
   private static final String OFFERS = "__e2d_offers";
   private static final String TYPED = "__e2d_typed";
@@ -25,8 +25,9 @@ final class Completions {
   private Completions() {}
 
   /**
-   * Adds the completions to a session. Gogo's shell replaces the variable that holds them when it
-   * starts, but a function of that name takes precedence over the variable.
+   * Adds the completions to a session. They are stored as a function, because Gogo's shell
+   * overwrites the completions variable when it starts, and a function of the same name takes
+   * precedence over the variable.
    */
   static void install(CommandSession session, CommandSource commands) {
     session.put("#" + Shell.VAR_COMPLETIONS, (Function) (s, any) -> all(commands.catalog()));
@@ -41,8 +42,8 @@ final class Completions {
   }
 
   /**
-   * JLine asks for completions only when the word is not a flag, so the flags are given to it up
-   * front.
+   * Returns JLine's completion data for each command. The flags are listed up front, because JLine
+   * calls a completion function only for words that are not flags.
    */
   private static Map<String, List<CompletionData>> all(CommandCatalog catalog) {
     Map<String, List<CompletionData>> all = new HashMap<>();
@@ -66,7 +67,7 @@ final class Completions {
             all.put(GogoCommands.SCOPE + ":" + alias, all.get(GogoCommands.SCOPE + ":" + name)));
     all.putIfAbsent(
         GogoCommands.SCOPE + ":e2d", List.of(new CompletionData(null, null, OFFERS, null)));
-    // JLine may take "help" for the command of that name in any scope.
+    // Register help in every scope that has it, because JLine may resolve the name to any of them.
     for (String scope : List.of(GogoCommands.SCOPE, "gogo", "felix")) {
       all.put(
           scope + ":help",

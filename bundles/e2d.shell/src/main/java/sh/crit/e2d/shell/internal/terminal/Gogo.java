@@ -12,14 +12,14 @@ import sh.crit.e2d.shell.internal.gogo.GogoCommands;
  * Creates sessions of the Gogo shell, and installs Gogo's own commands when the first session needs
  * them.
  *
- * @param processor runs the sessions; Gogo's implementation class, because only its sessions can be
- *     extended
+ * @param processor runs the sessions. It is Gogo's implementation class, because subclassing a
+ *     session requires that class
  * @param threadIo directs a command's output to its session
  * @param builtins registers Gogo's own commands, such as {@code grep} and {@code each}, unless they
  *     are registered already
  */
 public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Runnable builtins) {
-  /** The order in which commands without a scope are found: e2d's first. */
+  /** The scopes in which Gogo searches for a command that is typed without one, in order. */
   private static final String SCOPES = "e2d:gogo:*";
 
   /** A new session, which the caller must close. */

@@ -29,8 +29,8 @@ import org.apache.felix.service.command.Function;
 final class LastingSession extends CommandSessionImpl {
   LastingSession(CommandProcessorImpl processor, InputStream in, PrintStream out, PrintStream err) {
     super(processor, in, out, err);
-    // Standard error is reworded, because Gogo prints the errors within a pipe and those of its own
-    // commands instead of throwing them.
+    // Filter standard error to reword Gogo's messages. Gogo prints errors within a pipe and errors
+    // of its own commands there, instead of throwing them.
     channels =
         new Channel[] {
           new Input(in),
@@ -39,7 +39,10 @@ final class LastingSession extends CommandSessionImpl {
         };
   }
 
-  /** ISO 8859-1 preserves every byte, even of a character that is split between two writes. */
+  /**
+   * Rewords an error message. It is decoded as ISO 8859-1 because that preserves every byte, even
+   * if a multi-byte character is split between two writes.
+   */
   private static byte[] reworded(byte[] error) {
     return ShellErrors.reworded(new String(error, StandardCharsets.ISO_8859_1))
         .getBytes(StandardCharsets.ISO_8859_1);
@@ -61,8 +64,8 @@ final class LastingSession extends CommandSessionImpl {
   }
 
   /**
-   * Copies the JDK's immutable collections, because Java does not let Gogo call their methods by
-   * reflection.
+   * Returns a mutable copy if the target is one of the JDK's immutable collections, because Java
+   * does not let Gogo call their methods by reflection.
    */
   private static Object callable(Object target) {
     if (!target
@@ -78,8 +81,8 @@ final class LastingSession extends CommandSessionImpl {
   }
 
   /**
-   * Rewords exceptions, because Gogo's interactive shell prints them, and should not show Java
-   * class names.
+   * Executes a line. In an interactive shell, exceptions are reworded, because Gogo prints them and
+   * the user should not see Java class names.
    */
   @Override
   public Object execute(CharSequence line) throws Exception {

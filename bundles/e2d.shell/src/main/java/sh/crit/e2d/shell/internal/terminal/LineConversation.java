@@ -21,8 +21,8 @@ import sh.crit.e2d.shell.internal.gogo.SessionResults;
 import sh.crit.e2d.spi.command.CommandResult;
 
 /**
- * Runs lines for Gogo in their own session, one after the other. All lines run, and the exit code
- * is that of the last one that failed.
+ * Runs a client's lines one after the other, in a new session of the Gogo shell. A failed line does
+ * not stop the later ones, and the exit code is that of the last line that failed.
  */
 public final class LineConversation implements Conversation {
 
@@ -32,9 +32,9 @@ public final class LineConversation implements Conversation {
   private boolean ended;
 
   /**
-   * Serves the lines of the request.
+   * Creates a conversation that runs the lines of the request.
    *
-   * @param frames receive the output of the lines and the exit code
+   * @param frames sends the output of the lines and the exit code to the client
    */
   public LineConversation(Gogo gogo, Request request, FrameWriter frames) {
     this.gogo = gogo;

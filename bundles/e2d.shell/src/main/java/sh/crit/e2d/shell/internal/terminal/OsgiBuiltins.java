@@ -12,9 +12,9 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Registers the commands of Gogo's JLine bundle as that bundle would do if it were started. The
- * bundle is not started, because it would take over the daemon's terminal, ignore interrupts from
- * its keyboard, and load the terminal library even if no user ever opens a shell.
+ * Registers the built-in commands of the Gogo shell, as Gogo's JLine bundle would if it were
+ * started. That bundle is not started, because it would take over the daemon's terminal, ignore
+ * Ctrl-C there, and load the terminal library even if no user ever opens a shell.
  */
 public final class OsgiBuiltins implements AutoCloseable {
   private static final String SCOPE = "gogo";

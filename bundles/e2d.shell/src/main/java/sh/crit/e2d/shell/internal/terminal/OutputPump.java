@@ -11,8 +11,8 @@ import sh.crit.e2d.shell.internal.control.FrameWriter;
 
 /**
  * Sends the output of a terminal to the client, on its own thread. Ctrl-C interrupts the thread
- * that runs the command, even while it writes, and an interrupt closes the socket that a thread
- * writes to. So commands fill a queue, and only the pump writes to the socket.
+ * that runs the command, and Java closes a socket channel if a thread is interrupted while writing
+ * to it. Commands therefore only fill a queue, and the pump's thread writes to the socket.
  */
 final class OutputPump extends OutputStream {
   private static final int QUEUED = 64;
@@ -49,7 +49,7 @@ final class OutputPump extends OutputStream {
     }
   }
 
-  /** Sends what was written. Blocks if the client reads too slowly. */
+  /** Queues the buffered bytes for sending. Blocks if the client reads too slowly. */
   @Override
   public synchronized void flush() throws IOException {
     if (failure != null) {
@@ -62,7 +62,7 @@ final class OutputPump extends OutputStream {
     }
   }
 
-  /** Stops the pump after it has sent everything; does not wait for that. */
+  /** Makes the pump stop once it has sent everything. Does not wait for it to stop. */
   @Override
   public synchronized void close() throws IOException {
     if (!closed) {
@@ -81,8 +81,8 @@ final class OutputPump extends OutputStream {
   }
 
   /**
-   * Queues a chunk. Tries offer first, so that an interrupted thread can still add its last lines
-   * while there is space.
+   * Queues a chunk. Tries the non-blocking {@code offer} first, so that an interrupted thread can
+   * still add its last lines while the queue has space.
    */
   private void put(byte[] bytes) throws IOException {
     if (queue.offer(bytes)) {

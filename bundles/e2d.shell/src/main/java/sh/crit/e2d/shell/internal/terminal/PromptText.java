@@ -12,9 +12,9 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
 /**
- * The prompt with the node's name and state, for example {@code a:running> }. Another thread asks
- * for the state, and the prompt waits for it only briefly, so that a failing etcd does not slow
- * down the shell. Used by one thread.
+ * The shell's prompt with the node's name and state, for example {@code a:running> }. The state is
+ * queried in the background, and the prompt waits for it only briefly, so that a failing etcd does
+ * not slow down the shell. Used by one thread.
  */
 final class PromptText {
   private static final long TIMEOUT_MILLIS = 250;
@@ -35,8 +35,7 @@ final class PromptText {
   }
 
   /**
-   * Returns the current prompt if it is available within the timeout, and otherwise the previous
-   * prompt with dots.
+   * Returns the current prompt, or the previous one followed by "..." if the state query times out.
    */
   String next() throws InterruptedException {
     if (asked == null || asked.isDone()) {
@@ -60,7 +59,7 @@ final class PromptText {
         .orElse("e2d:starting");
   }
 
-  /** Keeps only characters that neither Gogo nor JLine would expand. */
+  /** Formats the name and state, replacing any character that Gogo or JLine might expand. */
   private static String text(NodeStatusView status) {
     String node = status.node().replaceAll("[^A-Za-z0-9._-]", "_");
     return node + ":" + status.state().name().toLowerCase(Locale.ROOT);

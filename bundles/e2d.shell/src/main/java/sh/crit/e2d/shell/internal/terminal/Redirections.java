@@ -11,11 +11,13 @@ import sh.crit.e2d.shell.internal.gogo.Destination;
 import sh.crit.e2d.shell.internal.gogo.SessionResults;
 
 /**
- * Writes the value of a statement to the file after its {@code >}. Gogo redirects only what a
- * command prints, and would show the value that it returns on the screen.
+ * Writes the value of a Gogo shell statement to the file that {@code > FILE} specifies. Gogo
+ * redirects only what a command prints, and would show its return value on the screen.
  */
 final class Redirections {
-  /** Set while a redirected command runs, which may look up and call others. */
+  /**
+   * Set while a redirected command runs, so that the commands that it calls are not redirected too.
+   */
   private static final ThreadLocal<Boolean> INSIDE = new ThreadLocal<>();
 
   private Redirections() {}
@@ -31,8 +33,8 @@ final class Redirections {
   }
 
   /**
-   * Calls a method. In a chain such as {@code $a . b . c} the value is not redirected, because the
-   * next method needs it.
+   * Calls a method, and writes its value to the file if the statement is redirected. In a chain
+   * such as {@code $a . b . c} the value is not redirected, because the next method needs it.
    */
   static Object ofMethod(CommandSession session, Callable<Object> method) throws Exception {
     return applies()

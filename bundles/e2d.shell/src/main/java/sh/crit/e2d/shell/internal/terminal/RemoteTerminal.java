@@ -8,8 +8,9 @@ import org.jline.terminal.impl.LineDisciplineTerminal;
 import sh.crit.e2d.commands.TerminalInfo;
 
 /**
- * The terminal at the client's end: keys arrive in frames, and output leaves in frames. It emulates
- * the line discipline of a kernel terminal, especially Ctrl-C, so no pseudo-terminal is needed.
+ * Represents the client's terminal: keystrokes arrive and output leaves over the control socket. It
+ * emulates the line discipline of a kernel terminal, especially Ctrl-C, so no pseudo-terminal is
+ * needed.
  */
 final class RemoteTerminal extends LineDisciplineTerminal {
   private static final int COLUMNS = 80;
@@ -20,20 +21,22 @@ final class RemoteTerminal extends LineDisciplineTerminal {
     resize(info.columns(), info.rows());
   }
 
-  /** A size of 0 means that the client does not know it; then the usual size is assumed. */
+  /**
+   * Sets the size. A value of 0 means that the client does not know it, and selects the default.
+   */
   void resize(int columns, int rows) {
     setSize(new Size(columns > 0 ? columns : COLUMNS, rows > 0 ? rows : ROWS));
     raise(Signal.WINCH);
   }
 
-  /** Ends the stream of keys. */
+  /** Closes the terminal's input, so that the shell reads end of file. */
   void hangUp() throws IOException {
     slaveInputPipe.close();
   }
 
   /**
-   * Accepts only plain terminal types, because the type may be passed to a process that looks it
-   * up.
+   * Replaces a terminal type with "dumb" unless it is a plain name, because the type may be passed
+   * to an external process that looks it up.
    */
   private static String type(String given) {
     return given.matches("[A-Za-z0-9][A-Za-z0-9.+-]{0,31}") ? given : "dumb";

@@ -27,13 +27,15 @@ import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Gogo's shell on the client's terminal, with completion, history and Ctrl-C, until exit or Ctrl-D.
+ * Runs the interactive Gogo shell on the client's terminal, with completion, history and Ctrl-C,
+ * until the user types exit or Ctrl-D.
  */
 public final class ShellConversation implements Conversation {
   private static final Logger LOG = LoggerFactory.getLogger(ShellConversation.class);
 
   /**
-   * Replaces Gogo's own start-up script, which makes every method of java.lang.System a command.
+   * The name of e2d's start-up script. It replaces Gogo's own script, which would turn every method
+   * of java.lang.System into a command.
    */
   private static final String PROFILE = "e2d_profile";
 
@@ -110,8 +112,8 @@ public final class ShellConversation implements Conversation {
         "#" + Shell.VAR_PROMPT,
         (Function)
             (s, arguments) -> {
-              // The history is set here because Gogo creates the line reader itself, and asks for
-              // the prompt before it reads a line.
+              // Set the history in the prompt callback, because Gogo creates the line reader itself
+              // and calls this function before it reads a line.
               ((LineReaderImpl) s.get(Shell.VAR_READER)).setHistory(history);
               return prompt.next();
             });

@@ -17,7 +17,7 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 
-/** Describes the mistakes in a typed line without the names of Java classes. */
+/** Turns the errors of a Gogo shell line into messages without Java class names. */
 final class ShellErrors {
   private static final Pattern IN_PIPE = Pattern.compile("^gogo: [A-Z]\\w+: ");
   private static final Pattern OF_BUILTIN = Pattern.compile("^(\\w+): java\\.[\\w.]+Exception\\b");
@@ -28,7 +28,7 @@ final class ShellErrors {
 
   private ShellErrors() {}
 
-  /** The message and the exit code for what a line has thrown. */
+  /** Converts the exception that a line has thrown into a message and an exit code. */
   static CommandFailure of(Exception thrown, CommandSession session) {
     if (thrown instanceof CommandFailure failure) {
       return failure;
@@ -65,8 +65,8 @@ final class ShellErrors {
   }
 
   /**
-   * Whether the exception comes from one of the declared commands. That is a bug and not a typo,
-   * and a bug report needs the exception's class.
+   * Whether the exception was thrown inside a command of e2d or of a plugin. That indicates a bug
+   * and not a typo, and a bug report needs the exception's class name.
    */
   private static boolean isDefect(Exception thrown) {
     return !(thrown instanceof IllegalArgumentException)

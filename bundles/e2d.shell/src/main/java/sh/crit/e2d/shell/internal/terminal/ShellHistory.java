@@ -27,14 +27,15 @@ final class ShellHistory extends DefaultHistory {
           "(?i)(?<![\\w./-])((?<!log )set|put|config\\s+(?!get\\s|unset\\s)\\S+\\s+[^\\s|>-]\\S*)\\s");
 
   /**
-   * With these characters, Gogo may run other words than those that were typed, or further
-   * commands.
+   * Matches Gogo's syntax characters. A line that contains one may expand to other words than those
+   * typed, or run further commands.
    */
   private static final Pattern SYNTAX = Pattern.compile("[;|&(){}\\[\\]$<>#\\\\\\n]");
 
   /**
-   * Any line with one of these words counts as secret, because the entries of {@code etcd.flags}
-   * and {@code discovery.matches} are not declared configuration keys.
+   * A line that sets a value and contains one of these words is treated as secret. The entries of
+   * {@code etcd.flags} and {@code discovery.matches} need this check, because they are not declared
+   * configuration keys.
    */
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
 
@@ -76,8 +77,8 @@ final class ShellHistory extends DefaultHistory {
   }
 
   /**
-   * Whether a configuration key is not secret. Asks the configuration bundle, because only that
-   * bundle knows the keys. It refuses unknown ones.
+   * Whether a configuration key is known not to be secret. Runs {@code config get}, because only
+   * the configuration bundle knows the keys. That command throws for an unknown key.
    */
   private boolean isNotSecret(String key) throws E2dException {
     Call get = new Call("config get", List.of(key), Map.of());

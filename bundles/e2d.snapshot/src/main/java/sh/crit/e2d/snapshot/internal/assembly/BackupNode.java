@@ -78,8 +78,8 @@ public final class BackupNode implements CodedWarnings {
   }
 
   /**
-   * Enables the comparison of the members' data, which must then happen before a backup counts as
-   * verified.
+   * Binds the service that compares the members' data. While it is bound, a backup counts as
+   * verified only after such a comparison.
    */
   public void bind(DataComparison present) {
     writing.comparison.set(present);
@@ -91,7 +91,10 @@ public final class BackupNode implements CodedWarnings {
     writing.comparison.compareAndSet(gone, null);
   }
 
-  /** See {@link RecordingCheck#excuseOthersWhile}. */
+  /**
+   * Sets the check for whether an upgrade is in progress, during which the leader may record no
+   * incremental backups. See {@link RecordingCheck#excuseOthersWhile}.
+   */
   public void excuseOthersWhile(BooleanSupplier upgrading) {
     writing.check.ifPresent(check -> check.excuseOthersWhile(upgrading));
   }
@@ -178,9 +181,9 @@ public final class BackupNode implements CodedWarnings {
   }
 
   /**
-   * Makes the first backup immediately if this node is already the leader. The backup store may
-   * have just been changed, and until that backup a restore after a total loss would find no backup
-   * there, or only an old one.
+   * Requests the first backup immediately if this node is already the leader. The configuration may
+   * have just switched to another backup store. Until that store has a new backup, a restore after
+   * a total loss would find no backup there, or only an old one.
    */
   public void catchUp() {
     store.timing.once(
@@ -200,7 +203,9 @@ public final class BackupNode implements CodedWarnings {
     return schedule;
   }
 
-  /** Must be called after all threads have ended. */
+  /**
+   * Stops the loops and saves the traffic counters. Must be called after all threads have ended.
+   */
   public void close() {
     stops.forEach(Runnable::run);
     writing.close();

@@ -93,8 +93,8 @@ final class StoreParts {
   }
 
   /**
-   * Whether this is a running node with its own etcd. Its core bundle then regularly reads the
-   * record of which cluster owns the store, and reports on which machines the cluster runs.
+   * Whether this is a running node with its own etcd. On such a node, e2d's core bundle regularly
+   * reads which cluster owns the backup store, and reports which machines the cluster runs on.
    */
   boolean hasCore() {
     return role == BackupRole.NODE && parts.takesTurns();
@@ -105,8 +105,9 @@ final class StoreParts {
   }
 
   /**
-   * Opens the store in order to mark backups that may have wrong data. The cluster's history must
-   * be known, because the members of a cloned cluster have the same IDs as those of the original.
+   * Opens the backup store in order to flag backups that may have wrong data. Fails until it is
+   * known whether this cluster continues the stored history, because the members of a cloned
+   * cluster have the same IDs as those of the original.
    */
   Catalog openIdentified() throws E2dException {
     history.requireKnown(known.url());
@@ -114,8 +115,8 @@ final class StoreParts {
   }
 
   /**
-   * Opens the store without the disk reserve, because the last writes of a lost cluster may use the
-   * space that is kept for etcd.
+   * Opens the backup store without protecting the disk space that is reserved for etcd, because
+   * saving the last writes of a lost cluster is allowed to use that space.
    */
   Catalog openUnreserved() throws E2dException {
     Stores stores = parts.stores().countedBy(traffic.own());

@@ -42,8 +42,9 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * The components that write full backups, incremental backups (changes), leases and the record of
- * the store's owner. Each depends only on those created before it.
+ * The components that write to the backup store: full backups, incremental backups (changes),
+ * leases, and the record of which cluster owns the store. Each component depends only on those
+ * created before it.
  */
 final class WritingParts {
   final AtomicReference<DataComparison> comparison = new AtomicReference<>();
@@ -103,8 +104,8 @@ final class WritingParts {
   }
 
   private UsersCheck users() {
-    // Of the companions, only the elected one checks, because the query adds an entry to etcd's
-    // log.
+    // Among companions, only the elected one checks for changed users and roles, because the query
+    // adds an entry to etcd's Raft log.
     BooleanSupplier isOnDuty = () -> store.role == BackupRole.NODE || duty.leads();
     return new UsersCheck(
         settings, known::open, member, store.parts.restore(), duty, isOnDuty, queue, timing);
@@ -148,16 +149,17 @@ final class WritingParts {
   }
 
   /**
-   * Whether this node records changes. A member whose data differs from the majority does not,
-   * because its changes may be as wrong as its backups.
+   * Whether this node records incremental backups. It does not if its member's data differs from
+   * the majority's, because they could be as wrong as its full backups.
    */
   private boolean records() {
     return duty.leads() && !majority.isContradicted() && !store.history.isUnknown();
   }
 
   /**
-   * Only a cluster whose history restores would use records its leases, because the store has just
-   * one lease record per cluster ID.
+   * Creates the loop that backs up leases. The store has just one lease record per cluster ID, so a
+   * cluster writes it only if it is known not to have diverged from the history that a restore
+   * would use.
    */
   private LeaseRounds leases() {
     LeaseStore records = new LeaseStore(store.chunks);
@@ -194,7 +196,8 @@ final class WritingParts {
   }
 
   /**
-   * Called when a backup begins. Stores the earlier changes first, so that a standby finds no gap.
+   * Called when a full backup begins. Flushes the changes up to its revision, so that a standby
+   * finds no gap in the incremental backups, and uploads the leases.
    */
   private void begins(long revision) {
     recorder.ifPresent(present -> present.flush(revision));
