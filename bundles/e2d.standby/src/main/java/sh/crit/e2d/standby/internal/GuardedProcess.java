@@ -14,12 +14,13 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 
 /**
- * Wraps the local etcd process, and starts it read-only if the cluster's role requires that.
+ * Wraps the local etcd process, and starts it read-only if the cluster's role (primary or standby)
+ * requires that.
  *
- * <p>A primary that was switched off reads its backup store before it starts etcd. It waits ten
- * seconds for a store that does not answer, and a minute more if the OSGi bundle for backups fails
- * to start. cipher-suites, tls-min-version and tls-max-version apply to the read-only port as they
- * do to etcd's.
+ * <p>A primary that was down reads its backup store before it starts etcd, in case a standby has
+ * taken over. It waits ten seconds for a store that does not answer, and a minute more if the OSGi
+ * bundle for backups fails to start. The etcd flags cipher-suites, tls-min-version and
+ * tls-max-version also apply to the port that serves clients while etcd is read-only.
  */
 final class GuardedProcess implements EtcdProcess {
 

@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.standby.StandbyHost;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
 
 /**
- * The production node, backed by core, etcd and the system clocks. The simulator uses a model
- * instead.
+ * The production implementation of the node, backed by the core bundle, etcd and the system clocks.
+ * The simulator uses a model instead.
  */
 final class HostedNode implements StandbyNode {
   private static final Logger LOG = LoggerFactory.getLogger(HostedNode.class);

@@ -20,9 +20,9 @@ import sh.crit.e2d.standby.internal.state.StandbyStore;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Keeps this node's etcd in line with the cluster's role: read-only or writable, and on a standby
- * with its leases kept alive. Once the cluster has a role, this class never waits for a store. One
- * thread at a time.
+ * Keeps this node's etcd read-only or writable, as the cluster's role (standby or primary)
+ * requires. On a standby, it also keeps the leases alive. Once the cluster has a role, this class
+ * never waits for a backup store. Not thread-safe.
  */
 final class RoleKeeper {
 
@@ -32,14 +32,15 @@ final class RoleKeeper {
   private static final Duration SELDOM = Duration.ofSeconds(30);
 
   /**
-   * The delay before a fenced etcd restarts read-only. The fence itself takes effect at once. The
-   * restart closes watches, which would never get another change, and gives clients a clear error.
+   * The delay before etcd restarts read-only after a failover has fenced it (blocked its writes).
+   * The fence itself takes effect at once. The restart closes watches, which would never get
+   * another change, and gives clients a clear error.
    */
   private static final Duration BEFORE_RESTART = Duration.ofSeconds(5);
 
   /**
    * The delay before etcd restarts, so that the other nodes can read the new role first. After the
-   * restart they would have to wait for a leader election.
+   * restart, their reads would have to wait for a leader election.
    */
   private static final long OTHERS_READ_MILLIS = 200;
 
@@ -116,7 +117,7 @@ final class RoleKeeper {
     leases.get().keep();
   }
 
-  /** Gives a standby that was just restored its role. */
+  /** Writes the initial role of a standby that was just restored. */
   private void begin(State state, StandbyMemory.Origin origin) throws E2dException {
     StandbySpace.requireSpaceToBegin(parts, state.revision());
     String source =

@@ -30,8 +30,9 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.Succession;
 
 /**
- * The standby logic of a node: two loops, the operations, and the decisions before etcd starts. It
- * has no threads of its own, so that a simulator can run it.
+ * The standby logic of a node: the loops that poll etcd and the backup stores, the takeover and
+ * follow operations, and the decision whether etcd starts read-only. It has no threads of its own,
+ * so that a simulator can run it.
  */
 final class Standby {
 
@@ -118,7 +119,8 @@ final class Standby {
       return;
     }
     if (isStandby() && parts.memory().get().origin() == null) {
-      // Every node takes part in reinitializing, so the cooldown survives a leader change.
+      // Start the cooldown between catch-up restores here. Every node takes part in reinitializing
+      // a standby, so the cooldown survives a leader change.
       following.catchUp().startCooldown();
     }
     long millis = asOf.map(Instant::toEpochMilli).orElse(0L);
@@ -130,9 +132,9 @@ final class Standby {
   }
 
   /**
-   * Decides whether etcd starts read-only. A primary with standbys first reads its store, because a
-   * standby may have taken over while it was down. If the store cannot be read, etcd starts
-   * writable.
+   * Decides whether etcd starts read-only. A primary with standbys first reads its backup store,
+   * because a standby may have taken over while the primary was down. If the store cannot be read,
+   * etcd starts writable.
    *
    * @param others the client URLs of the cluster that this node joins
    * @param current whether the node has just checked its role
@@ -155,8 +157,9 @@ final class Standby {
   }
 
   /**
-   * Adopts the role of the cluster that this node joins. A standby that was just restored has no
-   * role yet, so the node stays read-only if the cluster is likely to be one.
+   * Adopts the role of the cluster that this node joins. If no role can be read but the cluster is
+   * likely to be a standby, the node stays read-only, because a newly restored standby has no role
+   * yet.
    */
   private void join(List<String> others) throws E2dException {
     Optional<ClusterRole> role = Optional.empty();
@@ -261,7 +264,7 @@ final class Standby {
     return isStandby() ? Optional.of(following.lag().view(gate.isClosed())) : leading.view();
   }
 
-  /** Called after the loops have ended. */
+  /** Stops renewing the leases. Called after the loops have stopped. */
   void close() {
     keeper.close();
   }

@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** The operations that change the role of a cluster. */
+/** The takeover and follow commands, which make a cluster the primary or a standby. */
 @Component
 @CommandSpec(
     name = "takeover",

@@ -16,8 +16,8 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /**
- * The production threads and waits of a node. Once this is closed, calls and pauses fail with
- * CANCELLED.
+ * Runs the standby code's background tasks and waits in production, with real threads. After {@code
+ * close}, calls and pauses fail with CANCELLED.
  */
 final class StandbyThreads implements StandbyStore.Timer, AutoCloseable {
   private final ExecutorService threads =

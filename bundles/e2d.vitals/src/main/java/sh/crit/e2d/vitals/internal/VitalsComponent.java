@@ -34,8 +34,8 @@ import sh.crit.e2d.vitals.internal.local.EtcdAsker;
 import sh.crit.e2d.vitals.internal.local.LocalMeasurements;
 
 /**
- * Starts the measurements and collects their values. They restart when a referenced service
- * changes.
+ * Starts the node's measurements and collects their values. The measurements restart when a
+ * referenced OSGi service changes.
  */
 @Component(
     immediate = true,

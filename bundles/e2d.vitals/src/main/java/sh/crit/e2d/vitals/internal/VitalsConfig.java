@@ -3,7 +3,7 @@ package sh.crit.e2d.vitals.internal;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
-/** What the measurements need to know about this node. */
+/** The settings of this node that the measurements need. */
 @ObjectClassDefinition(name = "vitals", description = "The measurements of the node and its etcd")
 public @interface VitalsConfig {
   @AttributeDefinition(description = "the node's data directory, absolute")

@@ -14,9 +14,9 @@ import sh.crit.e2d.standby.internal.state.Promotion;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 
-/** Tells the operator what a failover does, and what it may lose. */
+/** Describes for the operator what a failover will do, and which data may be lost. */
 final class FailoverEffects {
-  /** Half of the amount by which a restore raises the revision. */
+  /** The threshold for detecting that a restore has raised the revision: half of the increase. */
   private static final long RAISED = 500_000_000;
 
   private final StandbyParts parts;

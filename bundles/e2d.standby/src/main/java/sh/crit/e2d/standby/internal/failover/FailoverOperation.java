@@ -24,8 +24,8 @@ public final class FailoverOperation {
   static final String FORCE = "e2d takeover --force";
 
   /**
-   * The timeout for a store that has just failed, so that a forced failover does not wait for it
-   * again.
+   * The timeout with which a forced failover reads the primary's backup store if that store has
+   * just failed. It is short, so that the failover does not wait for the store again.
    */
   private static final Duration FAILING_STORE = Duration.ofMillis(500);
 
@@ -36,7 +36,7 @@ public final class FailoverOperation {
   private final ClusterRole role;
   private final boolean force;
 
-  /** The objections to a failover without force. */
+  /** The reasons to refuse the failover unless it is forced. */
   private final List<String> doubts = new ArrayList<>();
 
   private Optional<Succession> record = Optional.empty();
@@ -106,9 +106,9 @@ public final class FailoverOperation {
   }
 
   /**
-   * Refuses the failover if the succession record in the primary's store shows another failover.
-   * Force overrides only the pending request of another standby, which has not accepted any write
-   * yet.
+   * Refuses the failover if the succession record in the primary's backup store shows another
+   * failover. Force overrides only a pending switchover request, because the requesting standby has
+   * not accepted any write yet.
    */
   static void requireFree(Succession found, State state, boolean force) throws E2dException {
     if (found.stage() == Stage.PRIMARY || (force && found.stage() == Stage.REQUESTED)) {
@@ -123,7 +123,9 @@ public final class FailoverOperation {
             : found.other() + " is the primary now; run e2d follow to follow it");
   }
 
-  /** Checks whether the primary is alive. A forced failover does not wait for its answer. */
+  /**
+   * Checks whether the primary is alive. A forced failover does not wait for the primary to answer.
+   */
   private void checkPrimaryAlive() {
     try {
       boolean asks = !force && doubts.isEmpty();

@@ -10,12 +10,13 @@ import sh.crit.e2d.standby.internal.state.Heartbeat;
 /**
  * What a standby has determined before a failover.
  *
- * @param storeAnswers whether the record in the primary's store could be read
- * @param applier empty if the changes in that store cannot be read
+ * @param storeAnswers whether the succession record in the primary's backup store could be read
+ * @param applier applies the changes from that store; empty if they cannot be read
  * @param heartbeat the primary's last heartbeat
  * @param lives whether the primary is known to be alive
- * @param outdatedUsers whether the primary has changed its users since this standby was initialized
- * @param doubts the objections to a failover without force
+ * @param outdatedUsers whether the primary's etcd users have changed since this standby was
+ *     initialized
+ * @param doubts the reasons to refuse the failover unless it is forced
  */
 record FailoverPlan(
     State state,
@@ -28,12 +29,12 @@ record FailoverPlan(
     boolean outdatedUsers,
     List<String> doubts) {
 
-  /** Whether the primary hands over, so that no write is lost. */
+  /** Whether this is a switchover, in which the primary stops first and no write is lost. */
   boolean isPlanned() {
     return lives && !force;
   }
 
-  /** The facts that the operator confirms. */
+  /** Returns the facts of the plan that the operator confirms, as one string. */
   String basis() {
     return String.join(
         " ",

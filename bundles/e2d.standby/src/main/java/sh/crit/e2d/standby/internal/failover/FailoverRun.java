@@ -27,8 +27,8 @@ final class FailoverRun implements PreparedOperation.Action {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverRun.class);
 
   /**
-   * How long the operation waits for the outcome. After it returns, the nodes continue the
-   * failover.
+   * How long the operation waits for the outcome. The nodes continue the failover even after the
+   * operation has returned.
    */
   private static final Duration OUTCOME = Duration.ofMinutes(2);
 
@@ -36,7 +36,8 @@ final class FailoverRun implements PreparedOperation.Action {
   private static final Duration RETRIES = Duration.ofSeconds(30);
 
   /**
-   * The errors that are not retried: the changes are missing, damaged, or do not match the keys.
+   * The errors that are not retried: the primary's changes are missing, are damaged, or do not
+   * match this standby's keys.
    */
   private static final Set<ErrorCode> HOPELESS =
       Set.of(ErrorCode.COMPACTED, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.PRECONDITION_FAILED);
@@ -64,9 +65,9 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Tests that the cluster accepts writes, because only a write reveals whether the other members
-   * reject writes. The test writes the cluster's role, and records in it whether the plan accepts
-   * outdated users.
+   * Tests that the cluster accepts writes by rewriting its role in etcd. Only a write reveals
+   * whether the other members reject writes. The written role also records whether the confirmed
+   * plan accepts that this standby's etcd users are outdated.
    */
   private void proveWritable() throws E2dException {
     FailoverOperation.requireWritable(node);
@@ -84,8 +85,8 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Records this cluster as the successor in the primary's succession record, unless another
-   * cluster has claimed the succession.
+   * Records this cluster as the successor in the succession record in the primary's backup store.
+   * Throws if another cluster is already taking over, or has done so.
    */
   private Succession claim(Stage stage, long revision) throws E2dException {
     proveWritable();
@@ -141,8 +142,8 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Tries to promote the cluster, and returns whether it has stopped being a standby. From then on
-   * its etcd members may restart.
+   * Tries to promote the cluster, and returns whether it has stopped being a standby. Once it has,
+   * its etcd members may restart at any time.
    */
   private boolean promote(long id, boolean last) throws E2dException {
     try {
@@ -162,8 +163,8 @@ final class FailoverRun implements PreparedOperation.Action {
   }
 
   /**
-   * Applies all changes in the store, for as long as there is progress. Only a forced failover may
-   * leave some unapplied.
+   * Applies all changes in the primary's backup store, and retries as long as there is progress.
+   * Only a forced failover may leave changes unapplied.
    */
   private void drain() throws E2dException {
     long moved = node.nanos();

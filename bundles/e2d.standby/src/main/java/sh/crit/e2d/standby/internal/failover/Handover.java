@@ -15,19 +15,19 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 
 /**
- * The two waits of the switchover command: first for the standby to catch up while the primary
- * accepts writes, then for the last changes. The loops of the nodes do the actual work.
+ * Waits during a switchover: first for the standby to catch up while the primary accepts writes,
+ * then for the primary's last changes. The nodes' background loops do the actual work.
  *
- * <p>Once the primary has stopped, the standby has 20 seconds to apply the last changes, or up to a
- * minute if they keep arriving. Both limits are extended by twice the primary's deltaInterval. If
- * the standby misses the limit, the primary accepts writes again.
+ * <p>Once the primary has stopped accepting writes, the standby has 20 seconds to apply the last
+ * changes, or up to a minute if they keep arriving. Both limits are extended by twice the primary's
+ * deltaInterval. If the standby misses the limit, the primary accepts writes again.
  */
 record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 
   /**
-   * How long the command waits for the standby to catch up. The standby continues afterwards, but
-   * the command gives up, so that the primary does not stop hours later, when nobody is there to
-   * move its clients.
+   * How long the command waits for the standby to catch up. The command then gives up, while the
+   * standby keeps catching up. Otherwise the primary could stop hours later, when nobody is there
+   * to redirect its clients.
    */
   static final Duration CATCH_UP = Duration.ofMinutes(2);
 

@@ -16,8 +16,9 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Asks a primary through its backup store whether it is alive. The standby registers again in the
- * succession record there, and each node of the primary answers with a heartbeat.
+ * Asks a primary through its backup store whether it is alive. To ask, the standby renews its
+ * registration in that store's succession record. Each node of the primary answers by writing a
+ * heartbeat.
  *
  * <p>A primary that is cut off from its store, or on which no e2d runs, is considered lost, even
  * though it may still be accepting writes.
@@ -27,14 +28,14 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
   private static final Logger LOG = LoggerFactory.getLogger(PrimaryQuestion.class);
 
   /**
-   * The time to answer once the primary has had a standby. Each of its nodes then reads the record
-   * at least every 10 seconds.
+   * How long a primary that has had a standby gets to answer. Each of its nodes reads the
+   * succession record at least every 10 seconds.
    */
   private static final Duration ANSWER = Duration.ofSeconds(20);
 
   /**
-   * The time to answer if the primary has not had a standby yet. Only the leader's node then reads
-   * the record every 10 seconds. That node may be down, and the other nodes take 70 seconds.
+   * How long a primary that has never had a standby gets to answer. Its leader's node reads the
+   * succession record every 10 seconds, but may be down. The other nodes take up to 70 seconds.
    */
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(80);
 
@@ -42,9 +43,9 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
   private static final long LOOK_MILLIS = 250;
 
   /**
-   * Whether the primary is alive; false only if it was asked and had time to answer.
+   * Whether the primary is alive; false only if it was asked and did not answer in time.
    *
-   * @throws E2dException if that cannot be determined
+   * @throws E2dException if it cannot be determined whether the primary is alive
    */
   boolean isAnswered() throws E2dException {
     PrimaryMonitor watch = lag.primaryMonitor();
@@ -68,7 +69,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
     return false;
   }
 
-  /** Returns the minimum time to wait for a primary with this last heartbeat. */
+  /** Returns how long the primary gets to answer, given its last heartbeat. */
   static Duration timeToAnswer(Heartbeat last) {
     return last.exists() ? ANSWER : FIRST_ANSWER;
   }

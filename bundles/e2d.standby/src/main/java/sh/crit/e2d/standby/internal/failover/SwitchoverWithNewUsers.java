@@ -15,11 +15,11 @@ import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /**
- * A switchover of a standby with outdated users. The standby reinitializes only once, because the
- * switchover would never finish if the primary's users kept changing. The primary accepts writes
- * during the restore.
+ * A switchover to a standby whose etcd users are outdated. The standby first reinitializes from a
+ * backup with newer users, while the primary still accepts writes. It does so only once, because
+ * the switchover would otherwise never finish if the primary's users kept changing.
  *
- * @param previous the role for which the plan was made
+ * @param previous the standby's role when the switchover was planned
  */
 record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole previous)
     implements PreparedOperation.Action {
@@ -39,7 +39,7 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole pr
     return new FailoverRun(parts, lag, plan).run();
   }
 
-  /** Returns when this node or the leader's node has begun the restore. */
+  /** Begins the restore, and returns as soon as this node or the leader's node has begun it. */
   private void beginRestore() throws E2dException {
     String obstacle = "";
     for (long begun = parts.node().nanos(); !parts.node().isOver(begun, Handover.CATCH_UP); ) {

@@ -19,10 +19,11 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Plans and carries out the operator's decision to make a fenced cluster the primary again.
+ * Plans and carries out the operator's decision to make a fenced cluster (one whose writes a
+ * failover has blocked) the primary again.
  *
- * <p>The operation is refused for 90 seconds after e2d follow, and while the database is at its
- * quota.
+ * <p>The operation is refused for 90 seconds after {@code e2d follow}, and while the database is at
+ * its quota.
  */
 public final class TakeBackOperation {
 
@@ -73,8 +74,8 @@ public final class TakeBackOperation {
   }
 
   /**
-   * Refuses while a follow operation is in progress, because its restore would discard writes that
-   * the cluster acknowledges.
+   * Refuses the operation while {@code e2d follow} is in progress, because that command's restore
+   * would discard writes that the cluster acknowledges in the meantime.
    */
   private void requireNoRestore(Succession record) throws E2dException {
     if (parts.restores().isRestoring(record)) {
@@ -124,8 +125,8 @@ public final class TakeBackOperation {
   }
 
   /**
-   * Writes the succession record before lifting the fences, because otherwise the other nodes would
-   * fence the cluster again.
+   * Makes the cluster the primary again. The succession record is written before the fences are
+   * lifted, because otherwise the other nodes would read it and fence the cluster again.
    */
   private List<String> run(Optional<StandbyStore.Read> own, ClusterRole role, long shared)
       throws E2dException {

@@ -15,18 +15,19 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /**
- * Lets a standby that is far behind restore its primary's newest state, if that is clearly quicker
- * than applying the changes. A restore interrupts the standby's readers, so in case of doubt the
- * changes are applied. One thread at a time, except for {@link #startCooldown}.
+ * Lets a standby that is far behind restore its primary's newest backup, if that is clearly quicker
+ * than applying the changes. A restore interrupts the standby's clients, so in case of doubt the
+ * changes are applied. Not thread-safe, except for {@link #startCooldown}.
  *
- * <p>There is no restore after an unplanned failover was confirmed, while a member is missing or
- * paused, or while a node lacks disk space. A planned failover that is still waiting for the
- * standby is cancelled, with nothing changed, when the members stop.
+ * <p>No restore begins after an unplanned failover was confirmed, while a member is missing or
+ * paused, or while a node lacks disk space. If a switchover is still waiting for the standby when
+ * the restore stops the members, the switchover is cancelled and changes nothing.
  *
  * <p>A standby restores itself at most once an hour, and only while it receives its primary's
- * heartbeats, because it must stay ready to take over. If the primary is lost but its store is
- * safe, {@code e2d follow} does the same restore. If the store is lost during a restore, the
- * standby waits for it, and its previous data is still in {@code DATADIR/e2d/aside}.
+ * heartbeats, because it must stay ready to take over. If the primary is lost but its backup store
+ * is intact, {@code e2d follow} does the same restore. If the store is lost during a restore, the
+ * standby waits for the store, and the standby's previous data is still in {@code
+ * DATADIR/e2d/aside}.
  */
 public final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -43,7 +44,10 @@ public final class CatchUp {
    */
   private static final Duration REST = Duration.ofHours(1);
 
-  /** The minimum time that a restore must save to be prepared, and then to be carried out. */
+  /**
+   * The minimum time savings for preparing a restore and, in the next constant, for carrying it
+   * out.
+   */
   private static final Duration WORTH_PREPARING = Duration.ofMinutes(2);
 
   private static final Duration WORTH_STOPPING = Duration.ofMinutes(1);
@@ -99,8 +103,8 @@ public final class CatchUp {
   }
 
   /**
-   * Records that the leader's node has applied changes up to a revision, and restores if that saves
-   * enough time.
+   * Records that this node, the leader's, has applied changes up to a revision. Restores the newest
+   * backup if that saves enough time.
    */
   void applied(State state, ClusterRole role, long revision) throws E2dException {
     double pace = measure(revision);
@@ -133,8 +137,8 @@ public final class CatchUp {
   }
 
   /**
-   * Returns the seconds per revision at the end of a period in which the primary sent a heartbeat,
-   * and otherwise 0.
+   * Returns the seconds needed to apply one revision, if a period has just ended in which the
+   * primary sent a heartbeat; otherwise 0.
    */
   private double measure(long revision) {
     double before = lastPace;
@@ -156,8 +160,8 @@ public final class CatchUp {
   }
 
   /**
-   * Whether a restore saves enough time. Its duration counts twice, as a margin for the other
-   * nodes, which repeat this node's work.
+   * Whether a restore saves enough time. The restore's duration is doubled, as a margin for the
+   * other nodes, which repeat this node's work.
    */
   private static boolean saves(Duration least, double applySeconds, double restoreSeconds) {
     return applySeconds - 2 * restoreSeconds > least.toSeconds();
@@ -214,8 +218,8 @@ public final class CatchUp {
   }
 
   /**
-   * Requires a new heartbeat. A standby whose primary is down must stay ready to take over, and may
-   * soon lose the store too.
+   * Waits for a new heartbeat from the primary, and refuses the restore if none arrives. A standby
+   * whose primary is down must stay ready to take over, and may soon lose the backup store too.
    */
   private void requirePrimary(ClusterRole role) throws E2dException {
     long cluster = role.history().clusterId();

@@ -21,17 +21,18 @@ import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /**
- * Applies the changes in one primary's store to this cluster. One thread at a time.
+ * Applies the changes (incremental backups) in a primary's backup store to this standby. Not
+ * thread-safe.
  *
- * <p>The standby reinitializes if changes could not be applied for a minute. If a lease has expired
- * while no e2d ran, it does so at most once in 10 minutes. Each lease gets a lifetime of at least
- * 10 seconds, so that a busy standby can renew it in time. This minimum grows by a second for every
- * 500 leases and for every 128 MiB of the database, up to a minute.
+ * <p>The standby reinitializes from a backup if changes could not be applied for a minute. It also
+ * reinitializes, at most once in 10 minutes, if a lease has expired while no e2d ran. Each lease
+ * gets a TTL of at least 10 seconds, so that a busy standby can renew it in time. This minimum
+ * grows by a second for every 500 leases and for every 128 MiB of the database, up to a minute.
  *
  * <p>Under load, several consecutive changes are applied in one revision. Watches still see them in
  * order, but revisions and etcd's hashes differ from the primary's. Two new keys with leases never
- * share a revision, because locks depend on their order, and neither do two changes of the same
- * key.
+ * share a revision, because locks depend on their order. Two changes of the same key never share
+ * one either.
  */
 public final class ChangeApplier {
 
@@ -45,7 +46,7 @@ public final class ChangeApplier {
    */
   private static final int STEP_REVISIONS = 2000;
 
-  /** How often the users are compared while no keys change. */
+  /** How often the standby's etcd users are compared with the primary's while no keys change. */
   private static final Duration USERS = Duration.ofSeconds(2);
 
   private final StandbyParts parts;
@@ -60,10 +61,10 @@ public final class ChangeApplier {
    */
   private Duration limit = FIRST_LIMIT;
 
-  /** Changes that were read, and wait for the next step. */
+  /** Changes that were read but not completely applied. The next step continues with them. */
   private Optional<Replication.Changes> rest = Optional.empty();
 
-  /** The version of this standby's users, which never changes; 0 until it is read. */
+  /** The version of this standby's etcd users, which never changes; 0 until it is read. */
   private long ownUsers;
 
   private long comparedNanos;
@@ -96,7 +97,7 @@ public final class ChangeApplier {
         : new ClusterRole.Divergence("this standby was written to, at key " + key, true);
   }
 
-  /** The next changes, as {@link Replication.Tail#after}. */
+  /** Reads the next changes; see {@link Replication.Tail#after}. */
   public Optional<Replication.Changes> next(State state, ClusterRole role, boolean search)
       throws E2dException {
     StandbyStore.Call<Optional<Replication.Changes>> call =
@@ -121,8 +122,8 @@ public final class ChangeApplier {
   }
 
   /**
-   * Whether the primary has changed its users. This detects every such change that precedes the key
-   * changes read so far.
+   * Whether the primary's etcd users have changed since this standby was initialized. This detects
+   * every change of users that precedes the key changes read so far.
    */
   public boolean hasOutdatedUsers(ClusterRole role) throws E2dException {
     if (role.users().outdated()) {
@@ -140,16 +141,17 @@ public final class ChangeApplier {
   }
 
   /**
-   * Applies the next changes, or records in the role why no more can be applied.
+   * Applies the next changes, or records in the cluster's role why no more can be applied.
    *
-   * @return the revision reached, which stays the same if the role had to change first; empty if
-   *     there were no changes
+   * @return the revision reached, which is unchanged if this step only marked the users as
+   *     outdated; empty if no changes were applied
    */
   public OptionalLong step(State state, ClusterRole role, boolean search) throws E2dException {
     try {
       return take(state, role, search);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      // The same changes may cause this error again, and then only a newer backup can skip them.
+      // Report this as an ordinary failure. The same changes may cause the error again, and can
+      // then only be skipped by restoring a newer backup.
       String what =
           "the changes after revision " + state.position().revision() + " cannot be applied: " + e;
       throw new E2dException(ErrorCode.FAILED, "standby.follow", role.source(), what, e);
@@ -159,7 +161,8 @@ public final class ChangeApplier {
   private OptionalLong take(State state, ClusterRole role, boolean search) throws E2dException {
     Optional<EtcdStandby.LocalChange> local =
         role.divergence() == null ? mirror.localChange(state) : Optional.empty();
-    // Do not compact a local change until the role has recorded it.
+    // Do not compact a change that was made on this standby until the role has recorded it as a
+    // divergence.
     space.keep(local.map(change -> change.revision() - 1).orElse(state.revision()));
     if (role.divergence() != null || local.isPresent()) {
       stop(state, role, local.map(ChangeApplier::describe).orElse(role.divergence()));
@@ -186,7 +189,7 @@ public final class ChangeApplier {
   }
 
   /**
-   * Waits until the role that any node has cached has expired, so that all nodes refuse clients;
+   * Waits until every node's cached copy of the role has expired, so that all nodes refuse clients;
    * see {@link ClientGate}.
    */
   private void awaitRefusal() throws E2dException {

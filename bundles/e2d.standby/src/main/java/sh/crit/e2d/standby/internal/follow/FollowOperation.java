@@ -34,9 +34,9 @@ public record FollowOperation(StandbyParts parts) {
   }
 
   /**
-   * Makes the plan.
+   * Plans the operation.
    *
-   * @param named the store to follow; empty for the default
+   * @param named the URL of the backup store to follow; empty for the default
    */
   public PreparedOperation prepare(String named) throws E2dException {
     StandbyNode node = parts.node();
@@ -105,8 +105,8 @@ public record FollowOperation(StandbyParts parts) {
   }
 
   /**
-   * Returns the store that a standby follows next: that of its primary's successor, or the
-   * configured one.
+   * Returns the backup store that a standby follows by default: the configured or current one, or
+   * its successor's store if another cluster has taken over from it.
    */
   private String nextOf(ClusterRole role) throws E2dException {
     boolean configured = role.supersedes() == 0 && !parts.node().follow().isEmpty();
@@ -115,7 +115,10 @@ public record FollowOperation(StandbyParts parts) {
     return record.stops(0) && record.stage() != Stage.REQUESTED ? record.successor() : source;
   }
 
-  /** The revision after which the cluster has changes that its successor lacks. */
+  /**
+   * Returns the revision after which the cluster has changes that its successor lacks; empty if it
+   * is unknown.
+   */
   public static OptionalLong since(Succession own, Optional<ClusterRole> role) {
     if (own.revision() != 0) {
       return OptionalLong.of(own.revision());
@@ -148,8 +151,9 @@ public record FollowOperation(StandbyParts parts) {
   }
 
   /**
-   * Writes the store to follow into the cluster's own succession record, and then restores. The
-   * record shows all nodes, including those that start later, where the backup is.
+   * Writes the URL of the store to follow into the cluster's own succession record, and then
+   * restores the backup. All nodes, including those that start later, learn from that record where
+   * the backup is.
    */
   private List<String> follow(State state, String source, String backup) throws E2dException {
     StandbyStore.Read read = parts.store().read(parts.node().ownStore());

@@ -23,9 +23,9 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * The backups that nodes without data restore: those of the followed store for a standby, and the
- * cluster's own otherwise. The ID of a followed backup has a prefix, so that all initial members
- * agree on what kind of cluster they bootstrap.
+ * The backups that nodes without data restore: those in the primary's backup store for a standby,
+ * and the cluster's own otherwise. The ID of a primary's backup gets a prefix, so that all initial
+ * members agree on whether they bootstrap a standby.
  */
 public final class FollowedBackups implements Backups {
 
@@ -39,8 +39,8 @@ public final class FollowedBackups implements Backups {
   private static final long LOOK_MILLIS = 500;
 
   /**
-   * The timeout for store calls. It is long, because the first call loads the store's library, and
-   * the store's own client knows best when to give up. After a failure here, the node suggests
+   * The timeout for store calls. It is long, because the first call loads the store's client
+   * library, which knows best when to give up. Giving up early would also make the node suggest
    * starting an empty cluster.
    */
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
@@ -58,10 +58,10 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * Returns the store that the cluster follows if it starts now; empty if it is not a standby. The
-   * cluster's own succession record takes precedence over the configuration, which failover and
-   * failback do not update. A standby whose configuration has lost the follow setting must not come
-   * back as a second primary.
+   * Returns the store that the cluster would follow if it started now; empty if it is not a
+   * standby. The cluster's own succession record takes precedence over the configuration, because
+   * failover and failback do not update the configuration. A standby that has lost its {@code
+   * follow} setting must not come back as a second primary.
    */
   public static Optional<String> source(StandbyParts parts) throws E2dException {
     Succession own = ownRecord(parts);
@@ -80,8 +80,9 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * Reads the cluster's own record. A cluster that was never involved with a standby is restored
-   * even if it is not permitted to read the record.
+   * Reads the cluster's own succession record. If {@code follow} is not set, only an unreachable
+   * store is an error, so that a cluster without standbys is restored even if it lacks permission
+   * to read the record.
    */
   private static Succession ownRecord(StandbyParts parts) throws E2dException {
     try {
@@ -95,7 +96,7 @@ public final class FollowedBackups implements Backups {
     return parts.memory().get().seen();
   }
 
-  /** The newest state in the store of a primary. */
+  /** Returns the newest backup in the store of a primary. */
   public static Offer newest(StandbyParts parts, String url) throws E2dException {
     return newest(parts, url, RestoreMeter.untimed(LOG::debug));
   }
@@ -113,7 +114,8 @@ public final class FollowedBackups implements Backups {
             .backups(url)
             .newest(progress)
             .orElseThrow(() -> missing(url, "has no backup to follow yet; " + MAKE));
-    // A cluster that was just restored has not replaced the backups of its predecessor yet.
+    // If the primary was just restored, the newest backup may still be from the cluster that it
+    // replaced.
     if (isReplaced(parts, url, record, offer.clusterId())) {
       throw missing(url, "has no backup of its current cluster yet; " + MAKE);
     }
@@ -128,7 +130,10 @@ public final class FollowedBackups implements Backups {
         offer.follows());
   }
 
-  /** Whether restoring this offer would continue the history that the standby currently follows. */
+  /**
+   * Whether the offered backup belongs to the history (cluster and timeline) that the standby
+   * currently follows.
+   */
   static boolean continues(StandbyParts parts, ClusterRole role, Offer offer) throws E2dException {
     return parts
             .store()
@@ -139,13 +144,14 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * Whether the primary was recovered between the standby's position and the offered backup, so
-   * that the primary may lack data that the standby has. The backups in between do not matter, and
-   * may be gone.
+   * Whether the primary went through a recovery between the standby's last applied revision and the
+   * offered backup. If so, the primary may lack data that the standby has. The check does not need
+   * the backups in between, which may have been deleted.
    */
   static boolean hasJumped(StandbyParts parts, ClusterRole role, long position, Offer offer)
       throws E2dException {
-    // Do not use the offer's term: it only ranks offers, and is lowered if the data is in doubt.
+    // Read the backup's Raft term from the store. The offer's term serves only to rank offers, and
+    // is lowered if the data is in doubt.
     long term = parts.store().replication().term(role.source(), plain(offer.id()));
     return RestoreTime.hasJumped(role.sourceTerm(), position, term, offer.revision());
   }
@@ -242,8 +248,8 @@ public final class FollowedBackups implements Backups {
   }
 
   /**
-   * Prefers the cluster's own last etcd version, because a standby may have been upgraded before
-   * its primary.
+   * Returns the last etcd version, preferring the cluster's own to the primary's, because a standby
+   * may have been upgraded before its primary.
    */
   @Override
   public Optional<LastEtcd> lastEtcd(String id) throws E2dException {

@@ -12,23 +12,24 @@ import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /**
- * Gives a standby the users of its primary by reinitializing it, because only full backups contain
- * users.
+ * Gives a standby its primary's etcd users by reinitializing the standby from a full backup.
+ * Incremental backups do not contain users.
  */
 public record NewUsers(StandbyParts parts, ClusterRole role) {
   private static final Logger LOG = LoggerFactory.getLogger(NewUsers.class);
 
-  /** Which users the primary's newest full backup contains. */
+  /** How up to date the users in the primary's newest full backup are. */
   public enum Backup {
     NO_NEWER_USERS,
-    /** The backup has newer users, but they have changed again since. */
+    /** The backup's users are newer than the standby's, but older than the primary's. */
     NEWER_USERS,
     CURRENT_USERS
   }
 
   public Backup backup() throws E2dException {
     Replication.Users stored = parts.store().users(role.source());
-    // A backup without a users version counts as current, unless the store records a later version.
+    // A backup that does not record the version of its users is treated as current, unless the
+    // store records a later version.
     if (stored.latest() != 0 && stored.backedUp() <= parts.store().ownUsers()) {
       return Backup.NO_NEWER_USERS;
     }

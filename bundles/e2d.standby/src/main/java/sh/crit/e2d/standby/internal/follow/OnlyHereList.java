@@ -36,7 +36,7 @@ record OnlyHereList(StandbyParts parts) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  /** Returns a one-line summary for a plan. */
+  /** Returns a one-line summary of these keys for the plan that the operator confirms. */
   String describe(long since) throws E2dException {
     List<String> first = new ArrayList<>();
     AtomicLong count = new AtomicLong();

@@ -10,14 +10,14 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 
 /**
  * Tracks the primary's heartbeats on a node of a standby. A primary is alive if its heartbeat
- * changes. The timestamp in a heartbeat comes from another machine's clock, and proves nothing.
- * Thread-safe.
+ * changes. The timestamp in a heartbeat does not prove that, because it comes from another
+ * machine's clock. Thread-safe.
  */
 public final class PrimaryMonitor {
 
   /**
-   * How recent a heartbeat must be. A primary writes one every two seconds, and a node polls every
-   * second.
+   * How recent a heartbeat must be to show that the primary is alive. A primary writes one every
+   * two seconds, and a node polls every second.
    */
   private static final Duration LATELY = Duration.ofSeconds(5);
 
@@ -25,8 +25,8 @@ public final class PrimaryMonitor {
   private static final Duration CLOSELY = Duration.ofSeconds(10);
 
   /**
-   * How long the result stays valid after the primary has failed to answer. An operator reads a
-   * plan before confirming it, and should not have to wait for the primary again.
+   * How long the primary is considered lost after it has failed to answer. An operator who reads a
+   * failover plan and then confirms it should not have to wait for the primary again.
    */
   private static final Duration QUESTION_STANDS = Duration.ofMinutes(5);
 
@@ -41,7 +41,7 @@ public final class PrimaryMonitor {
    */
   private OptionalLong lastSeenNanos = OptionalLong.empty();
 
-  /** The time on the primary's clock at about the moment when it was last seen. */
+  /** The time on the primary's clock at about {@code lastSeenNanos}. */
   private long lastSeenMillis;
 
   private OptionalLong unansweredNanos = OptionalLong.empty();
@@ -66,7 +66,7 @@ public final class PrimaryMonitor {
     blind = false;
   }
 
-  /** Records that the store has failed, so the primary may have been unable to answer. */
+  /** Records that the backup store has failed, so the primary may have been unable to answer. */
   public synchronized void storeFailed() {
     blind = true;
     unansweredNanos = OptionalLong.empty();
@@ -104,8 +104,8 @@ public final class PrimaryMonitor {
   }
 
   /**
-   * Estimates the current time on the primary's clock. Until a heartbeat was seen, this node's
-   * clock is used instead.
+   * Estimates the current time on the primary's clock. Until the heartbeat has been seen to change,
+   * returns the time on this node's clock.
    */
   synchronized long primaryMillis() {
     return lastSeenNanos.isPresent()

@@ -25,11 +25,11 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Follows the primary's backup store on a node of a standby. Each node reads the succession record
- * and the heartbeat. The leader's node applies the changes, and the other nodes also apply them if
- * that stalls.
+ * Follows the primary's backup store on a node of a standby. Each node reads the store's succession
+ * record, which shows any failover, and the primary's heartbeat. The leader's node applies the
+ * primary's changes. If it stalls, the other nodes apply them too.
  *
- * <p>One thread at a time runs the iterations; any thread may request the view.
+ * <p>Iterations must not run concurrently. Any thread may request the status view.
  */
 public final class StandbyDuties {
 
@@ -49,8 +49,8 @@ public final class StandbyDuties {
   private static final Duration GAP = Duration.ofSeconds(10);
 
   /**
-   * How long and how often any other failure at one revision is retried before the standby restores
-   * a backup.
+   * For how long, and at least how many times, a failure other than a gap is retried at one
+   * revision before the standby restores a backup.
    */
   private static final Duration HOPELESS = Duration.ofMinutes(1);
 
@@ -58,7 +58,7 @@ public final class StandbyDuties {
 
   /**
    * The time limits of a switchover, during which the primary accepts no writes. The longer limit
-   * applies only while its last changes keep arriving.
+   * applies only while the primary's last changes keep arriving.
    */
   private static final Duration HANDOVER = Duration.ofSeconds(20);
 
@@ -100,7 +100,10 @@ public final class StandbyDuties {
 
   private long triedRevision;
 
-  /** Why the changes after the position are not applied, since when, and after how many tries. */
+  /**
+   * Why the next changes cannot be applied. The next two fields hold the time of the first failure
+   * and the number of failures.
+   */
   private Optional<E2dException> failure = Optional.empty();
 
   private long failureNanos;
@@ -193,8 +196,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Whether applying has stalled. A pause between two chunks (incremental backups) of the primary
-   * is normal, unless a failover has requested the last chunk.
+   * Whether applying changes has stalled. A pause between two incremental backups of the primary is
+   * normal, unless a switchover is waiting for the last one.
    */
   private boolean isStalled() {
     Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
@@ -292,8 +295,8 @@ public final class StandbyDuties {
       boolean gap = e.code() == ErrorCode.COMPACTED || e.code() == ErrorCode.SNAPSHOT_DAMAGED;
       applied = gap ? applied : -1;
       failureNanos = failures == 0 ? node.nanos() : failureNanos;
-      // Ignore a gap while this standby is up to date and its primary is alive, because a copy of
-      // the primary may back up to the same store for a while.
+      // Ignore a gap while this standby is up to date and its primary is alive. The gap may come
+      // from a copy of the primary cluster that backs up to the same store for a while.
       boolean harmless = gap && !isBehind() && lag.primaryMonitor().silence().compareTo(GAP) < 0;
       failure = harmless ? Optional.empty() : Optional.of(e);
       failures = harmless ? 0 : failures + 1;
@@ -302,8 +305,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Registers this standby in the primary's record, so that the primary writes heartbeats even if
-   * the standby is far behind or stuck.
+   * Registers this standby in the primary's succession record, so that the primary writes
+   * heartbeats even if the standby is far behind or stuck.
    */
   private void register(StandbyStore.Read from) throws E2dException {
     if (from.record().needsFollower(node.now())) {
@@ -316,8 +319,8 @@ public final class StandbyDuties {
   /** Does the housekeeping of the leader's node when no more changes can be applied. */
   private void maintain(State state, ClusterRole role) throws E2dException {
     if (role.restoring() != 0 && !parts.restores().isRestoring(role)) {
-      // Clear the expired reservation, or a node that starts later would wait for that restore
-      // again.
+      // Clear the expired restore reservation from the role. Otherwise a node that starts later
+      // would wait for that restore again.
       parts.set(state, role.restoringAt(Instant.EPOCH));
     } else if (needsBackup(role)) {
       startOver(state, role);
@@ -329,8 +332,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Reinitializes the standby as soon as a backup has the primary's current users. Restoring a
-   * backup whose users are also outdated would only block failover for a while.
+   * Reinitializes a standby with outdated etcd users as soon as a backup has the primary's current
+   * users. Restoring a backup whose users are also outdated would only block failover for a while.
    */
   private void renewUsers(State state, ClusterRole role) throws E2dException {
     if (!role.refusesClients()
@@ -356,8 +359,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Whether the standby must reinitialize from a backup. A full database is no reason: the changes
-   * are not at fault, and a backup would not fit either.
+   * Whether the standby must reinitialize from a backup. It does not if its database is full,
+   * because the changes are then not at fault, and a backup would not fit either.
    */
   private boolean needsBackup(ClusterRole role) throws E2dException {
     if (role.divergence() != null) {
@@ -376,10 +379,10 @@ public final class StandbyDuties {
   }
 
   /**
-   * Reinitializes a standby that no client has written to, so that it has no data of its own. Only
-   * a backup that contains all of the standby's data is accepted, so that a primary that came back
-   * empty, or from a recovery, cannot destroy the last copy. If a backup does not help, the next
-   * backup is tried as soon as it exists.
+   * Reinitializes the standby from the newest backup. Called only if no client has written to the
+   * standby. The backup must contain all of the standby's data, so that a primary that came back
+   * empty, or from a recovery, cannot destroy the last copy of that data. If a backup does not
+   * help, the next backup is tried as soon as it exists.
    */
   private void startOver(State state, ClusterRole role) throws E2dException {
     boolean rested = node.isOver(restoredNanos, BETWEEN_RESTORES);
@@ -410,7 +413,8 @@ public final class StandbyDuties {
   }
 
   /**
-   * Records in the cluster's own store that it is a standby, so that no cluster follows that store.
+   * Records in the cluster's own backup store that the cluster is a standby, so that no other
+   * cluster follows that store.
    */
   private void announce(ClusterRole role) throws E2dException {
     if (node.isOver(announcedNanos, Succession.REWRITE)) {

@@ -18,16 +18,17 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Tracks how far a standby is behind, and why, from what its node has last read. Thread-safe.
+ * Tracks how far a standby is behind its primary, and why, based on what this node has last read.
+ * Thread-safe.
  *
- * <p>Until the node has seen a heartbeat change after its start, a wrong clock gives a wrong lag.
- * Otherwise the clocks of the two regions need not agree.
+ * <p>The clocks of the two clusters need not agree once this node has seen the primary's heartbeat
+ * change. Until then, a wrong clock gives a wrong lag.
  */
 public final class StandbyLag {
 
   private static final Duration TOO_FAR = Duration.ofMinutes(1);
 
-  /** How long a failure is tolerated, because a store or an etcd may fail for a moment. */
+  /** How long a failure is tolerated, because the backup store or etcd may fail briefly. */
   private static final Duration PASSING = Duration.ofSeconds(5);
 
   /** How long a standby may be behind without applying anything. */
@@ -35,7 +36,7 @@ public final class StandbyLag {
 
   /**
    * A standby has nearly caught up if its lag is at most this time plus the primary's interval
-   * between two chunks.
+   * between incremental backups.
    */
   private static final Duration NEAR = Duration.ofSeconds(8);
 
@@ -88,7 +89,8 @@ public final class StandbyLag {
       movedNanos = node.nanos();
       levelNanos = movedNanos;
     }
-    // A large revision is applied in several steps, and only the last one moves the position.
+    // Any new local revision counts as progress, because a large revision of the primary is applied
+    // in several steps, and only the last step advances the position.
     levelNanos = state.revision() > ownRevision ? node.nanos() : levelNanos;
     ownRevision = Math.max(ownRevision, state.revision());
     record = read.orElse(record);
@@ -96,8 +98,8 @@ public final class StandbyLag {
   }
 
   /**
-   * Records that the cluster was just restored, so the position of the previous cluster does not
-   * apply to it.
+   * Records that the cluster was just restored, so that the replication position from before the
+   * restore is not reported.
    */
   public synchronized void starting() {
     role = Optional.empty();
@@ -145,8 +147,8 @@ public final class StandbyLag {
    * The time, by the primary's clock, up to which a standby has every write that its primary
    * acknowledged.
    *
-   * @param proven whether a heartbeat confirms it; otherwise it is the time when the last change
-   *     was recorded, which is too late after a failure of the store
+   * @param proven whether a heartbeat confirms the time. If not, it is the time at which the last
+   *     change was recorded, which is later than the true time if the backup store had failed
    */
   public record Complete(Instant time, boolean proven) {}
 
@@ -175,7 +177,10 @@ public final class StandbyLag {
     preparing = now;
   }
 
-  /** Records why this node cannot reinitialize the standby to get new users; empty if it can. */
+  /**
+   * Records why this node cannot reinitialize the standby to get the primary's new etcd users;
+   * empty if it can.
+   */
   synchronized void startOverObstacle(String why) {
     startOverObstacle = why;
   }

@@ -14,9 +14,9 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Notifies the previous primary of the failover through its backup store. Also detects from that
- * store whether another cluster is the valid successor instead of this one. One thread at a time;
- * any thread may request the problem.
+ * After a failover, notifies the previous primary through that primary's backup store. Also detects
+ * from that store whether another cluster is the valid successor instead of this one. Not
+ * thread-safe, except that any thread may call {@code problem()}.
  */
 final class PreviousPrimary {
 
@@ -41,8 +41,8 @@ final class PreviousPrimary {
   private long lookedNanos;
 
   /**
-   * The serial with which this node rewrote the record, and the ID of the failover for which it did
-   * so.
+   * The serial with which this node rewrote the previous primary's succession record. The next
+   * field is the ID of the failover for which it did so.
    */
   private long rewritten;
 
@@ -117,8 +117,8 @@ final class PreviousPrimary {
   }
 
   /**
-   * Whether the previous primary has stopped. A store may return stale data, so only data from this
-   * failover or later counts.
+   * Whether the previous primary has stopped accepting writes. A store may return stale data, so
+   * data from before this failover is ignored.
    */
   private boolean hasStopped(
       StandbyStore.Read read, ClusterRole.Failover failover, StandbyStore store)
@@ -137,7 +137,10 @@ final class PreviousPrimary {
     return following || store.heartbeat(read.url()).fence() == record.id();
   }
 
-  /** Fences this cluster through its own record, or directly if its own store does not answer. */
+  /**
+   * Yields to another successor by fencing this cluster (blocking its writes). Writes the cluster's
+   * own succession record, or fences etcd directly if the cluster's store does not answer.
+   */
   private void yieldTo(ClusterRole role, String store, String cluster) throws E2dException {
     long id = role.takeover().id();
     try {

@@ -21,11 +21,11 @@ import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
  * Watches the cluster's own backup store on a node of a cluster that is not a standby. Each node
- * fences the cluster when the succession record there requires it, and the leader's node writes
- * heartbeats for standbys. Each node answers when a standby asks whether the primary is alive,
- * because etcd can accept writes while e2d on the leader's node is down.
+ * fences the cluster (blocks its writes) when the store's succession record shows a failover. The
+ * leader's node writes heartbeats for standbys. Every node answers when a standby asks whether the
+ * primary is alive, because etcd can accept writes while e2d on the leader's node is down.
  *
- * <p>One thread at a time runs the iterations; any thread may request the view.
+ * <p>Iterations must not run concurrently. Any thread may request the status view.
  */
 public final class PrimaryDuties {
 
@@ -34,16 +34,16 @@ public final class PrimaryDuties {
   private static final Duration BEAT = Duration.ofSeconds(2);
 
   /**
-   * The poll intervals without standbys. The leader's node notifies the others when the first
-   * standby appears.
+   * The poll intervals while there is no standby, for the leader's node and for the other nodes.
+   * The leader's node notifies the others when the first standby appears.
    */
   private static final Duration LEADER_AT_REST = Duration.ofSeconds(10);
 
   private static final Duration AT_REST = Duration.ofMinutes(1);
 
   /**
-   * How long a restored cluster gets to write its marker before it is fenced. If it must not accept
-   * writes, its initial members are all read-only meanwhile.
+   * How long fencing is delayed after a restore, so that e2d can write its restore marker key to
+   * etcd. If the cluster must not accept writes, all its initial members are read-only meanwhile.
    */
   private static final Duration MARKING = Duration.ofSeconds(10);
 
@@ -69,7 +69,7 @@ public final class PrimaryDuties {
     this.restoredNanos = beatNanos;
   }
 
-  /** Records that the node starts from a backup in its own store. */
+  /** Records that the node starts from a backup in the cluster's own store. */
   public void restoring() {
     restored.set(true);
   }
@@ -125,7 +125,7 @@ public final class PrimaryDuties {
     return known.tookOver() || fenced || known.seen().exists();
   }
 
-  /** Reads the cluster's own record; empty if the store does not answer, or the record is stale. */
+  /** Reads the cluster's own succession record; empty if the store fails or the record is stale. */
   private Optional<StandbyStore.Read> readRecord() {
     Succession before = parts.memory().get().seen();
     try {
@@ -146,9 +146,9 @@ public final class PrimaryDuties {
   }
 
   /**
-   * Reads the record, and rewrites it if the store has lost it after this cluster took the primary
-   * role back. If that operation was interrupted, only the record makes the previous successor
-   * stop.
+   * Reads the succession record, and rewrites it if the store has lost it after this cluster took
+   * the primary role back. If that takeover was interrupted, only this record makes the other
+   * cluster stop accepting writes.
    */
   private StandbyStore.Read readOrRenew(Succession before) throws E2dException {
     StandbyStore.Read read = parts.store().read(node.ownStore());
@@ -168,8 +168,8 @@ public final class PrimaryDuties {
   }
 
   /**
-   * Adds or lifts one fence as the record requires, adding first. Returns whether it changed a
-   * fence.
+   * Adds the fence that the succession record requires, or else lifts one fence that has ceased to
+   * apply. Returns whether it changed a fence.
    */
   private boolean fence(State state, Succession record) throws E2dException {
     if (record.stops(supersedes()) && !state.fences().contains(record.id())) {
@@ -194,8 +194,8 @@ public final class PrimaryDuties {
     Succession seen = parts.memory().get().seen();
     String cluster = HexId.format(state.clusterId());
     if (!record.exists() && state.fences().contains(seen.id())) {
-      // The store has lost the record that keeps a restored cluster, or another standby, from
-      // writing.
+      // Rewrite the record that the store has lost. It keeps a restored cluster, or another
+      // standby, from accepting writes.
       parts.store().replace(read, seen);
       return;
     }
@@ -218,8 +218,9 @@ public final class PrimaryDuties {
   }
 
   /**
-   * Writes a heartbeat if one is due. The heartbeat reports the record's fence only if that is the
-   * only fence, because another fence means that the cluster already has another successor.
+   * Writes a heartbeat if one is due. The heartbeat confirms the record's failover only if that
+   * failover's fence is the only one, because another fence means that the cluster already has
+   * another successor.
    */
   private void beat(State state, Succession record) throws E2dException {
     long fence = state.fences().equals(Set.of(record.id())) ? record.id() : 0;

@@ -7,14 +7,14 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Decides whether the clients of this standby node may read data. A client with outdated
- * permissions must not read a write that the primary accepted after changing its users.
- * Thread-safe.
+ * Decides whether the clients of this standby node may read data. A standby keeps the etcd users
+ * that it started with, so its permissions can become outdated. A client must then not read any
+ * write that the primary accepted after changing its users. Thread-safe.
  *
- * <p>The users are marked as outdated in the cluster's role {@link #VALIDITY} before such a write
- * is applied. A quorum read of the role within that time is therefore enough. Without a recent
- * quorum read, the node reads the role from its own member, which applies the role change before
- * that write.
+ * <p>The users are marked as outdated in the cluster's role (primary or standby, stored in etcd) at
+ * least {@link #VALIDITY} before such a write is applied. A quorum read of the role within that
+ * time is therefore enough. Without a recent quorum read, the node reads the role from its own
+ * member, which applies the role change before that write.
  */
 public final class ClientGate {
   /** How long a role that was read stays valid. Each node reads it about once a second. */
@@ -38,8 +38,8 @@ public final class ClientGate {
   }
 
   /**
-   * Whether the role admits clients. A standby without a role does not, because it was just
-   * restored and has not compared its users yet.
+   * Whether the role admits clients. A standby without a role admits none, because it was just
+   * restored and has not yet compared its users with the primary's.
    */
   private static boolean admits(Optional<ClusterRole> role) {
     return role.filter(known -> !known.refusesClients()).isPresent();
@@ -63,7 +63,7 @@ public final class ClientGate {
     }
   }
 
-  /** Whether this node's standby refused clients when it last read its role. Never blocks. */
+  /** Whether the standby refused clients when this node last read the role. Never blocks. */
   public boolean isClosed() {
     return parts.memory().get().origin() != null || !last.admits();
   }

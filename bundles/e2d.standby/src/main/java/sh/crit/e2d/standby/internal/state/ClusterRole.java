@@ -15,21 +15,22 @@ import sh.crit.e2d.internal.snapshot.Replication;
 /**
  * The role of a cluster that is, or was, a standby. It is stored in the cluster's own etcd.
  *
- * @param cluster the cluster's ID; a restore brings along the role of another cluster, which is
+ * @param cluster the cluster's ID; a role with another ID came from a restored backup, and is
  *     ignored
- * @param source the store that is, or was, followed
- * @param history the history that is followed in that store
+ * @param source the URL of the primary's backup store that is, or was, followed
+ * @param history the cluster and timeline whose backups are followed in that store
  * @param sourceTerm the Raft term in the backup from which the standby started; 0 if it is unknown
- * @param sourceSerial the serial of the source's record at that time; a record with a lower one is
- *     stale
- * @param supersedes the ID in the cluster's own record that has ceased to fence it
- * @param divergence why no more changes are applied; null while they are
+ * @param sourceSerial the serial of the source's succession record when the standby started; a
+ *     record with a lower serial is stale
+ * @param supersedes the failover ID in the cluster's own succession record that this role
+ *     overrides, so that the record does not block writes
+ * @param divergence why no more of the primary's changes are applied; null while they are applied
  * @param restoring when an in-place restore of this standby began, in milliseconds since 1970; 0
  *     for none
- * @param drainsTo the revision up to which a failover applies the changes, so that no {@link
- *     CatchUp} may begin before it; 0 for none
- * @param takeover null for a standby
- * @param users how its users and roles compare with those of its primary
+ * @param drainsTo the revision up to which a failover is applying changes; no {@link CatchUp} may
+ *     begin until it is reached; 0 for none
+ * @param takeover the failover that makes this cluster the primary; null for a standby
+ * @param users how the cluster's etcd users and roles compare with those of its primary
  */
 public record ClusterRole(
     String cluster,
@@ -49,31 +50,34 @@ public record ClusterRole(
   }
 
   /**
-   * The state of a standby's users. Changes contain only keys, so a standby keeps the users of the
-   * backup that it started from.
+   * The state of a standby's etcd users. Incremental backups contain only keys, so a standby keeps
+   * the users of the full backup that it started from.
    *
-   * @param outdated whether the primary has changed its users since. This is written before any
-   *     later change of a key is applied, and stays set for the life of the cluster
-   * @param accepted whether the plan of the last switchover reported the outdated users
+   * @param outdated whether the primary has changed its users since that backup. This is written
+   *     before any later change of a key is applied, and stays set for the life of the cluster
+   * @param accepted whether the operator confirmed the last switchover with a plan that reported
+   *     the outdated users
    */
   public record Users(boolean outdated, boolean accepted) {}
 
   /**
    * How a standby differs from its primary.
    *
-   * @param written whether it may have writes that its primary lacks, so that only an operator may
-   *     replace it
+   * @param written whether the standby may have writes that its primary lacks, in which case only
+   *     an operator may replace its data
    */
   public record Divergence(String what, boolean written) {}
 
   /**
-   * A failover by this cluster.
+   * A failover by which this cluster takes over from its primary.
    *
-   * @param leaseSeconds leases with at most this TTL have expired; 0 after a planned failover
-   * @param millis when it began, since 1970
-   * @param revision the last revision of the source that this cluster has; 0 if it is not known
-   * @param ownRevision this cluster's revision after which the source lacks its changes; 0 until
-   *     clients are admitted
+   * @param leaseSeconds the TTL up to which leases are treated as expired; 0 after a planned
+   *     failover
+   * @param millis when the failover began, in milliseconds since 1970
+   * @param revision the previous primary's last revision that this cluster has; 0 if it is not
+   *     known
+   * @param ownRevision the revision of this cluster after which the previous primary lacks its
+   *     changes; 0 until clients are admitted
    * @param confirmed whether the previous primary has confirmed that it accepts no writes
    */
   public record Failover(
@@ -89,8 +93,8 @@ public record ClusterRole(
   }
 
   /**
-   * Returns the initial role of a cluster that begins to follow a store, or takes the primary role
-   * back from it.
+   * Returns the initial role of a cluster that begins to follow a store, or that takes the primary
+   * role back from that store's cluster.
    */
   public static ClusterRole first(
       State state,

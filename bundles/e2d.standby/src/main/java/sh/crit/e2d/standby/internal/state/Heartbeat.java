@@ -4,14 +4,15 @@ import java.time.Duration;
 import sh.crit.e2d.internal.cluster.HexId;
 
 /**
- * The heartbeat that a primary with standbys writes to its store every few seconds. Without it a
- * standby could not distinguish an idle primary from a dead one.
+ * The heartbeat that a primary with standbys writes to its backup store every few seconds. Without
+ * it a standby could not distinguish an idle primary from a dead one.
  *
  * @param cluster the primary's cluster ID
- * @param millis when the primary had that revision, since 1970, by its own clock
- * @param deltaMillis how soon it stores changes; 0 for never
- * @param fence the ID of the failover for which it has stopped at that revision; 0 while it accepts
- *     writes
+ * @param millis when the primary was at {@code revision}, in milliseconds since 1970 by its own
+ *     clock
+ * @param deltaMillis the primary's interval between incremental backups; 0 if it makes none
+ * @param fence the ID of the failover for which the primary has stopped accepting writes at {@code
+ *     revision}; 0 while it accepts writes
  */
 public record Heartbeat(String cluster, long revision, long millis, long deltaMillis, long fence) {
 
@@ -25,7 +26,7 @@ public record Heartbeat(String cluster, long revision, long millis, long deltaMi
     return millis != 0;
   }
 
-  /** Extends a timeout for the arrival of changes by twice the primary's delta interval. */
+  /** Extends a timeout by twice the primary's interval between incremental backups. */
   public Duration timeout(Duration least) {
     return least.plusMillis(2 * deltaMillis);
   }

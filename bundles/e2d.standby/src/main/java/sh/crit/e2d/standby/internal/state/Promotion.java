@@ -14,8 +14,8 @@ public record Promotion(StandbyParts parts) {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
 
   /**
-   * The minimum age assumed for the data, because the last changes may be missing, as with a
-   * backup.
+   * The minimum age assumed for a standby's data when expiring leases. As with a backup, the last
+   * changes may be missing.
    */
   private static final Duration MIN_AGE = Duration.ofMinutes(1);
 
@@ -28,9 +28,10 @@ public record Promotion(StandbyParts parts) {
   }
 
   /**
-   * Permanently stops applying changes, unless another node has done so.
+   * Begins the promotion, which permanently stops applying the primary's changes, and then
+   * completes it. Does nothing if another node has changed the role first.
    *
-   * @param age zero after a planned failover
+   * @param age the TTL up to which leases are treated as expired; zero for a planned failover
    */
   public void begin(State state, ClusterRole role, long id, Duration age) throws E2dException {
     parts.restores().requireNoRestore(role);

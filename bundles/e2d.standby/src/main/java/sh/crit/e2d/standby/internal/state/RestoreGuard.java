@@ -9,7 +9,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 
 /** Keeps a failover and a restore of the same standby from running at the same time. */
 public record RestoreGuard(StandbyParts parts) {
-  /** Within this time a restore has either stopped all etcd members or been withdrawn. */
+  /**
+   * How long a restore is considered pending. Within this time it has either stopped all etcd
+   * members or been cancelled.
+   */
   private static final Duration RESTORE = Duration.ofSeconds(90);
 
   /** Whether a pending restore could still discard writes that this standby would acknowledge. */
@@ -19,7 +22,8 @@ public record RestoreGuard(StandbyParts parts) {
   }
 
   /**
-   * Whether a restore may still be pending for a cluster whose own record shows a follow command.
+   * Whether the restore of an {@code e2d follow} command, which the cluster's own succession record
+   * shows, may still be pending.
    */
   public boolean isRestoring(Succession own) {
     return own.stage() == Succession.Stage.FOLLOWING
@@ -34,8 +38,8 @@ public record RestoreGuard(StandbyParts parts) {
   }
 
   /**
-   * Ensures that no failover has begun since the role was read, and that none begins until a
-   * restore has stopped all etcd members.
+   * Reserves the cluster for a restore. Throws if a failover has begun since the role was read, and
+   * keeps one from beginning until the restore has stopped all etcd members.
    */
   public List<String> reserve(State read) throws E2dException {
     State now = parts.state();
@@ -71,22 +75,23 @@ public record RestoreGuard(StandbyParts parts) {
       if (e.code() == ErrorCode.CANCELLED) {
         throw e;
       }
-      // The previous primary's store may be gone when the standby follows another one.
+      // Assume that no failover has begun. The previous primary's store may be gone when the
+      // standby switches to another primary.
       return false;
     }
   }
 
   /**
-   * Records that this node has seen the role, because the age of a restore counts from when the
-   * node first saw it.
+   * Records when this node first saw the role's restore reservation, which expires relative to that
+   * time.
    */
   public void observe(ClusterRole role) {
     isRestoring(role);
   }
 
   /**
-   * Records that this node has seen a follow command in the cluster's own record, so that its age
-   * counts from then.
+   * Records when this node first saw an {@code e2d follow} command in the cluster's own succession
+   * record. The age of the command's restore is measured from that time.
    */
   public void observe(Succession own) {
     isRestoring(own);

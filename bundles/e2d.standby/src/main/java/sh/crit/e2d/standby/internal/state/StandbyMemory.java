@@ -47,12 +47,13 @@ public final class StandbyMemory {
   }
 
   /**
-   * The content of the file.
+   * The saved state.
    *
    * @param standby whether the node's data belongs to a standby
-   * @param tookOver whether the data belongs to a cluster that has taken over
+   * @param tookOver whether the data belongs to a cluster that has taken over as the primary
    * @param supersedes as in {@link ClusterRole}
-   * @param origin null unless the data was restored for a standby that has no role yet
+   * @param origin the backup that the data was restored from; null unless the cluster is a standby
+   *     that has not stored its role in etcd yet
    * @param seen the last succession record that was seen in the cluster's own backup store
    */
   public record Content(
@@ -69,7 +70,7 @@ public final class StandbyMemory {
     }
   }
 
-  /** The backup that a standby starts from, and the position that the backup reaches. */
+  /** The backup that a standby starts from, and the primary's revision and time in that backup. */
   public record Origin(String backup, EtcdStandby.Position position) {}
 
   public StandbyMemory(Disk disk) {
@@ -93,7 +94,10 @@ public final class StandbyMemory {
     }
   }
 
-  /** Records that the node gets new data, which is a standby's data if there is an origin. */
+  /**
+   * Records that the node's data is being replaced. If an origin is given, the new data belongs to
+   * a standby.
+   */
   public synchronized void begin(Optional<Origin> origin) throws E2dException {
     set(new Content(origin.isPresent(), false, 0, origin.orElse(null), get().seen()));
   }
@@ -110,8 +114,8 @@ public final class StandbyMemory {
   }
 
   /**
-   * Remembers a record, unless it is stale. A record that fences the cluster is kept even if the
-   * store loses it.
+   * Remembers a succession record, unless it is stale. A record that fences the cluster (blocks its
+   * writes) is kept even if the store loses it.
    *
    * @return whether the record was accepted
    */
@@ -131,7 +135,8 @@ public final class StandbyMemory {
     try {
       set(next);
     } catch (E2dException e) {
-      // A full disk must not keep the node from fencing its cluster.
+      // Keep the record in memory, because a full disk must not keep the node from fencing its
+      // cluster.
       LOG.warn("{}", e.getMessage());
       content = next;
     }

@@ -31,24 +31,26 @@ public interface StandbyNode {
   MemberStatus status() throws E2dException;
 
   /**
-   * Restarts etcd at once for a role change. Returns false if the node must not act at the moment.
+   * Restarts etcd at once for a role change. Returns false, without a restart, if the node is
+   * paused, leaving or in a restore.
    */
   boolean restart() throws E2dException;
 
-  /** Makes all nodes of the cluster check their role and their stores at once. */
+  /** Makes all nodes of the cluster check their role and the backup stores immediately. */
   void wake();
 
   /**
-   * Plans to replace the cluster's data by a backup.
+   * Plans to replace the cluster's data with a backup.
    *
-   * @param last runs when the backup is verified, right before the other nodes are asked to stop
+   * @param last an action that runs after the backup has been verified, right before the other
+   *     nodes are asked to stop
    */
   PreparedOperation restore(String backup, PreparedOperation.Action last) throws E2dException;
 
   /** The names of the nodes that are paused or leaving, and thus do not restart etcd. */
   List<String> inactive();
 
-  /** The directory for lists that an operator must see. */
+  /** The directory of e2d's files in the node's data directory. */
   Path home();
 
   /** The bytes that are free on the disk of the data directory. */

@@ -37,7 +37,7 @@ public record StandbyParts(
     return etcd.read(List.of(node.clientUrl()));
   }
 
-  /** Replaces the role; false if it has changed since it was read. */
+  /** Replaces the cluster's role. Returns false if the role has changed since {@code read}. */
   public boolean set(State read, ClusterRole role) throws E2dException {
     return etcd.setRole(node.clientUrl(), read, role.text(), Optional.empty());
   }

@@ -13,11 +13,11 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
  * Keeps free space in the database of a standby. The primary's compactions are not replicated, so
- * the standby runs its own. Whenever the changes have used an eighth of the free space, it compacts
- * up to the revision at which that last happened. Once the database reaches three quarters of the
- * quota, it drops all history. One thread at a time.
+ * the standby runs its own. Each time the applied changes have used an eighth of the free space, it
+ * compacts up to the revision that was current the previous time. Once the database reaches three
+ * quarters of the quota, it compacts all history. Not thread-safe.
  *
- * <p>A client that reads or watches from a dropped revision gets etcd's compaction error.
+ * <p>A client that reads or watches from a compacted revision gets etcd's compaction error.
  *
  * <p>Repeating the primary's compactions would not help a standby with a smaller quota.
  */
@@ -60,8 +60,8 @@ public final class StandbySpace {
   }
 
   /**
-   * Drops all history of a standby that was just restored and has no space even for its role. Only
-   * newer etcd tools drop the history during the restore.
+   * Compacts all history of a newly restored standby whose database is too full even to store the
+   * cluster's role. Only newer etcd tools drop the history during the restore.
    *
    * @throws E2dException STORAGE_UNUSABLE while the database is full
    */
@@ -85,9 +85,10 @@ public final class StandbySpace {
   }
 
   /**
-   * Compacts if that is due.
+   * Compacts the history if a compaction is due.
    *
-   * @param checked the revision up to which the history is not needed to detect local changes
+   * @param checked the revision up to which the history may be compacted, because it has been
+   *     checked for changes that did not come from the primary
    * @throws E2dException STORAGE_UNUSABLE while the database is full
    */
   public void keep(long checked) throws E2dException {
@@ -112,7 +113,7 @@ public final class StandbySpace {
     }
   }
 
-  /** Returns as many of the first revisions as may be applied before the next {@link #keep}. */
+  /** Returns the leading part of the list that may be applied before the next {@link #keep}. */
   public List<Revision> admit(List<Revision> revisions) {
     long bytes = 0;
     int count = 0;

@@ -36,7 +36,7 @@ public record StandbyStore(
   }
 
   /**
-   * A record as it was read.
+   * A succession record as it was read from a store.
    *
    * @param unchanged a write condition that holds as long as nobody has written the record since
    */
@@ -51,7 +51,7 @@ public record StandbyStore(
     return call(url, () -> replication().users(url));
   }
 
-  /** The version of the users in this node's member. */
+  /** Returns the version of the local member's etcd users, which grows whenever they change. */
   public long ownUsers() throws E2dException {
     long version = replication().ownUsers();
     if (version == 0) {
@@ -88,10 +88,10 @@ public record StandbyStore(
   }
 
   /**
-   * Replaces a record.
+   * Replaces a succession record.
    *
-   * @return what was written
-   * @throws E2dException PRECONDITION_FAILED if somebody else has written it meanwhile
+   * @return the written record, with its new serial
+   * @throws E2dException PRECONDITION_FAILED if the record has been written since it was read
    */
   public Succession replace(Read read, Succession next) throws E2dException {
     Succession numbered = next.numbered(clock.get());

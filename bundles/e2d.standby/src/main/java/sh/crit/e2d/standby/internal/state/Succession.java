@@ -10,22 +10,25 @@ import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.HexId;
 
 /**
- * The record in a cluster's store that says whether the cluster may accept writes.
+ * The record in a cluster's backup store that says whether the cluster may accept writes, or must
+ * yield to a successor.
  *
  * <p>If a failover is forced on two standbys, the one that reaches the previous primary's store
- * later is fenced.
+ * later is fenced (its writes are blocked).
  *
- * @param serial grows with each write
+ * @param serial a version number that grows with each write
  * @param id the ID of the failover, and of the fence that it causes; 0 for none
- * @param successor the store of the cluster that takes over, or is followed
+ * @param successor the store of the cluster that takes over, or that this cluster follows
  * @param cluster the ID of that cluster; empty if it is not known
  * @param revision the last revision of this cluster that the successor has; 0 if it is not known
- * @param planned whether this cluster had stopped before, so that nothing was lost
- * @param followed when a standby last registered, in milliseconds since 1970; each new value is
- *     answered with a heartbeat
+ * @param planned whether this cluster stopped accepting writes before the failover, so that nothing
+ *     was lost
+ * @param followed when a standby last registered here, in milliseconds since 1970; the primary
+ *     answers each new value with a heartbeat
  * @param follower the store of that standby; empty if it is not known
- * @param owner the ID of this store's cluster if it has taken over; otherwise empty
- * @param withdrawn the IDs of the most recently withdrawn failovers
+ * @param owner the ID of this store's cluster if it became the primary by taking over; otherwise
+ *     empty
+ * @param withdrawn the IDs of the most recently withdrawn failovers, whose fences may be lifted
  */
 public record Succession(
     long serial,
@@ -45,8 +48,8 @@ public record Succession(
       new Succession(0, Stage.PRIMARY, 0, "", "", 0, false, 0, "", "", List.of());
 
   /**
-   * How often the record is rewritten, so that it uses the current key and lifecycle rules do not
-   * expire it.
+   * How often the record is rewritten, so that it uses the current encryption key and the store's
+   * lifecycle rules do not delete it.
    */
   public static final Duration REWRITE = Duration.ofHours(1);
 
@@ -82,8 +85,8 @@ public record Succession(
   }
 
   /**
-   * Whether this record forbids the cluster to accept writes. The record has no effect if the
-   * cluster has since superseded it by taking over.
+   * Whether this record forbids the cluster to accept writes. It does not if its ID is {@code
+   * superseded}, which means that the cluster has since taken over.
    */
   public boolean stops(long superseded) {
     return stage != Stage.PRIMARY && id != 0 && id != superseded;
@@ -101,7 +104,10 @@ public record Succession(
     return stage != Stage.PRIMARY && cluster.equals(HexId.format(clusterId));
   }
 
-  /** Returns the record at the next stage, which withdraws a previous failover with another ID. */
+  /**
+   * Returns a copy at the given stage. If the failover ID changes, the previous ID is listed as
+   * withdrawn.
+   */
   public Succession at(Stage next, long nextId, String store, String byCluster) {
     List<Long> gone = withdrawing(Set.of(id)).stream().filter(each -> each != nextId).toList();
     String standby = next == Stage.FOLLOWING ? "" : follower;
@@ -115,8 +121,8 @@ public record Succession(
   }
 
   /**
-   * Returns the record with which the cluster accepts writes again. It also withdraws the given
-   * fences.
+   * Returns a copy that lets the cluster accept writes again. It lists this record's ID and the
+   * given fences as withdrawn.
    */
   public Succession asPrimary(String byOwner, Set<Long> fences) {
     Set<Long> ids = new TreeSet<>(fences);
@@ -130,8 +136,9 @@ public record Succession(
   }
 
   /**
-   * Registers a standby. The registration time is at least the serial, which is the time of the
-   * fastest clock among the writers, so that no node considers the registration expired.
+   * Returns a copy in which a standby is registered. The registration time is at least the serial,
+   * which reflects the fastest clock among the record's writers, so that no node considers the
+   * registration expired.
    */
   public Succession followedBy(String store, Instant now) {
     long time = Math.max(Math.max(now.toEpochMilli(), serial), followed + 1);

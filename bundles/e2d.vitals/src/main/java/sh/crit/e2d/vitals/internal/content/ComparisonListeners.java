@@ -12,7 +12,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 import sh.crit.e2d.internal.measurements.DataComparison.Listener;
 
-/** Notifies listeners of members whose data the other members contradict. Thread-safe. */
+/**
+ * Notifies listeners when a member's data is found to be wrong, because the other members
+ * contradict it. Thread-safe.
+ */
 final class ComparisonListeners {
   private static final Logger LOG = LoggerFactory.getLogger(ComparisonListeners.class);
   private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(10);
@@ -34,7 +37,7 @@ final class ComparisonListeners {
 
   /**
    * Notifies all listeners that a member's data is wrong, and waits until they have marked that
-   * member's backups.
+   * member's backups as suspect.
    */
   void tellAll(Contradiction member) {
     notified.keySet().forEach(listener -> tell(listener, member));
@@ -42,7 +45,7 @@ final class ComparisonListeners {
 
   /**
    * Notifies each listener of the current contradictions that it does not know yet, and waits until
-   * it has marked the backups.
+   * it has marked those members' backups as suspect.
    */
   void tellNew(List<Contradiction> present) {
     notified.forEach((listener, known) -> {

@@ -27,22 +27,22 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Compares the members' data in the background, and holds the last finding.
+ * Compares the etcd members' data in the background, and keeps the last result.
  *
  * <p>A scan of the whole database detects a difference. It runs on a schedule, on request, after
- * etcd starts, and when another node reports a difference. From then on, the keys that differ are
- * read again every few seconds, and only that recheck clears the difference.
+ * etcd starts, and when another node reports a difference. Once a difference is found, the keys
+ * that differ are read again every few seconds, and only that recheck clears the difference.
  *
- * <p>A record that a node cannot parse, and that the others have intact, also counts as a
- * difference. etcd's CORRUPT alarm starts a scan at once. The alarm is disarmed only if etcd's
- * hashes of the remaining voters are equal, and a voter that is down is compared when it returns.
+ * <p>A database record that one node cannot parse, while the others have it intact, also counts as
+ * a difference. etcd's CORRUPT alarm starts a scan at once. The alarm is disarmed only if etcd's
+ * hashes of the remaining voters are equal. A voter that is down is compared when it returns.
  */
 public final class ConsistencyMonitor implements DataComparison, WarningSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyMonitor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(3);
   private static final Duration PRESENT = Duration.ofSeconds(5);
 
-  /** A difference that could not be confirmed for this long is no longer reported. */
+  /** A difference is reported only for this long after it was last confirmed. */
   private static final Duration VALID = Duration.ofSeconds(20);
 
   private final Parts parts;
@@ -64,7 +64,10 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   /** The voters of the last scan, if that scan was inconclusive. */
   private volatile Optional<Witnesses> inconclusive = Optional.empty();
 
-  /** The process ID of etcd at the last iteration; 0 if none ran, or if no peer was present. */
+  /**
+   * The process ID of etcd at the last iteration; 0 if etcd was not running, or no peer was
+   * available for comparison.
+   */
   private long lastPid;
 
   private boolean alarmed;
@@ -75,8 +78,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
    * The dependencies of the comparison.
    *
    * @param pid the process ID of the local etcd; 0 while none runs
-   * @param alarmed whether etcd's own check has found a difference
-   * @param clock the monotonic clock of the gossip's sightings
+   * @param alarmed whether etcd's own corruption check has found a difference
+   * @param clock the monotonic clock with which gossip records when a peer was last seen
    */
   public record Parts(
       EtcdCluster cluster,
@@ -131,7 +134,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
 
   /**
    * Whether a majority contradicts the local member's data. This is also true if the local scan had
-   * no result, and the other nodes report that they outvote this member. Their reports stop the
+   * no result, and other nodes report a majority against this member. Such reports stop the
    * member's backups, but only this node's own finding makes the member leave the cluster.
    */
   @Override
@@ -243,7 +246,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       Witnesses witnesses = witnesses();
       result = scanWith(witnesses).run();
       unanimous = result.agreeing().size() == witnesses.voters().size();
-      // While etcd loads a received database, it still reports the revision of the previous one.
+      // Trust the database only if the scan covered the revision in the file. While etcd loads a
+      // database from the leader, it still reports the revision of the previous database.
       if (unanimous && result.finding().revision() >= stored) {
         database.ifPresent(origin::trust);
       }
@@ -265,8 +269,9 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Counts the votes. A member whose database is a copy of another member's has no vote, but its
-   * backups are as doubtful as those of that other member.
+   * Counts the votes for each version of the data. A member whose database may be a copy of another
+   * member's has no vote. It is still included in a dispute, because its backups are as doubtful as
+   * that other member's.
    */
   private Finding count(Finding found) {
     Finding counted = copies.leftOutOf(found, peers());
@@ -285,8 +290,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Resolves a difference without a majority: the members that the operator has removed are
-   * considered wrong.
+   * Resolves a difference in which no version of the data has a majority: the members that the
+   * operator has removed are considered wrong.
    */
   private void resolveDispute() {
     if (dispute.isEmpty() || parts.pid().getAsLong() == 0) {
@@ -300,8 +305,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Does the work that cannot wait for the end of a long scan. It also runs between the slices of a
-   * scan.
+   * Updates the record of the database's origin, and rechecks the last difference. This cannot wait
+   * for the end of a long scan, so it also runs between the slices of a scan.
    */
   private void updateOriginAndRecheck() {
     if (parts.pid().getAsLong() != 0) {
@@ -336,8 +341,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   }
 
   /**
-   * Makes a finding the current one. The listeners mark the backups first, because the finding
-   * leads to the removal of the member.
+   * Makes a finding the current one. The listeners first mark the backups of each wrong member as
+   * suspect, because the finding leads to that member's removal.
    */
   private void publish(Finding found, long pid) {
     Confirmed next = new Confirmed(found, pid, now());

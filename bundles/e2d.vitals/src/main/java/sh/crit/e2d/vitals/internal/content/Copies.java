@@ -8,12 +8,14 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Keeps a member with a copied database from outvoting the member that has the right data. A member
- * that joins, or has fallen far behind, gets the leader's database with any damage in it. So it
- * does not count as confirming another member until its own scan has agreed with all voters.
+ * Keeps members with copied databases from outvoting a member that has the right data when the
+ * members' data is compared. A member that joins, or has fallen far behind, gets the leader's
+ * database, including any damage. So it does not confirm another member's data until its own scan
+ * has agreed with all voters.
  *
- * <p>Each node knows whether its own member may be a copy, and the other nodes ask it. A member
- * whose node does not answer, or runs a version that does not know the question, may be a copy.
+ * <p>Each node knows whether its own member's database may be a copy, and the other nodes ask it.
+ * If a node does not answer, or its e2d version does not support the question, its member's
+ * database is assumed to be a copy.
  */
 final class Copies implements AutoCloseable {
   static final String TOPIC = "content.copied";

@@ -25,9 +25,9 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * latter. So a database stays trusted while either the snapshot or the file is unchanged. A member
  * that has no snapshot yet has applied every write itself.
  *
- * <p>A record on disk stores the trusted state. If the record is lost, torn or out of date, the
- * member loses its vote until all voters agree again; it never gains a vote that way. One thread
- * records, and any thread may query.
+ * <p>The last trusted state of these files is recorded on disk. If that record is lost, partly
+ * written or out of date, the member loses its vote until all voters agree again; it never gains a
+ * vote that way. Only one thread may update the record, and any thread may query it.
  */
 final class DatabaseOrigin {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseOrigin.class);
@@ -45,7 +45,9 @@ final class DatabaseOrigin {
   private final NodeFiles files;
 
   /**
-   * @param file distinguishes the database file from one that has replaced it
+   * Identifies the current database file and Raft snapshot.
+   *
+   * @param file the inode number and tag, which distinguish the file from one that has replaced it
    * @param snapshot the name of the newest Raft snapshot; empty if there is none
    */
   record State(String file, String snapshot) {
@@ -101,8 +103,8 @@ final class DatabaseOrigin {
               .filter(name -> name.endsWith(".snap"))
               .max(Comparator.naturalOrder())
               .orElse("");
-      // The database for TERM-INDEX.snap arrives as INDEX.snap.db, and may still replace the
-      // current one.
+      // A leader's database for TERM-INDEX.snap arrives as INDEX.snap.db. While that file exists,
+      // it may still replace the current database, so the snapshot is reported as unknown.
       return names.contains(newest.substring(newest.indexOf('-') + 1) + ".db") ? UNKNOWN : newest;
     }
   }

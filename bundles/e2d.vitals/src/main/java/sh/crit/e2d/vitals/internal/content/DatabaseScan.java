@@ -21,14 +21,15 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
 import sh.crit.e2d.vitals.internal.content.SliceQuestions.Match;
 
 /**
- * One pass over the database files of all voters, slice by slice. A slice that differs is halved
- * until single records remain, and the {@link Witnesses} are asked for their keys. All nodes read a
- * slice at about the same time, so a compaction delays only the slices that it is working on.
+ * Compares the database files of all voters in one pass, by the digests of slices (ranges of
+ * records). A slice that differs is halved until single records remain. The {@link Witnesses} then
+ * read those records' keys from the etcd members. All nodes read a slice at about the same time, so
+ * a compaction delays only the slices that it is working on.
  *
  * <p>The scan skips users, roles, lease TTLs, and values larger than a sixth of the heap.
  *
- * <p>Digests only find candidates, which the etcd members must confirm. So a file that changes
- * while it is read cannot get a member evicted.
+ * <p>A different digest is only a suspicion, which the etcd members must confirm. So a file that
+ * changes while it is read cannot get a member evicted.
  */
 final class DatabaseScan {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseScan.class);
@@ -64,10 +65,10 @@ final class DatabaseScan {
   }
 
   /**
-   * The result.
+   * The result of a scan.
    *
-   * @param agreeing the local member and the members whose whole files match its file; empty
-   *     without a majority
+   * @param agreeing the IDs of the local member and of the members whose whole files match the
+   *     local file; empty unless they are a majority
    */
   record Result(Finding finding, Set<Long> agreeing) {
     static final Result NONE = new Result(Finding.NONE, Set.of());
@@ -183,8 +184,8 @@ final class DatabaseScan {
   }
 
   /**
-   * Looks for the keys that differ in one record. The peer's keys are needed if the local record is
-   * missing, or if its key is the damaged part.
+   * Looks for the keys that differ in one record. The local keys are tried first, and then the
+   * peer's, because the local record may be missing or its key may be damaged.
    */
   private void examine(Peer peer, Position from, Slice own) {
     peer.examined++;
@@ -226,9 +227,10 @@ final class DatabaseScan {
   }
 
   /**
-   * Returns a finding in which the local member differs from the members whose files are valid
-   * where the local file is damaged. The local etcd is not asked for the keys, because reading them
-   * would make it exit. The evidence is on this node's disk, so no message can forge it.
+   * Checks the local file for damage from the given revision on. If other members' files are valid
+   * there, returns a finding in which the local member differs from them. The local etcd is not
+   * asked for the keys, because reading them would make it exit. The evidence is on this node's
+   * disk, so no message can forge it.
    */
   Finding damageAt(long revision) throws E2dException {
     Position from = new Position(revision, 0);

@@ -7,12 +7,13 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 
 /**
- * Tracks the competing versions of the members' data while none has a majority. Each version is
- * kept until it gains a majority or no voter has it. The versions outlive the finding, because a
- * member may stop answering long before it is removed. One thread writes, and any thread may read.
+ * Tracks the competing versions of the members' data while none has a majority. A version is the
+ * list of members that have the same data. It is kept until it gains a majority or no voter has it.
+ * The versions outlive the comparison that found them, because a member may stop answering long
+ * before it is removed. One thread writes, and any thread may read.
  *
  * <p>The versions are kept only in memory. If all nodes restart, and a member leaves before they
- * have compared it again, its backups are not marked.
+ * have compared it again, its backups are not marked as suspect.
  */
 final class Dispute {
   private final Set<List<Contradiction>> versions = new CopyOnWriteArraySet<>();

@@ -10,12 +10,13 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 
 /**
- * The result of a comparison.
+ * The result of comparing the members' data.
  *
  * @param memberId the ID of the local member
  * @param revision the revision up to which the members agree, or at which they differ
  * @param versions the members that took part, grouped by equal data
- * @param keys some of the keys that differ; none if the local file is too damaged to identify them
+ * @param keys some of the keys that differ; none if the local database file is too damaged to
+ *     identify them
  */
 record Finding(
     long clusterId,

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
- * Decides when this node leads a scan. One scan reads the files of all voters, so a node that has
- * taken part in another node's scan postpones its own. Thread-safe.
+ * Decides when this node starts a scan, which compares the database files of all voters. A node
+ * that has taken part in another node's scan therefore postpones its own. Thread-safe.
  */
 final class ScanSchedule {
   private static final long INTERVAL = Duration.ofMinutes(6).toNanos();
@@ -46,14 +46,17 @@ final class ScanSchedule {
     notBefore = began + FIRST_RETRY;
   }
 
-  /** Makes a scan due, because the member has started, has returned, or is reported to differ. */
+  /**
+   * Makes a scan due, because the local member has started, has reconnected, or is reported to have
+   * different data.
+   */
   synchronized void soon() {
     urgent = true;
   }
 
   /**
-   * Sets whether the member's database may be a copy of a leader's. Such a member gains its vote
-   * only through its own scan, so the scan is repeated with backoff.
+   * Sets whether the member's database may be a copy of a leader's. Such a member has no vote in
+   * comparisons until its own scan agrees with all voters, so that scan is repeated with backoff.
    */
   synchronized void awaitsVote(boolean awaits) {
     awaitsVote = awaits;
@@ -84,7 +87,7 @@ final class ScanSchedule {
 
   /**
    * Records the end of a scan. A scan without a result is repeated, after a delay that grows with
-   * how long it took.
+   * the scan's duration.
    */
   synchronized void end(boolean compared) {
     long now = clock.getAsLong();
