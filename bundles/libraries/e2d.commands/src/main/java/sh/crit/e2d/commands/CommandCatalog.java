@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The commands of the command line, or those of the shell.
+ * The commands that are available on the command line, or in a node's shell.
  *
- * <p>The launcher may also declare one of the node's commands, without a summary. The launcher then
- * handles the call first, and the command line also accepts the flags of the launcher's
- * declaration.
+ * <p>A command is run by the launcher (the e2d executable) or by the running node. The launcher may
+ * also declare one of the node's commands, without a summary. It then handles the call first, and
+ * the command line accepts the flags of both declarations.
  */
 public final class CommandCatalog {
   private static final Map<String, String> ALIASES =
@@ -70,7 +70,10 @@ public final class CommandCatalog {
     return new CommandCatalog(declared, false);
   }
 
-  /** Like {@link #ofCommandLine}, but the launcher's commands are known only by their names. */
+  /**
+   * Like {@link #ofCommandLine}, but for a node's shell, which knows the launcher's commands but
+   * cannot run them.
+   */
   public static CommandCatalog ofShell(List<Declaration> declared) {
     return new CommandCatalog(declared, true);
   }
@@ -96,7 +99,7 @@ public final class CommandCatalog {
         all.get(aliases.getOrDefault(first, first) + name.substring(first.length())));
   }
 
-  /** The aliases and their commands. A plugin's command of the same name replaces an alias. */
+  /** Maps each alias to its command. An alias is left out if a plugin's command has its name. */
   public Map<String, String> aliases() {
     return Collections.unmodifiableMap(aliases);
   }
@@ -111,12 +114,12 @@ public final class CommandCatalog {
     return Optional.ofNullable(ofProgram.get(name));
   }
 
-  /** Whether this is the catalog of the shell, and only the launcher has the command. */
+  /** Whether this is the shell's catalog, and the command exists only in the launcher. */
   boolean isOutside(String name) {
     return shell && ofProgram.containsKey(name) && !ofNode.containsKey(name);
   }
 
-  /** The commands of plugins that are left out, because their names are taken or not valid. */
+  /** The plugin commands that were rejected, because their names are taken or invalid. */
   public List<Declaration> refused() {
     return List.copyOf(refused);
   }
@@ -145,7 +148,7 @@ public final class CommandCatalog {
     return ofNode.values().stream().map(Declaration::firstWord).distinct().toList();
   }
 
-  /** The summary of a command, or the names of its subcommands. */
+  /** Returns the summary of a command or, if it has none, the names of its subcommands. */
   public String summary(String name) {
     if (aliases.containsKey(name)) {
       return "alias of " + aliases.get(name);
@@ -160,7 +163,7 @@ public final class CommandCatalog {
     return listed().stream().filter(c -> c.name().startsWith(command.name() + " ")).toList();
   }
 
-  /** All flags that a command takes here, in the order of the help. */
+  /** Returns all flags that a command accepts, in the order in which the help lists them. */
   public List<Flag> flags(Declaration command) {
     List<Flag> flags = command.flags();
     Declaration program = ofProgram.get(command.name());
@@ -175,7 +178,7 @@ public final class CommandCatalog {
     return flags;
   }
 
-  /** Finds a flag among all commands whose names begin with the given prefix. */
+  /** Finds a flag in any command whose name begins with {@code start}. */
   Optional<Flag> anyFlag(String word, String start) {
     for (Declaration command : all.values()) {
       for (Flag flag : command.name().startsWith(start) ? flags(command) : List.<Flag>of()) {

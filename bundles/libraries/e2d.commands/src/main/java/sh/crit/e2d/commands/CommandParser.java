@@ -29,8 +29,8 @@ public final class CommandParser {
   }
 
   /**
-   * Parses a whole call. A call with {@code --help} need not be complete. The name is empty if the
-   * words contain no command.
+   * Parses a complete command. With {@code --help}, required arguments may be missing. If the words
+   * contain no command, the returned call has an empty name.
    *
    * @throws E2dException BAD_USAGE if the words are invalid
    */
@@ -43,7 +43,7 @@ public final class CommandParser {
     return call;
   }
 
-  /** Parses the beginning of a call. */
+  /** Parses a command that may be incomplete. */
   static Call partial(CommandCatalog catalog, List<String> words) throws E2dException {
     return new CommandParser(catalog, words).read();
   }
@@ -65,7 +65,7 @@ public final class CommandParser {
         readFlag(word, known);
       } else {
         arguments.add(word);
-        // The remaining words are a line for another shell, so they are not parsed as flags.
+        // A LINE argument is a command line for another shell, so parse no further flags.
         ended |= command.argument(0).equals("LINE");
       }
     }
@@ -78,7 +78,10 @@ public final class CommandParser {
     return new Call(name, arguments, ordered);
   }
 
-  /** Takes the first one or two words that are neither flags nor their values. */
+  /**
+   * Consumes and returns the command's name: the first one or two words that are neither flags nor
+   * flag values.
+   */
   private String takeName() throws E2dException {
     List<String> skipped = new ArrayList<>();
     String name = "";
@@ -165,8 +168,8 @@ public final class CommandParser {
       throw usage(
           called() + " takes " + taken + ", but got " + arguments.get(wanted.size()) + " as well");
     } else if (call.argument().isBlank() && !first.equals("LINE")) {
-      // Reject an empty argument instead of treating it as omitted, because it comes from a
-      // variable that a script forgot to set.
+      // Reject an empty argument instead of treating it as omitted, because it probably comes from
+      // an unset variable in a script.
       throw withUsage(": " + first + " is empty");
     } else if (call.has("--all")) {
       throw usage(called() + " takes " + first + " or --all, not both");

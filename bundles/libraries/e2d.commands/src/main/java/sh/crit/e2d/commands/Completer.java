@@ -51,7 +51,7 @@ public record Completer(CommandCatalog catalog, Function<Call, List<String>> arg
     }
   }
 
-  /** The offers for {@code --flag=value}, each with the flag in front. */
+  /** Returns the completions of {@code --flag=value}. Each includes the flag. */
   private Offers joined(List<String> before, String begun) {
     String flag = begun.substring(0, begun.indexOf('='));
     String value = catalog.anyFlag(flag, command(before)).map(Flag::value).orElse("");

@@ -9,21 +9,20 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * A {@link CommandSpec} as it is written in a manifest. Every call of e2d reads all declarations,
- * so an attribute is only parsed when it is needed.
+ * A {@link CommandSpec} as it is written in a jar's manifest. Every invocation of e2d reads all
+ * declarations, so an attribute is only parsed when it is needed.
  *
- * @param className the class that implements the command; empty if only its subcommands do
- *     something
- * @param attributes as they are written, such as {@code section=KEYS}
+ * @param className the class that implements the command; empty if it only groups subcommands
+ * @param attributes the unparsed attributes, such as {@code section=KEYS}
  */
 public record Declaration(String name, String className, List<String> attributes) {
 
-  /** The header of a manifest that has the declarations. */
+  /** The manifest header that contains the declarations. */
   public static final String HEADER = "Provide-Capability";
 
   private static final String NAMESPACE = "e2d.command";
 
-  /** Reads the declarations in a {@link #HEADER}, which may be null. */
+  /** Parses the declarations in the value of a {@link #HEADER}. The value may be null. */
   public static List<Declaration> in(String header) {
     List<Declaration> all = new ArrayList<>();
     if (header != null && header.contains(NAMESPACE)) {
@@ -81,17 +80,17 @@ public record Declaration(String name, String className, List<String> attributes
     return otherwise;
   }
 
-  /** Whether it comes with e2d. */
+  /** Whether the command is part of e2d, rather than of a plugin. */
   public boolean isOwn() {
     return className().startsWith("sh.crit.e2d.");
   }
 
-  /** Whether the launcher carries it out, rather than the running node. */
+  /** Whether the launcher runs the command, rather than the running node. */
   public boolean ofProgram() {
     return className().startsWith("sh.crit.e2d.launcher.");
   }
 
-  /** Whether its name can be typed as one or two words. */
+  /** Whether the command's name is valid: one or two lower-case words. */
   public boolean isWellNamed() {
     return name().matches("[a-z0-9][a-z0-9-]*( [a-z0-9][a-z0-9-]*)?");
   }
@@ -131,7 +130,7 @@ public record Declaration(String name, String className, List<String> attributes
     return written.replace("[", "").replace("]", "").replace("...", "");
   }
 
-  /** Returns the flags that it declares, without those that all commands share. */
+  /** Returns the command's own flags, without those that all commands share. */
   public List<Flag> flags() {
     List<Flag> flags = new ArrayList<>();
     for (String line : list("flags")) {

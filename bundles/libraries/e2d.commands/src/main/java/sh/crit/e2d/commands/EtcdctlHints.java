@@ -7,7 +7,10 @@ import java.util.Optional;
 public final class EtcdctlHints {
   private EtcdctlHints() {}
 
-  /** The end of the error message for an unknown command or flag. */
+  /**
+   * Returns the hint that ends the error message for an unknown command or flag: the e2d equivalent
+   * if it is one of etcdctl's, or else the most similar known word.
+   */
   public static String orNearest(String typed, List<String> known) {
     return of(typed).orElseGet(() -> NearMatch.hint(typed, known));
   }

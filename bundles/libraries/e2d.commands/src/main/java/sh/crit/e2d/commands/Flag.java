@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * A flag of a command.
  *
- * @param shortName with its dash; empty for most flags
- * @param value the name of its value; empty for a flag without one
- * @param help empty for a flag that only e2d's own scripts use
+ * @param shortName the short name with its dash; empty for most flags
+ * @param value the placeholder for the flag's value, such as FILE; empty if it takes no value
+ * @param help the help text; empty for a flag that only e2d's own scripts use
  */
 public record Flag(String shortName, String longName, String value, String help) {
 
@@ -19,8 +19,8 @@ public record Flag(String shortName, String longName, String value, String help)
           "-c, --config FILE: the node's configuration file, whose dataDir identifies the running node");
 
   /**
-   * The command line passes this flag to the node, so that the command that is printed to confirm a
-   * plan reaches the same node.
+   * The {@code --config} flag as the command line passes it to the node. The node includes it in
+   * the command that it prints for confirming a plan, so that this command reaches the same node.
    */
   static final Flag PASSED_CONFIG = of("--config FILE");
 
@@ -45,14 +45,13 @@ public record Flag(String shortName, String longName, String value, String help)
     return word.equals(longName) || word.equals(shortName);
   }
 
-  /** Whether an argument or a value with this name is a path. */
+  /** Whether the placeholder of an argument or a flag's value stands for a path. */
   public static boolean isPath(String name) {
     return name.equals("FILE") || name.equals("DIR");
   }
 
   /**
-   * Returns the allowed words for an argument or a value with this name; none if any word is
-   * allowed.
+   * Returns the choices in a placeholder such as {@code text|json}; none if any word is allowed.
    */
   static List<String> choices(String name) {
     return name.contains("|") ? List.of(name.split("\\|", -1)) : List.of();
@@ -69,14 +68,14 @@ public record Flag(String shortName, String longName, String value, String help)
         if (!choices(value).isEmpty()) {
           yield choices(value).contains(text);
         }
-        // Reject a value that looks like a flag, because the real value was then forgotten. The
-        // exception is "-c -", which means standard input.
+        // Reject a value that looks like a flag, because the user has then forgotten the value.
+        // --config is exempt, because "-c -" means standard input.
         yield !text.isBlank() && (longName.equals(CONFIG.longName) || !text.startsWith("-"));
       }
     };
   }
 
-  /** What a value must be, for a message. */
+  /** Describes the valid values, for an error message. */
   String wanted() {
     return value.equals("N") ? "a number from 1 to 999999" : value;
   }

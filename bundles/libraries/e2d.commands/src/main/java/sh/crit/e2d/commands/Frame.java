@@ -9,11 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The message that both sides of the control socket send after the {@link Request}: a byte for the
- * kind, four for the length, then the content. {@link #EXIT} is the last frame of an answer.
+ * A message that either side of the control socket sends after the {@link Request}. It has one byte
+ * for the kind, four bytes for the length, and then the content. {@link #EXIT} is the last frame of
+ * an answer.
  */
 public final class Frame {
-  /** Pressed keys, from the client. */
+  /** Keystrokes from the client. */
   public static final int INPUT = 0;
 
   /** Standard output, or the output of an interactive terminal. */
@@ -28,7 +29,7 @@ public final class Frame {
   /** The new size of the client's terminal: columns and rows, four bytes each. */
   public static final int WINDOW = 4;
 
-  /** A part of a file that the client writes. Only the answer to {@code report} has these. */
+  /** A part of a file for the client to save. Only the answer to {@code report} has such frames. */
   public static final int FILE = 5;
 
   /**

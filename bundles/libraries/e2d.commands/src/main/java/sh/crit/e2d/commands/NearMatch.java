@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.common.text.Spelling;
 
-/** Suggests the probably intended word. */
+/** Suggests the word that the user probably meant. */
 public final class NearMatch {
   private NearMatch() {}
 
-  /** The end of an error message: the most similar known word, or a reference to the help. */
+  /**
+   * Returns the hint that ends an error message: the most similar known word, or a reference to the
+   * help.
+   */
   public static String hint(String written, List<String> known) {
     return Spelling.nearest(written, known)
         .or(() -> longer(written, known))
@@ -16,7 +19,7 @@ public final class NearMatch {
         .orElse("; see e2d help");
   }
 
-  /** The first word with this prefix. */
+  /** Returns the first known word that begins with the typed text. */
   private static Optional<String> longer(String written, List<String> known) {
     return written.length() < 2
         ? Optional.empty()

@@ -17,15 +17,15 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * The file that {@code report} writes. Only its owner can read it, and it never replaces an
- * existing file.
+ * The file that the {@code report} command writes. Only its owner can read it, and it never
+ * replaces an existing file.
  */
 public record ReportFile(Path path) {
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("'e2d-report-'yyyyMMdd'T'HHmmss'Z.zip'").withZone(ZoneOffset.UTC);
 
   /**
-   * Checks the location before any node is contacted.
+   * Checks that the file can be created. Called before any node is contacted.
    *
    * @param place the absolute path of the file, or of a directory for it
    */

@@ -9,12 +9,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The first message of a client of the control socket. Clients and nodes of different versions talk
- * to each other, so its format does not change.
+ * The first message that a client sends on the control socket. Clients and nodes of different
+ * versions talk to each other, so its format must not change.
  *
  * @param json whether the answer should be JSON
- * @param words the name of the command and its arguments; one text for {@link Mode#LINES}; none for
- *     a shell
+ * @param words the name of the command and its arguments; a single string for {@link Mode#LINES};
+ *     none for a shell
  */
 public record Request(Mode mode, TerminalInfo terminal, boolean json, List<String> words) {
   private static final byte[] MAGIC = "\0\4E2D1".getBytes(StandardCharsets.US_ASCII);
@@ -64,7 +64,7 @@ public record Request(Mode mode, TerminalInfo terminal, boolean json, List<Strin
   }
 
   /**
-   * Reads one request. Anything else is refused at its first bytes.
+   * Reads one request. Data of another protocol is rejected after its first bytes.
    *
    * @throws IOException if the client disconnects or does not use the protocol
    */

@@ -10,9 +10,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 
 /**
- * A socket as two streams that can be used at the same time. The platform's streams of a Unix
- * socket share one lock, so a thread that waits to read would block all writers. The platform does
- * not recognise these wrappers as sockets and takes no lock.
+ * Provides two streams of a socket that can be used concurrently. The JDK's own streams of a Unix
+ * socket share one lock, so a thread that waits to read would block all writers. This class wraps
+ * the channel, so that the JDK does not recognise it as a socket and takes no lock.
  */
 public final class SocketStreams {
   private SocketStreams() {}

@@ -52,8 +52,9 @@ import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
 
 /**
- * Follows the cluster: keeps the timelines, sends alerts, and pushes changes to open pages. One
- * thread evaluates what is known and never blocks; whatever may block runs on other threads.
+ * Monitors the cluster: records the timelines, sends alerts, and pushes changes to open status
+ * pages. One thread evaluates the data that is already in memory, and never blocks. Calls that may
+ * block run on other threads.
  */
 public final class Monitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
@@ -62,19 +63,19 @@ public final class Monitor implements AutoCloseable {
   private static final Duration AT_REST = Duration.ofSeconds(5);
   private static final Duration OUTLOOK_AGE = Duration.ofSeconds(30);
 
-  /** How long a new problem is polled more often. */
+  /** How long the cluster is polled more often after a new problem has begun. */
   private static final Duration SETTLING = Duration.ofMinutes(2);
 
   /**
-   * How often the plan is refreshed. Its facts include ages, so every new plan differs from the
-   * last.
+   * How often the node's plan is refreshed for the page. A plan includes elapsed times, so every
+   * refresh counts as a change.
    */
   private static final long PLAN_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** The approximate memory that one line of the history uses. */
   private static final int LINE_BYTES = 2 << 10;
 
-  /** After how long a write of the history counts as blocked. */
+  /** The time after which a write of the history to disk counts as blocked. */
   private static final Duration DISK = Duration.ofSeconds(5);
 
   private final Sources sources;
@@ -110,7 +111,7 @@ public final class Monitor implements AutoCloseable {
   private final TerminationNotices ends = new TerminationNotices();
   private final Optional<DeletionAlerts> deletionAlerts;
 
-  /** For each topic of alerts, its cause and when that began. */
+  /** For each alert topic, the current cause and the time when that cause began. */
   private final Map<String, Map.Entry<String, Instant>> topics = new HashMap<>();
 
   private Headline headline = Headline.STARTING;
@@ -127,8 +128,8 @@ public final class Monitor implements AutoCloseable {
    *
    * @param version the e2d version
    * @param backupInterval zero without scheduled backups
-   * @param backupAuto whether stored changes count as a backup
-   * @param alertAfter how long a change has to last
+   * @param backupAuto whether incremental backups are enough to meet the backup interval
+   * @param alertAfter how long a new state must last before an alert is sent
    * @param alertDeletions whether mass deletions cause alerts
    */
   public record Setup(
@@ -185,14 +186,20 @@ public final class Monitor implements AutoCloseable {
     return alerter;
   }
 
-  /** Failures to send alerts, to write the history, and to read etcd's metrics. Any thread. */
+  /**
+   * Returns warnings about failures to send alerts, to write the history, and to read etcd's
+   * metrics. May be called from any thread.
+   */
   public List<String> warnings() {
     return Stream.of(alerter.warnings(), files.warnings(), sampler.warnings())
         .flatMap(List::stream)
         .toList();
   }
 
-  /** Present on a follower while the leader's node reports failing backups. Any thread. */
+  /**
+   * Returns a warning if this node is a follower, and the leader's node reports failing backups.
+   * May be called from any thread.
+   */
   public Optional<String> leaderBackupWarning() {
     return leaderBackupWarning;
   }
@@ -237,7 +244,10 @@ public final class Monitor implements AutoCloseable {
         && Duration.between(since, clock.instant()).abs().compareTo(SETTLING) < 0;
   }
 
-  /** Returns the details if a page is open and there is a sample. */
+  /**
+   * Evaluates the cluster, records events, and sends the alerts that are due. Returns the details
+   * for the page if one is open and the cluster has been sampled.
+   */
   private Optional<Overview.Details> assess(NodeService nodeService, boolean watched) {
     List<Peer> others =
         peers.poll(watched || sampled || isAlertPending() || leaderBackupWarning.isPresent());
@@ -246,8 +256,8 @@ public final class Monitor implements AutoCloseable {
     sampled =
         sampler.poll(
             nodeService, news(nodeService, healthProblems, others), isUnsettled(), loop::wake);
-    // Add the current health problems, because a sample may be a minute old, and such a problem may
-    // delay the next one.
+    // Add the current health problems, because a sample may be a minute old, and a health problem
+    // may delay the next sample.
     Optional<Sample> sample = sampler.last().map(last -> last.with(healthProblems));
     if (sample.isEmpty()) {
       return Optional.empty();
@@ -359,8 +369,8 @@ public final class Monitor implements AutoCloseable {
   }
 
   /**
-   * Adopts a headline, and tracks when its cause began. A node that was restarted learns that time
-   * from the others.
+   * Sets the page's headline, and tracks when its cause began. Uses a peer's time for the same
+   * cause if it is earlier, so that the time survives a restart of this node.
    */
   private void follow(Headline now, List<Peer> others) {
     if (!now.cause().equals(headline.cause())) {
@@ -390,8 +400,8 @@ public final class Monitor implements AutoCloseable {
         summary.map(BackupMonitor.Summary::late).orElse(""),
         summary.map(BackupMonitor.Summary::proven).orElse(false),
         alerter.hasReceivers(),
-        // Share alerts only over secured gossip, because they may contain key names. On unencrypted
-        // gossip anybody can ask for the report, and no node trusts it.
+        // Share alerts only over secured gossip, because they may contain the names of etcd keys.
+        // On unencrypted gossip anybody can request the report, and no node trusts it.
         arePeersProven() ? sent.all() : List.of(),
         summary.map(BackupMonitor.Summary::reach).orElse(""),
         sources.nodeService().map(NodeService::restores).orElse(List.of()).stream()
@@ -405,8 +415,8 @@ public final class Monitor implements AutoCloseable {
   }
 
   /**
-   * Returns the current alert of each topic. A backup alert is resolved only on evidence, which a
-   * node that has just started does not have.
+   * Returns the current alert of each topic. A backup alert is resolved only if some node has
+   * confirmed that the backups are on time, which a node that has just started cannot do yet.
    */
   private List<Alert> alerts(ClusterState cluster, List<Peer> trusted) {
     Upkeep upkeep = new Upkeep(cluster);
@@ -473,8 +483,8 @@ public final class Monitor implements AutoCloseable {
   }
 
   /**
-   * Merges the mass deletions into the events. They have a durable list of their own, and change
-   * while they are in progress.
+   * Returns the timeline's events, merged with the mass deletions. Deletions are stored in a
+   * separate list, and their entries change while they are in progress.
    */
   private List<TimelineEvent> eventsWithDeletions(Instant now) {
     long begin = now.minus(TimelineStore.SHOWN).toEpochMilli();
@@ -515,8 +525,8 @@ public final class Monitor implements AutoCloseable {
     thread.interrupt();
     pool.shutdownNow();
     try {
-      // Wait for the thread, because the next instance of this class answers other nodes and writes
-      // the same files.
+      // Wait for the thread to exit, because the monitor that replaces this one also answers other
+      // nodes, and writes the same files.
       TimeUnit.SECONDS.timedJoin(thread, 5);
       if (thread.isAlive()) {
         LOG.warn("the monitor does not stop");

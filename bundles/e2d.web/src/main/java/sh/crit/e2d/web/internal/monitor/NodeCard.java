@@ -3,18 +3,18 @@ package sh.crit.e2d.web.internal.monitor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * A node on the page.
+ * A node as the status page shows it.
  *
- * @param name its name, or its peer URL while it has none
+ * @param name the node's name, or its peer URL while it has none
  * @param role {@code leader}, {@code voter}, {@code learner}, {@code spare}, or {@code unknown}
  *     while no members are known
- * @param self whether it serves this page
- * @param heard whether its e2d process is alive
+ * @param self whether this is the node that serves the page
+ * @param heard whether the node's e2d process is reachable
  * @param state the state of that process; null if it is unreachable, and for a member that cannot
  *     be queried
  * @param reason the reason for the state
- * @param paused whether it only observes
- * @param etcd null unless its etcd answers
+ * @param paused whether the node is paused, and so only observes the cluster
+ * @param etcd the values that the node's etcd reports; null if it does not answer
  */
 record NodeCard(
     String name,
@@ -51,12 +51,15 @@ record NodeCard(
     return etcd != null;
   }
 
-  /** Whether this is a member that a companion cannot query. */
+  /** Whether this is a member of an externally managed etcd that this node cannot query. */
   boolean isUnchecked() {
     return heard && state == null && etcd == null;
   }
 
-  /** Returns a copy in which each text is replaced by a hint to run e2d status on the node. */
+  /**
+   * Returns a copy in which the free text that the node sent is replaced by a hint to run e2d
+   * status on that node.
+   */
   NodeCard withoutPeerText() {
     String pointer = "e2d status on " + name + " has the details";
     return new NodeCard(

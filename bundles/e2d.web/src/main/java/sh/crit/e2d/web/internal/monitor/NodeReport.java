@@ -10,21 +10,21 @@ import sh.crit.e2d.web.internal.history.ClientLoad;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * The report that a node sends from memory to the status pages of the other nodes. Later versions
- * may only add fields, and any field may be missing.
+ * The report that a node sends to the other nodes for their status pages. Later e2d versions may
+ * only add fields, and any field may be missing.
  *
- * @param cause the cause of its headline
+ * @param cause the cause of the headline on the node's own page
  * @param since when that cause began, in milliseconds since 1970
  * @param certificates the node's own certificates
- * @param backupFailure why its last backup failed; empty if it did not
+ * @param backupFailure why the node's last backup failed; empty if it did not
  * @param backupLate how far the newest verified backup is behind; empty unless it is late
- * @param backupProven whether the store has shown that the backup is not late, or no backup is
- *     promised
- * @param alerting whether it has receivers for alerts
+ * @param backupProven whether the backup store has shown that the backup is not late, or no backups
+ *     are scheduled
+ * @param alerting whether the node has receivers for alerts
  * @param alerts the last alerts that any node has sent
- * @param reach how far it has stored the changes after the newest backup; empty if it stores none
- * @param restores the restores that it is working on
- * @param disk its warning that the disk is filling up; empty if there is space
+ * @param reach how far the node's incremental backups reach; empty if it stores none
+ * @param restores the restores that are running on the node
+ * @param disk the node's warning that its disk is filling up; empty if there is enough space
  */
 record NodeReport(
     String cause,
@@ -40,7 +40,7 @@ record NodeReport(
     String reach,
     List<Restoring> restores,
     String disk) {
-  /** The report of a node that has not answered, or whose version has no page. */
+  /** The report of a node that has not answered, or whose e2d version has no status page. */
   static final NodeReport NONE =
       new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null, "");
 
@@ -103,7 +103,10 @@ record NodeReport(
         : items.stream().filter(Objects::nonNull).limit(MAX_LIST).toList();
   }
 
-  /** Returns a sanitized certificate without its file and subject, which the page does not show. */
+  /**
+   * Returns a copy with sanitized texts, and without the certificate's file and subject, which the
+   * page does not show.
+   */
   private static CertificateView whole(CertificateView view) {
     return new CertificateView(
         TimelineEvent.cut(view.use()),

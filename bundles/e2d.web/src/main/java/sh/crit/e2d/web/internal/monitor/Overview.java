@@ -21,8 +21,8 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * Everything that is sent to an open page when something changes. The page and this record come in
- * one bundle, so they change together.
+ * Everything that is sent to an open status page when something changes. The page and this record
+ * ship in the same OSGi bundle, so they change together.
  *
  * @param version the e2d version
  * @param since when the cause of the headline began, in milliseconds since 1970
@@ -38,7 +38,10 @@ record Overview(
     List<Deletion> deletions,
     List<ClientCertificateView> clients,
     Details details) {
-  /** A {@link MassDeletionView} whose name and command are quoted, so that they can be hidden. */
+  /**
+   * A {@link MassDeletionView} whose name and command are quoted by {@code KeyNames}, so that they
+   * can be redacted later.
+   */
   record Deletion(
       String scope, String name, long keys, String from, String to, boolean ended, String command) {
     private static final int SHOWN = 10;
@@ -61,14 +64,14 @@ record Overview(
 
   /**
    * @param etcdProgram the etcd version that this node would start
-   * @param upgrade the upgrade that is due; empty for none
-   * @param backups null if none are configured
-   * @param restorable null if it is not known
-   * @param traffic null if it is not known
+   * @param upgrade the recommended etcd upgrade; empty for none
+   * @param backups null if no backups are configured
+   * @param restorable what can be restored from the backup store; null if unknown
+   * @param traffic the traffic with the backup store; null if unknown
    * @param standby null unless the cluster has a standby, is one, or was one
-   * @param sick the names of the members that a health problem impairs
-   * @param vitals the measurements, by the client URLs of the nodes
-   * @param zones the known zones, by the client URLs of the nodes
+   * @param sick the names of the unhealthy members
+   * @param vitals the nodes' measurements, by client URL
+   * @param zones the nodes' known zones, by client URL
    * @param companion null unless another tool runs the cluster
    */
   record Details(
@@ -125,8 +128,8 @@ record Overview(
     }
 
     /**
-     * Returns the zones by client URL. Spares are in no member list, so the nodes' own reports are
-     * used too.
+     * Returns the zones by client URL. Spare nodes are not in etcd's member list, so the nodes' own
+     * reports are used too.
      */
     static Map<String, String> zones(NodeStatusView status, List<NodeInfo> reachable) {
       Map<String, String> zones = new TreeMap<>();
@@ -139,9 +142,9 @@ record Overview(
     }
 
     /**
-     * Returns the upgrade to recommend. An etcd 3.5 without known problems, like the one that comes
-     * with e2d, needs a later patch release only before an upgrade to 3.6, and the plan of that
-     * upgrade says so.
+     * Returns the upgrade to recommend; empty for none. None is recommended for an etcd 3.5 without
+     * known problems, such as the bundled one. It needs a later patch release only before an
+     * upgrade to 3.6, and the plan of that upgrade says so.
      */
     static String dueUpgrade(List<String> versions) {
       boolean onlyBeforeNextMinor =

@@ -24,16 +24,16 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * Exchanges reports and events with the other nodes, over gossip's connections. Nodes answer from
- * memory, so this puts no load on etcd, and it detects a dead node sooner than missing gossip does.
- * Polled by one thread.
+ * Exchanges status reports and timeline events with the other nodes, over the gossip connections.
+ * Nodes answer from memory, so this puts no load on etcd. An unanswered request also reveals a dead
+ * node sooner than missing gossip does. Polled by one thread.
  */
 final class PeerReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerReports.class);
   private static final String TOPIC = "report";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** How long the core bundle still counts an unreachable node as present. */
+  /** How long after its last gossip a node counts as present, as in the core bundle. */
   private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
 
   /** How long a node may leave a request unanswered before it counts as unreachable. */
@@ -61,7 +61,10 @@ final class PeerReports implements AutoCloseable {
    */
   record Peer(NodeInfo info, boolean heard, NodeReport report) {}
 
-  /** A request: how many events the asking node has received, and from which run of the monitor. */
+  /**
+   * A request for events: the number of the next event that the requesting node needs, and the ID
+   * of the monitor run that the number refers to.
+   */
   private record Cursor(String run, long next) {}
 
   /** The response to a request. */
@@ -79,7 +82,7 @@ final class PeerReports implements AutoCloseable {
 
   /**
    * @param events receives the events of other nodes, on any thread
-   * @param nanos the monotonic clock of gossip's sightings
+   * @param nanos the monotonic clock with which gossip records when it last saw a node
    */
   PeerReports(Sources sources, Executor calls, Consumer<TimelineEvent> events, LongSupplier nanos) {
     this.sources = sources;
@@ -101,7 +104,7 @@ final class PeerReports implements AutoCloseable {
     }
   }
 
-  /** Keeps an event of this node for the others. */
+  /** Queues an event of this node, so that the other nodes can fetch it. */
   synchronized void share(TimelineEvent event) {
     outbox.addLast(event);
     shared++;
@@ -122,9 +125,9 @@ final class PeerReports implements AutoCloseable {
   }
 
   /**
-   * Returns the nodes that gossip knows, one for each address.
+   * Returns the nodes that gossip knows, one for each peer URL.
    *
-   * @param asks whether to ask them for new reports, which a later call returns
+   * @param asks whether to request new reports from them, which a later call returns
    */
   List<Peer> poll(boolean asks) {
     long now = nanos.getAsLong();
@@ -193,7 +196,7 @@ final class PeerReports implements AutoCloseable {
     try {
       return Optional.ofNullable(Gsons.UNESCAPED.fromJson(text, type));
     } catch (RuntimeException e) {
-      // The parser also passes on exceptions from the records' constructors.
+      // Catch any RuntimeException, because Gson also passes on those from record constructors.
       LOG.debug("a message of another node is unreadable", e);
       return Optional.empty();
     }

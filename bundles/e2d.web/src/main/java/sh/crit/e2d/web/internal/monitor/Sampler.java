@@ -25,8 +25,9 @@ import sh.crit.e2d.web.internal.history.TimelinePoint;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
 /**
- * Makes all of the monitor's requests to etcd. Their rate depends on the cluster alone, never on
- * open pages. Polled by one thread; the requests run on another.
+ * Samples the cluster's state, and makes all of the monitor's requests to etcd. The request rate
+ * depends only on the cluster, never on open status pages. Polled by one thread; the requests run
+ * on another.
  */
 final class Sampler {
   private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
@@ -38,8 +39,8 @@ final class Sampler {
   private static final long AT_REST = Duration.ofMinutes(1).toNanos();
 
   /**
-   * How often the metrics of an idle etcd are read. They cost etcd some time, and hardly change
-   * while clients neither write nor read.
+   * How often the metrics of an idle etcd are read. Serving them costs etcd some time, and they
+   * hardly change while clients neither write nor read.
    */
   private static final long METRICS_AT_REST = Duration.ofMinutes(10).toNanos();
 
@@ -80,9 +81,9 @@ final class Sampler {
   private volatile List<String> warnings = List.of();
 
   /**
-   * The node's status.
+   * One sample of the cluster, as this node sees it.
    *
-   * @param members the members; without a quorum, those that were listed last
+   * @param members the members; without a quorum, the last known member list
    */
   record Sample(NodeStatusView status, List<MemberView> members) {
     Sample with(List<HealthProblem> healthProblems) {
@@ -90,7 +91,7 @@ final class Sampler {
     }
   }
 
-  /** This node's etcd at the last point of the timeline. */
+  /** The state of this node's etcd when the last point was added to the timeline. */
   private record Reading(long nanos, long pid, Optional<MemberStatus> own) {}
 
   Sampler(
@@ -120,7 +121,10 @@ final class Sampler {
     return load;
   }
 
-  /** Returns why the metrics of an otherwise responsive etcd cannot be read. Any thread. */
+  /**
+   * Returns why the metrics of an otherwise responsive etcd cannot be read. May be called from any
+   * thread.
+   */
   List<String> warnings() {
     return warnings;
   }
@@ -215,7 +219,8 @@ final class Sampler {
 
   private void addPoint(NodeStatusView status) {
     Reading now = new Reading(nanos.getAsLong(), status.etcdPid(), own());
-    // Compare only within one process. A restore, which makes revisions jump, starts another one.
+    // Compare revisions only within one etcd process. A restore makes the revision jump, but also
+    // starts a new process.
     Optional<Reading> before = point.filter(p -> p.pid() == now.pid() && p.own().isPresent());
     point = Optional.of(now);
     long time = clock.millis();

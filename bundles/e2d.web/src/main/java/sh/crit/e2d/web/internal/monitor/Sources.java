@@ -14,7 +14,10 @@ import sh.crit.e2d.internal.keyspace.MassDeletions;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** The services that are monitored. Each is empty while it is not active. Any thread. */
+/**
+ * The services that the monitor reads from. Each is empty while the service is not active. The
+ * methods may be called from any thread.
+ */
 public interface Sources {
   Optional<NodeService> nodeService();
 

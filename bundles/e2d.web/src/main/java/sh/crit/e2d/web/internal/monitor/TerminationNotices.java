@@ -7,9 +7,9 @@ import java.util.Map;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 
 /**
- * Holds back the alert about one missing voter while a platform replaces a machine whose
+ * Holds back the alert about one missing voter while the hosting platform replaces a machine whose
  * termination it has announced. A new machine takes minutes to start, and nobody has to act
- * meanwhile. One thread.
+ * meanwhile. Used by one thread.
  */
 final class TerminationNotices {
   private static final long GRACE_NANOS = Duration.ofMinutes(10).toNanos();
@@ -21,7 +21,8 @@ final class TerminationNotices {
   private long troubledSince;
 
   /**
-   * Follows the cluster, and returns whether a replacement explains its problem.
+   * Records the current state, and returns whether the replacement of a machine explains the
+   * cluster's problem.
    *
    * @param peers the authenticated peers
    */
@@ -31,7 +32,8 @@ final class TerminationNotices {
     troubledSince = troubled ? troubledSince : now;
     troubled = !state.isFine();
     int serving = cluster.where(node -> node.isVoter() && node.answers()).size();
-    // A platform that keeps launching and terminating machines must not suppress the alert forever.
+    // Limit the total duration of the problem, so that a platform that keeps launching and
+    // terminating machines cannot suppress the alert forever.
     return now - troubledSince < GRACE_NANOS
         && serving >= cluster.status().requiredClusterSize() - 1
         && ending.entrySet().stream()
@@ -50,8 +52,8 @@ final class TerminationNotices {
   }
 
   /**
-   * Whether the node's termination explains the state. A member whose volume is kept does not
-   * leave, and becomes unreachable instead.
+   * Whether the node's termination explains the headline. The member either leaves the cluster or,
+   * if its volume is kept, stays a member and becomes unreachable.
    */
   private static boolean isCausedBy(String node, Headline state) {
     return state.cause().equals(Diagnosis.VOTERS_MISSING)

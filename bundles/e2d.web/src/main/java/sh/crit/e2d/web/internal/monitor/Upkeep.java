@@ -13,9 +13,12 @@ import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 
-/** Finds what a serving cluster needs from its operator: space, backups and certificates. */
+/**
+ * Finds problems of a serving cluster that an operator must fix, such as with space, backups and
+ * certificates.
+ */
 final class Upkeep {
-  /** The fraction of the quota from which a database is nearly full, as in the core bundle. */
+  /** The fraction of the quota at which a database counts as nearly full, as in the core bundle. */
   private static final double NEARLY_FULL = 0.8;
 
   private final ClusterState cluster;
@@ -26,7 +29,10 @@ final class Upkeep {
     this.status = cluster.status();
   }
 
-  /** Returns the most serious need, except for those that have alerts of their own. */
+  /**
+   * Returns the most serious problem. Late backups and client certificates are left out, because
+   * they have their own alerts.
+   */
   Optional<Headline> gravest() {
     return space()
         .or(this::wrongData)
@@ -57,8 +63,8 @@ final class Upkeep {
   }
 
   /**
-   * Returns the warning about what fills the database. All members have the same keys, so this
-   * node's finding holds for the others.
+   * Returns this node's warning about which keys fill the database; empty if there is none. All
+   * members have the same keys, so it applies to the others too.
    */
   String filling() {
     return status.warnings().stream()
@@ -142,8 +148,8 @@ final class Upkeep {
   }
 
   /**
-   * Returns the client certificates that need renewal. The cause changes when another certificate
-   * is added or one expires, because that is worth an alert.
+   * Returns a headline about the client certificates that need renewal. Its cause changes when
+   * another certificate becomes due or expires, so that a new alert is sent.
    */
   Optional<Headline> clientCertificates() {
     List<String> all =

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open pages. All get the same text, which is rendered once. Thread-safe.
+ * The open status pages. All receive the same JSON overview, which is rendered once. Thread-safe.
  *
  * <p>A node serves up to 64 pages.
  */
@@ -21,7 +21,7 @@ public final class Viewers {
     this.onFirst = onFirst;
   }
 
-  /** Counts a page until {@link #leave}; returns false if there are too many. */
+  /** Registers an open page until {@link #leave}; returns false if too many are open. */
   public synchronized boolean enter() {
     if (count == MAX) {
       return false;

@@ -7,9 +7,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A sorted map from bytes to bytes or to a nested bucket; valid while its file is open. */
+/**
+ * A bbolt bucket: a sorted map from keys to values or nested buckets. It is valid while its file is
+ * open.
+ */
 public final class BoltBucket {
-  /** The depth limit, which is more than any database has. It stops a walk through a cycle. */
+  /**
+   * The maximum tree depth. No real database reaches it, so it only stops a walk through a cycle.
+   */
   private static final int DEEPEST = 32;
 
   private static final byte[] NO_KEY = {};
@@ -35,7 +40,7 @@ public final class BoltBucket {
     return Optional.of(place.get().page().value(place.get().index()));
   }
 
-  /** Returns the bucket of a key; empty when there is none. */
+  /** Returns the nested bucket with this name; empty if there is none. */
   public Optional<BoltBucket> bucket(String key) throws IOException, CorruptDataException {
     Optional<Place> place = find(key);
     if (place.isEmpty() || !place.get().holdsBucket()) {
@@ -49,15 +54,16 @@ public final class BoltBucket {
     return lastKey(root, new Budget(), 0);
   }
 
-  /** Calls the visitor with each key and plain value in order. */
+  /** Calls the visitor with each key and value in key order. Skips nested buckets. */
   public void forEach(Visitor visitor) throws IOException, CorruptDataException {
     walk(root, visitor, new Budget(), 0);
   }
 
   /**
-   * Passes the entries to the reader in order, starting at the given key. Values may have any size.
+   * Passes the entries to the reader in key order, starting at the given key. Values may have any
+   * size.
    *
-   * @return false if the reader has stopped
+   * @return false if the reader stopped the scan
    */
   public boolean scan(byte[] from, Reader reader) throws IOException, CorruptDataException {
     return scan(root, from, reader, new Budget(), 0);
@@ -82,11 +88,12 @@ public final class BoltBucket {
   }
 
   /**
-   * Reports the file offsets of the entries beyond a key, without reading them.
+   * Reports the file offsets of the entries after a key (or before it, if descending), without
+   * reading the entries.
    *
    * @param beyond the exclusive start key; if it is empty, the walk begins at the first or the last
    *     entry
-   * @return false if the locator has stopped
+   * @return false if the locator stopped the walk
    */
   public boolean locate(byte[] beyond, boolean ascending, Locator locator)
       throws IOException, CorruptDataException {
@@ -114,7 +121,7 @@ public final class BoltBucket {
     return true;
   }
 
-  /** Returns the keys of a bucket that must hold nothing but buckets. */
+  /** Returns the names of the nested buckets. Fails if this bucket also contains plain values. */
   public List<String> bucketNames() throws IOException, CorruptDataException {
     List<String> names = new ArrayList<>();
     EntrySink sink =
@@ -124,8 +131,8 @@ public final class BoltBucket {
   }
 
   /**
-   * Passes on all entries of a bucket that must hold no buckets, and checks their order. This is
-   * the fastest way to read. The sink must not read from the same file.
+   * Passes all entries to the sink, and fails on a nested bucket or on keys that are out of order.
+   * This is the fastest way to read. The sink must not read from the same file.
    */
   public void passTo(EntrySink sink) throws IOException, CorruptDataException {
     new Pass(false, sink).over(root, 0);
@@ -196,14 +203,15 @@ public final class BoltBucket {
 
   /** The reader of {@link #scan}. */
   public interface Reader {
-    /** Handles one key and its value, and returns whether it wants the next. */
+    /** Handles one key and its value, and returns whether to continue. */
     boolean take(byte[] key, byte[] value) throws CorruptDataException;
   }
 
   /** The locator of {@link #locate}. */
   public interface Locator {
     /**
-     * Receives the offset of a key, which its value follows, and returns whether it wants the next.
+     * Receives the file offset of a key, and returns whether to continue. The value directly
+     * follows the key.
      */
     boolean take(long offset, int keyLength, int valueLength)
         throws IOException, CorruptDataException;

@@ -12,14 +12,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Puts a single key into a database that nobody has open, in a time that does not depend on the
- * database's size. Like bbolt, it writes new copies of the pages on the path to the key. It does
- * not split pages; bbolt does that when it next changes them. A crash leaves the old or the new
- * value, which is durable once the caller syncs the file.
+ * Writes a single key into a bbolt database that no process has open. The time does not depend on
+ * the database's size.
+ *
+ * <p>Like bbolt, this class writes new copies of the pages on the path to the key. It does not
+ * split pages; bbolt does that when it next changes them. A crash leaves either the old or the new
+ * value. The new value is durable once the caller syncs the file.
  */
 public final class BoltEditor {
   /**
-   * The value for no stored free list. bbolt then scans for free pages, as it always does for etcd.
+   * The page number that means that no free list is stored. bbolt then scans for free pages, as it
+   * always does for etcd.
    */
   private static final long NO_FREE_LIST = -1;
 
@@ -32,7 +35,7 @@ public final class BoltEditor {
     byte[] read() throws IOException, CorruptDataException;
   }
 
-  /** An entry of a leaf has a value, and one of a branch has a child. */
+  /** An element of a page. In a leaf it has a value, and in a branch it has a child page. */
   @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
   private record Element(int flags, byte[] key, Value value, long child) {}
 
@@ -127,7 +130,8 @@ public final class BoltEditor {
   }
 
   /**
-   * Writes the new meta page. As in bbolt, the parity of the transaction number selects the page.
+   * Writes the new meta page. As in bbolt, the parity of the transaction number selects which of
+   * the two meta pages is overwritten.
    */
   private void commit(long rootPage) throws IOException {
     out.force(false);

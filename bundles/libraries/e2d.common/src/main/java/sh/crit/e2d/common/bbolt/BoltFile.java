@@ -10,9 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * A bbolt database opened for reading. Nothing is mapped, and only the last block is cached. So a
- * damaged database cannot exhaust the heap, and an I/O error of the disk arrives as an {@link
- * IOException}, not as a signal. Not thread-safe.
+ * A bbolt database opened for reading. The file is not memory-mapped, and only the last block read
+ * is cached. So a damaged database cannot exhaust the heap, and a disk error causes an {@link
+ * IOException}, not a signal. Not thread-safe.
  */
 public final class BoltFile implements AutoCloseable {
   private static final int SMALLEST_PAGE = 1 << 10;
@@ -59,15 +59,15 @@ public final class BoltFile implements AutoCloseable {
   }
 
   /**
-   * Whether no transaction was committed since the file was opened. Data read from a file that is
-   * in use is valid only then: bbolt overwrites no page of its last transaction, but may overwrite
-   * pages of the one before.
+   * Whether no transaction was committed since the file was opened. If another process is using the
+   * file, the data that was read is valid only if this returns true: bbolt never overwrites the
+   * pages of its last transaction, but may overwrite those of earlier ones.
    */
   public boolean isUnchanged() throws IOException, CorruptDataException {
     blockOffset = -1;
     Optional<Meta> first = metaAt(0);
     Optional<Meta> second = metaAt(meta.pageSize());
-    // An invalid meta page means that bbolt is writing it.
+    // An invalid meta page counts as a change, because it means that bbolt is writing the page.
     return first.isPresent()
         && second.isPresent()
         && Math.max(first.get().transaction(), second.get().transaction()) == meta.transaction();
@@ -185,7 +185,7 @@ public final class BoltFile implements AutoCloseable {
     }
   }
 
-  /** Passes on a key and the value that follows it, without making a new array for each. */
+  /** Passes a key and the value that follows it to the sink, reusing a buffer for all entries. */
   void pass(long offset, int keyLength, int valueLength, EntrySink sink)
       throws IOException, CorruptDataException {
     int length = keyLength + valueLength;

@@ -5,9 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A branch or leaf page with its overflow, or the inline page that a small bucket has inside its
- * value. A header of 16 bytes is followed by one element of 16 bytes per key, then by the keys and
- * values. An element refers to its key and value by an offset from its own position.
+ * A bbolt branch or leaf page, including its overflow pages, or the inline page that is stored
+ * inside the value of a small bucket. A header of 16 bytes is followed by one element of 16 bytes
+ * per key, then by the keys and values. An element refers to its key and value by an offset from
+ * its own position.
  */
 final class BoltPage {
   static final int HEADER = 16;
@@ -25,16 +26,18 @@ final class BoltPage {
   private static final int MAX_KEY_LENGTH = 32768;
 
   /**
-   * The maximum length of a small value. It is far more than these values need, and protects the
-   * heap from a damaged length field.
+   * The maximum length that {@code value} accepts. That method is only for small values, which are
+   * far shorter. The limit protects the heap from a damaged length field.
    */
   private static final int MAX_VALUE_LENGTH = 1 << 20;
 
   /**
-   * The largest value that is passed to an EntrySink. Copying a database holds an entry in a few
-   * buffers at once. This limit fits the default heap, and covers the 10 MiB above which etcd warns
-   * about its request size limit. It must not depend on the heap size, or the initial members of a
-   * restored cluster could apply changes in different ways, and keep different leases.
+   * The largest value that is passed to an EntrySink. While a database is copied, each entry is in
+   * a few buffers at once. With this limit they fit the default heap, and it exceeds the largest
+   * request size that etcd recommends, 10 MiB.
+   *
+   * <p>The limit must not depend on the heap size. Otherwise the initial members of a restored
+   * cluster could apply the incremental backups in different ways, and keep different leases.
    */
   private static final long MAX_PASSED = 11 << 20;
 
@@ -68,7 +71,7 @@ final class BoltPage {
     return new BoltPage(file, base, end, flags == LEAF, count);
   }
 
-  /** Returns its offset in the file. */
+  /** Returns the page's offset in the file. */
   long position() {
     return base;
   }
@@ -100,7 +103,7 @@ final class BoltPage {
     return numbers;
   }
 
-  /** Passes on all entries of a leaf, which must all be buckets or all be plain values. */
+  /** Passes all entries of a leaf to the sink. They must all be buckets or all be plain values. */
   void pass(boolean buckets, EntrySink sink) throws IOException, CorruptDataException {
     ByteBuffer elements = file.read(elementOffset(0), count * ELEMENT);
     for (int i = 0; i < count; i++) {
@@ -121,8 +124,8 @@ final class BoltPage {
   }
 
   /**
-   * Reports the offsets of a leaf's entries, starting at the given one. Returns false if the
-   * locator has stopped.
+   * Reports the file offsets of a leaf's entries, starting at index {@code first}. Returns false if
+   * the locator stopped the walk.
    */
   boolean locate(int first, int step, BoltBucket.Locator locator)
       throws IOException, CorruptDataException {
@@ -164,7 +167,10 @@ final class BoltPage {
     return bytes(offset, length, Integer.MAX_VALUE);
   }
 
-  /** Returns the bucket in a leaf element: a page number, or the page itself if it is small. */
+  /**
+   * Returns the root page of the bucket in a leaf element. The element's value holds the number of
+   * that page or, for a small bucket, the page itself.
+   */
   BoltPage bucketRoot(int index) throws IOException, CorruptDataException {
     ByteBuffer element = element(index);
     long offset = valueOffset(element, index);
@@ -176,7 +182,7 @@ final class BoltPage {
     return root == 0 ? of(file, offset + BUCKET_HEADER, offset + length) : file.page(root);
   }
 
-  /** Returns the last element whose key is not above this one, or -1. */
+  /** Returns the index of the last element whose key is at most the given key, or -1. */
   int floor(byte[] key) throws IOException, CorruptDataException {
     int low = 0;
     int high = count - 1;

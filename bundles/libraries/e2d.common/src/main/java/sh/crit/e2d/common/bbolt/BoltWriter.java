@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes a new bbolt database from front to back. It has no free pages, and no bucket is inline;
- * bbolt makes a small one inline when it next changes it. Not thread-safe.
+ * Writes a new bbolt database sequentially. The database has no free pages and no inline buckets;
+ * bbolt inlines a small bucket when it next changes that bucket. Not thread-safe.
  */
 @SuppressWarnings("ByteBufferBackingArray") // This class allocates these buffers itself.
 public final class BoltWriter {
@@ -38,7 +38,7 @@ public final class BoltWriter {
     void fill(BucketWriter bucket) throws IOException, CorruptDataException;
   }
 
-  /** Writes a bucket. The names must come in ascending order. */
+  /** Writes a bucket. Buckets must be written in ascending order of their names. */
   public void bucket(String name, Filler content) throws IOException, CorruptDataException {
     BucketWriter bucket = new BucketWriter(this, 0);
     content.fill(bucket);
@@ -46,7 +46,10 @@ public final class BoltWriter {
     root.put(name.getBytes(StandardCharsets.UTF_8), header);
   }
 
-  /** Writes the rest, and returns the meta pages, which must replace the beginning of the file. */
+  /**
+   * Writes the remaining pages, and returns the two meta pages. The caller must write them over the
+   * beginning of the file.
+   */
   public byte[] finish() throws IOException {
     long rootPage = root.finish();
     out.flush();
@@ -56,7 +59,8 @@ public final class BoltWriter {
       both.putLong(at, page).putShort(at + BoltPage.FLAGS, (short) META);
       ByteBuffer raw = both.slice(at + Meta.OFFSET_IN_PAGE, Meta.BYTES).order(both.order());
       // In bbolt the parity of the transaction number selects the meta page. Start above 0, because
-      // a snapshot of transaction 0 would get a second meta page whose number has wrapped around.
+      // in a snapshot of transaction 0 the transaction number of the second meta page would wrap
+      // around.
       new Meta(pageSize, rootPage, pages, 2L + page).write(raw, FREE_LIST_PAGE);
     }
     return both.array();
@@ -71,7 +75,9 @@ public final class BoltWriter {
     return (bytes + pageSize - 1) / pageSize;
   }
 
-  /** Returns space for the header and the elements of a page, positioned at the first element. */
+  /**
+   * Allocates a buffer for the header and the elements of a page, positioned at the first element.
+   */
   static ByteBuffer head(int elements) {
     return buffer(headBytes(elements)).position(BoltPage.HEADER);
   }

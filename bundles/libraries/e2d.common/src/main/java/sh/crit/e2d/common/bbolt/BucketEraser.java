@@ -16,9 +16,9 @@ public final class BucketEraser {
   private BucketEraser() {}
 
   /**
-   * Empties a bucket. Pages below its root page, if it had any, would be leaked.
+   * Empties a bucket. If the bucket has pages below its root page, they are leaked.
    *
-   * @return whether it had any content
+   * @return whether the bucket had any content
    */
   public static boolean empty(Path database, String bucket)
       throws IOException, CorruptDataException {

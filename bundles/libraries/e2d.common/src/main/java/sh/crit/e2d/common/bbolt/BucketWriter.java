@@ -7,12 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Builds the tree of a bucket from entries in ascending order, with one page of each level in
- * memory.
+ * Builds the B+tree of a bucket from entries in ascending key order. Keeps one page of each level
+ * in memory.
  *
  * <p>A leaf is smaller than a page or has at most four entries. Larger leaves would be denser, but
- * bbolt would split each into half-empty pages when a compaction deletes from it, and the database
- * would double.
+ * bbolt would split each into half-empty pages when an etcd compaction deletes from it, and the
+ * database would double in size.
  */
 public final class BucketWriter implements EntrySink {
   /** bbolt never splits a node with at most this many elements. */
@@ -68,7 +68,7 @@ public final class BucketWriter implements EntrySink {
     }
   }
 
-  /** Writes the rest, and returns the root page. */
+  /** Writes the pending entries and branches, and returns the number of the root page. */
   long finish() throws IOException {
     if (!waiting.isEmpty() || branches.children.isEmpty()) {
       writeLeaf(waiting.size());
@@ -80,7 +80,10 @@ public final class BucketWriter implements EntrySink {
     return Math.min(ENOUGH, file.pageSize());
   }
 
-  /** Returns how many of the pending entries fill their pages best. */
+  /**
+   * Returns how many of the pending entries to put in the next leaf, so that its pages are as full
+   * as possible.
+   */
   private int densest() {
     int best = 1;
     double bestShare = 0;

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads the cluster version from etcd's database. It is the version of the oldest member. */
+/** Reads the cluster version from etcd's database. It is the lowest version among the members. */
 public final class ClusterVersion {
-  /** The version that etcd stores until it has reached all initial members. */
+  /** The placeholder version that etcd stores until it has contacted all initial members. */
   public static final String UNDECIDED = "3.0.0";
 
   private ClusterVersion() {}

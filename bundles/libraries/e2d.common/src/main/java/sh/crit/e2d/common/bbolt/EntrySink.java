@@ -7,8 +7,8 @@ public interface EntrySink {
   /**
    * Handles one entry.
    *
-   * @param bytes holds the key, directly followed by the value, only during this call
-   * @param at where the key begins
+   * @param bytes contains the key, directly followed by the value; valid only during this call
+   * @param at the index at which the key begins
    */
   void take(byte[] bytes, int at, int keyLength, int valueLength)
       throws IOException, CorruptDataException;

@@ -23,7 +23,7 @@ record Meta(int pageSize, long rootPage, long pages, long transaction) {
   private static final int SMALLEST_PAGE = 512;
   private static final int LARGEST_PAGE = 1 << 24;
 
-  /** All bytes before the checksum. */
+  /** The number of bytes that the checksum covers: all that precede it. */
   private static final int HASHED_BYTES = 56;
 
   private static final long FNV_OFFSET_BASIS = 0xcbf29ce484222325L;

@@ -2,7 +2,9 @@ package sh.crit.e2d.common.concurrent;
 
 import java.time.Duration;
 
-/** Pauses between attempts, which double with each failure up to a maximum. */
+/**
+ * An exponential backoff: the pause between attempts doubles with each failure, up to a maximum.
+ */
 public record Backoff(Duration first, Duration max) {
   private static final int MAX_DOUBLINGS = 20;
 

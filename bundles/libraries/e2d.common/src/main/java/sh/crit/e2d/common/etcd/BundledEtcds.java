@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The etcd binaries that are bundled with e2d. The oldest is {@code etcd/etcd}, a path that users
- * rely on. Each later one has a directory that is named after its minor version, as in {@code
- * etcd/3.6/etcd}.
+ * The etcd binaries that are bundled with e2d. The oldest version is {@code etcd/etcd}, a path that
+ * users rely on. Each newer one is in a directory that is named after its minor version, as in
+ * {@code etcd/3.6/etcd}.
  */
 public final class BundledEtcds {
   private static final String ETCD = "etcd";

@@ -13,7 +13,7 @@ public final class DefaultEtcd {
 
   private DefaultEtcd() {}
 
-  /** Returns the index of the default binary, or the last index if it is missing. */
+  /** Returns the index of the default binary, or the last index if the list does not contain it. */
   public static int indexIn(List<Path> etcds) {
     return IntStream.range(0, etcds.size())
         .filter(index -> etcds.get(index).endsWith(FILE))

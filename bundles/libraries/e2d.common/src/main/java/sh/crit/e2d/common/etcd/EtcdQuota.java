@@ -1,6 +1,6 @@
 package sh.crit.e2d.common.etcd;
 
-/** The database size at which etcd accepts no more writes, as set by its flag. */
+/** etcd's space quota: the database size at which it accepts no more writes. */
 public final class EtcdQuota {
   public static final String FLAG = "quota-backend-bytes";
 
@@ -21,7 +21,8 @@ public final class EtcdQuota {
   }
 
   /**
-   * Returns the quota of an etcd with these flags, each as name=value. The last occurrence counts.
+   * Returns the quota of an etcd with these flags, each as name=value. If the quota flag is
+   * repeated, the last one wins.
    */
   public static long among(String... flags) {
     String value = "";

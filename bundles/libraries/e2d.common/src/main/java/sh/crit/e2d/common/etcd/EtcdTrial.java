@@ -16,10 +16,10 @@ import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.common.process.ProgramOutput;
 
 /**
- * Validates flags by starting an etcd with them. etcd checks its flags only at startup, and some
- * only when it has a database or certificates. The trial starts use no port that anybody else
- * needs, and leave nothing behind. A failure counts against the flags only if the same start
- * without them does not fail in the same way.
+ * Validates flags by starting a trial etcd with them. etcd checks its flags only at startup, and
+ * some only when it has a database or certificates. A trial uses no port that another process
+ * needs, and leaves nothing behind. A failure is blamed on the flags only if etcd does not fail in
+ * the same way without them.
  */
 public final class EtcdTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -34,16 +34,17 @@ public final class EtcdTrial {
   private static final Duration GRACE = Duration.ofMillis(500);
 
   /**
-   * A path at which no directory can be created, so that a start fails before it uses any
-   * resources.
+   * A path at which no directory can be created. With its data directory there, etcd fails before
+   * it uses any resources.
    */
   private static final Path NOWHERE = Path.of("/proc/e2d");
 
-  /** The disk space for a trial. etcd reserves two files for its log. */
+  /** The disk space that a trial needs. etcd preallocates two WAL files. */
   private static final long DATA_BYTES = 130_000_000;
 
   /**
-   * Limits etcd's CPU time, so that it exits eventually if this process is killed during the trial.
+   * A command prefix that limits etcd's CPU time, so that etcd exits eventually if e2d is killed
+   * during the trial.
    */
   private static final List<String> LIMITED =
       List.of("sh", "-c", "ulimit -t 20; exec \"$0\" \"$@\"");
@@ -60,8 +61,8 @@ public final class EtcdTrial {
   private static final String TOO_LARGE = "etcdserver: request is too large";
 
   /**
-   * Matches a --max-txn-ops that is too small. etcd starts with it, but then rejects the lock that
-   * e2d needs for the next change of flags.
+   * Matches a --max-txn-ops that is too small. etcd starts with such a value, but then rejects the
+   * transaction for the lock that e2d needs to change the flags again.
    */
   private static final Pattern FEW_OPERATIONS = Pattern.compile("--max-txn-ops=0*[0-3]");
 
@@ -85,8 +86,8 @@ public final class EtcdTrial {
   private final Optional<Certificate> peer;
 
   /**
-   * The certificate files of a port with TLS. If they cannot be used, etcd generates its own for
-   * the trial.
+   * The certificate files for a TLS port. If they are unreadable, etcd generates its own
+   * certificate for the trial.
    */
   public record Certificate(Path cert, Path key) {
     private static final Certificate MISSING = new Certificate(NOWHERE, NOWHERE);
@@ -103,9 +104,9 @@ public final class EtcdTrial {
   }
 
   /**
-   * Makes trials that resemble the starts of a node.
+   * Creates a trial that starts etcd much as the node would.
    *
-   * @param directory the working directory of its etcd; need not exist
+   * @param directory the working directory of the node's etcd; need not exist
    */
   public EtcdTrial(Path directory, Optional<Certificate> server, Optional<Certificate> peer) {
     this.directory = directory;
@@ -156,8 +157,9 @@ public final class EtcdTrial {
   }
 
   /**
-   * Repeats the trial without the certificates, whose format etcd may not support. e2d reads more
-   * formats than etcd, and gives the real etcd copies.
+   * Repeats the trial with certificates that etcd generates, because it may not support the format
+   * of the node's files. e2d reads more formats than etcd, and gives the real etcd converted
+   * copies.
    */
   private Optional<String> withoutCertificates(Path binary, List<String> flags)
       throws IOException, InterruptedException {
@@ -180,13 +182,13 @@ public final class EtcdTrial {
       return Optional.empty();
     }
     List<String> some = new ArrayList<>(flags);
-    // The running etcd is using these ports.
+    // Drop the listen flags, because the node's running etcd is using their ports.
     some.removeIf(flag -> flag.startsWith("--listen-"));
     if (flags.stream().anyMatch(flag -> flag.matches("--listen-metrics-urls=.*s://.*"))) {
       some.add("--listen-metrics-urls=https" + LOCAL + 0);
     }
-    // The first start has checked the user's values for these flags. Override them, so that etcd
-    // serves at once and logs that it does.
+    // The start without data has already checked the user's values for these flags. Override them,
+    // so that etcd serves at once and logs that it does.
     some.addAll(List.of("--log-level=info", "--heartbeat-interval=5", "--election-timeout=25"));
     Path place = Files.createTempDirectory(temporary, "e2d-trial");
     try {
@@ -252,7 +254,7 @@ public final class EtcdTrial {
     if (text.contains(TOO_LARGE)) {
       return Optional.of("--max-request-bytes is too small for etcd's own requests");
     }
-    // Go's flag parser prints a plain line.
+    // Go's flag parser reports an error as a plain line instead of JSON, and exits with code 2.
     return said.ended() && said.exitCode() == 2
         ? text.lines().filter(line -> !line.isBlank() && !line.startsWith("{")).findFirst()
         : Optional.empty();

@@ -1,18 +1,18 @@
 package sh.crit.e2d.common.etcd;
 
 /**
- * The past changes that a new watch would request. For each thousand revisions that etcd sends, it
- * loads all remaining ones into memory, and applies no write meanwhile. Beyond the limits, a full
- * backup costs etcd's clients less.
+ * The past changes that etcd would have to send to a new watch. These are expensive: for each batch
+ * of a thousand revisions, etcd loads all remaining revisions into memory, and applies no writes
+ * meanwhile. If the backlog exceeds the limits below, a full backup disturbs etcd's clients less.
  *
- * @param revisions how many revisions etcd is ahead
- * @param dbInUse how many bytes of its database are not free
+ * @param revisions how many revisions etcd is ahead of the start of the watch
+ * @param dbInUse how many bytes of etcd's database are in use
  */
 public record WatchBacklog(long revisions, long dbInUse) {
   public static final long MAX_REVISIONS = 100_000;
   public static final long MAX_BYTES = 256 << 20;
 
-  /** An upper bound for one revision: more than etcd accepts in one request by default. */
+  /** An upper bound for the bytes of one revision. It exceeds etcd's default request size limit. */
   private static final long LARGE_REVISION = 2 << 20;
 
   /** The bytes that etcd stores with each change in addition to its key and value. */
@@ -24,12 +24,13 @@ public record WatchBacklog(long revisions, long dbInUse) {
   private static final long SAMPLE = 1000;
 
   /**
-   * Estimates whether the changes exceed {@link #MAX_BYTES}; only etcd's file has the exact size. A
-   * burst of writes is estimated from the growth of the database. Compaction hides the growth from
-   * steady writes, so these are estimated from the size of earlier revisions.
+   * Estimates whether the backlog exceeds {@link #MAX_BYTES}; only etcd's database file has the
+   * exact size. A burst of writes is estimated from the growth of the database. Steady writes are
+   * estimated from the size of earlier revisions, because compaction hides the growth that they
+   * cause.
    *
    * @param backupBytes the size of the database in the last backup
-   * @param knownRevisions the number of revisions between that backup and the backlog
+   * @param knownRevisions the number of revisions between that backup and the start of the backlog
    * @param knownBytes the total size of those revisions
    */
   public boolean seemsTooLarge(long backupBytes, long knownRevisions, long knownBytes) {

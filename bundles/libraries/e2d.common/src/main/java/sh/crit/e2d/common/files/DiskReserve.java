@@ -15,10 +15,11 @@ import sh.crit.e2d.common.text.HumanText;
  * the space that is reserved for etcd and the kubelet.
  *
  * <p>These files never push a disk past the kubelet's eviction threshold. If other files have
- * already done so, only etcd's share is reserved, so that an operator can still export or undelete.
- * A repair reserves only the space for etcd's log. Inodes are not counted.
+ * already done so, only the space for etcd is reserved, so that an operator can still export or
+ * undelete. Work that recovers a cluster or its data (a repair) leaves only the space for etcd's
+ * WAL. Inodes are not counted.
  *
- * @param directory need not exist
+ * @param directory the directory to write to; need not exist
  * @param database the size of etcd's database, or 0 if it is unknown
  */
 public record DiskReserve(Path directory, FreeSpace space, long database, boolean repair) {
@@ -28,19 +29,19 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   /** etcd allocates this much at once for a WAL file, and exits if it cannot. */
   public static final long LOG_FILE = 64_000_000;
 
-  /** The minimum free space with which etcd and e2d run, if the log needs no new file. */
+  /** The minimum free space with which etcd and e2d run, if etcd needs no new WAL file. */
   public static final long TO_RUN = 8L << 20;
 
   /** The minimum free space with which etcd can start a new WAL file. */
   public static final long TO_BEGIN = LOG_FILE + TO_RUN;
 
-  /** The space for a new log: its first file, and the one that etcd preallocates. */
+  /** The space for a new WAL: its first file, and the one that etcd preallocates. */
   public static final long NEW_LOG = 128L << 20;
 
   /** How much a guarded stream writes between two checks. */
   private static final long STEP = 1 << 20;
 
-  /** File system types that may share their space with a file system of another device number. */
+  /** Types of file systems that may share their space although their device numbers differ. */
   private static final Set<String> POOLED = Set.of("btrfs", "overlay", "zfs");
 
   private static final Pattern REMOTE = Pattern.compile("nfs.*|cifs|smb.*|ceph|fuse\\..*");
@@ -65,8 +66,8 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /**
-   * Returns the bytes that e2d may still write in a directory, never negative. Call this once for
-   * each file, and {@link #guard} the file.
+   * Returns the bytes that e2d may still write in a directory, never negative. Call this again for
+   * each new file, and write the file through {@link #guard}.
    */
   public static long spare(Path dir, long databaseBytes) {
     return Math.max(0, of(dir, databaseBytes).balance(0));
@@ -75,7 +76,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   /**
    * Returns the bytes that may still be written; if negative, the bytes that should be freed.
    *
-   * @param held the bytes that the same work already uses on this disk
+   * @param held the bytes that the caller's own files already use on this disk
    */
   public long balance(long held) {
     DiskSpace now = measure(held);
@@ -97,14 +98,14 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     return crossedByOthers ? now.log() + now.copy() : now.reserved();
   }
 
-  /** Whether a second database would push the disk past the threshold of a running kubelet. */
+  /** Whether a copy of etcd's database would push the disk past a kubelet's eviction threshold. */
   public boolean copyWouldEvict() {
     DiskSpace now = measure(0);
     long above = now.free() - now.threshold();
     return now.threshold() > 0 && above >= 0 && above < database;
   }
 
-  /** Fails unless this many more bytes fit. */
+  /** Fails unless this many more bytes can be written without using the reserve. */
   public void require(long bytes, long held) throws ReservedException {
     DiskSpace now = measure(held);
     long free = now.free();
@@ -122,7 +123,8 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /**
-   * Returns a stream that fails before it uses the reserve, even if others fill the disk meanwhile.
+   * Returns a stream that fails before a write would use the reserve, even if other processes fill
+   * the disk meanwhile.
    */
   public OutputStream guard(OutputStream file, long held) {
     return checked(file, (bytes, written) -> require(bytes, held + written));
@@ -133,7 +135,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     void before(long bytes, long written) throws IOException;
   }
 
-  /** As {@link #guard}, for work that needs further space afterwards. */
+  /** Like {@link #guard}, but with a custom check, for work that needs more space afterwards. */
   public static OutputStream checked(OutputStream file, SpaceCheck check) {
     return new FilterOutputStream(file) {
       private long written;
@@ -158,9 +160,9 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /**
-   * Whether etcd may use the disk of a directory.
+   * Whether a directory may be on a disk that etcd uses.
    *
-   * @param ofEtcd the places of etcd's database and log; empty if they are unknown
+   * @param ofEtcd the paths of etcd's database and WAL; empty if they are unknown
    */
   public static boolean mayBeEtcds(Path directory, List<Path> ofEtcd) {
     if (!ofEtcd.isEmpty()) {

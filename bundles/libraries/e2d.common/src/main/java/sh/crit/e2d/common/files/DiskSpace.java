@@ -6,9 +6,10 @@ import java.util.stream.LongStream;
  * The free bytes of a disk, and how many of them are reserved. All methods are pure functions. The
  * reserve never shrinks as the disk fills.
  *
- * @param log reserved for the growth of etcd's log. On a disk without etcd, it is the margin above
- *     the threshold
- * @param copy reserved for a second database, which etcd needs to be defragmented or to catch up
+ * @param log the bytes reserved for the growth of etcd's WAL. On a disk without etcd, they are a
+ *     safety margin above the threshold
+ * @param copy the bytes reserved for a second copy of the database, which etcd needs for a
+ *     defragmentation or to catch up with the leader
  * @param threshold the eviction threshold of a running kubelet, or 0
  * @param hasEtcd whether etcd may use the disk
  */
@@ -22,8 +23,8 @@ public record DiskSpace(long free, long log, long copy, long threshold, boolean 
    * @param held the bytes that the caller's own files take on the disk
    */
   public static DiskSpace of(long size, long free, long held, long database, long threshold) {
-    // If the database is larger than all files on this disk, it is on another disk, so cap its
-    // size.
+    // Cap the copy at the space that is used on this disk, because a larger database must be on
+    // another disk.
     long copy = Math.min(database, Math.max(0, size - free - held));
     return new DiskSpace(free, Math.min(GROWN_LOG, size / 4), copy, threshold, true);
   }
@@ -38,20 +39,23 @@ public record DiskSpace(long free, long log, long copy, long threshold, boolean 
     return new DiskSpace(free - bytes, log, copy, threshold, hasEtcd);
   }
 
-  /** The bytes that stay free, so that etcd can use its share without causing an eviction. */
+  /**
+   * The bytes that must stay free, so that etcd can use the space that is reserved for it without
+   * causing pod evictions.
+   */
   public long reserved() {
     return threshold + log + copy;
   }
 
-  /** The bytes that may still be written; negative if the reserve is incomplete. */
+  /** The bytes that may still be written; negative if less than the reserve is free. */
   public long balance() {
     return free - reserved();
   }
 
   /**
-   * Returns the fewest bytes that are worth freeing, or 0 if the whole reserve is free. That amount
-   * meets the smallest unmet need: etcd's next log file, its whole log, a second database, the
-   * kubelet's eviction threshold, or all of these together.
+   * Returns how many bytes must be freed to meet the smallest unmet need, or 0 if the whole reserve
+   * is free. The needs are: etcd's next WAL file, its whole WAL, the WAL plus a copy of the
+   * database, the kubelet's eviction threshold, and the whole reserve.
    */
   public long shortfall() {
     LongStream ofEtcd =

@@ -12,10 +12,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Files that survive a power failure. Only the owner can read the files that are created here.
+ * Writes files so that they survive a power failure. Only the owner can read the files that this
+ * class creates.
  *
- * <p>An interrupt does not cancel a write. A new configuration interrupts a component's threads at
- * any time, and these files record what has already happened, such as the start of etcd.
+ * <p>An interrupt does not cancel a write. A configuration change can interrupt a component's
+ * threads at any time, but these files must still record what has already happened, such as the
+ * start of etcd.
  */
 public final class DurableFile {
   private static final Set<OpenOption> OVERWRITE =
@@ -27,8 +29,8 @@ public final class DurableFile {
   private DurableFile() {}
 
   /**
-   * Syncs a file, or the entries of a directory, to disk (fsync). Some file systems do not support
-   * the latter, and write the entries whenever they choose.
+   * Syncs a file, or the entries of a directory, to disk (fsync). If the file system cannot sync
+   * directories, the error is ignored, and the entries are written whenever it chooses.
    */
   public static void sync(Path path) throws IOException {
     try {
@@ -52,8 +54,8 @@ public final class DurableFile {
 
   /**
    * Whether the error means that fsync is not supported. Some CIFS and Ceph mounts reject the fsync
-   * of a directory as an invalid argument. Java reports that only as the system's localized
-   * message, so it is compared with the message for /dev/null, which fails in the same way.
+   * of a directory as an invalid argument. Java reports that only as a localized message, so this
+   * method compares it with the message from syncing /dev/null, which fails in the same way.
    */
   private static boolean isUnsupported(IOException e) {
     try {

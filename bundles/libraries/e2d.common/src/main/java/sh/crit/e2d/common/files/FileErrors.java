@@ -10,8 +10,8 @@ import java.nio.file.NotDirectoryException;
 import java.util.Map;
 
 /**
- * Describes the failure of a file operation in one line. The message of some exceptions is only the
- * file's name.
+ * Describes the failure of a file operation in one line. This is needed because the message of some
+ * exceptions is only the file's name.
  */
 public final class FileErrors {
 

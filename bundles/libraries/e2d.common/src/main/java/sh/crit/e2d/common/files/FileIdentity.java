@@ -9,8 +9,8 @@ public final class FileIdentity {
   private FileIdentity() {}
 
   /**
-   * Returns a string that identifies the file and changes with it. Besides path, size and
-   * modification time it contains the inode's change time, which nobody can set back.
+   * Returns a string that changes whenever the file is modified or replaced. Besides path, size and
+   * modification time it contains the inode's change time, which cannot be set back.
    *
    * @throws IOException when the file cannot be examined
    */

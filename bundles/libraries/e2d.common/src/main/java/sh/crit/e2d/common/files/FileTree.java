@@ -23,7 +23,7 @@ public final class FileTree {
   private FileTree() {}
 
   /**
-   * Whether a name exists, even if it is a dangling link.
+   * Whether a path exists, even if it is a dangling link.
    *
    * @throws IOException if that cannot be determined
    */
@@ -56,7 +56,7 @@ public final class FileTree {
           shorten(path);
           Files.deleteIfExists(path);
         } catch (IOException e) {
-          // Delete the file even if it is read-only, or if the thread was interrupted.
+          // Truncating fails on a read-only file and after an interrupt. Delete the file anyway.
           Files.deleteIfExists(path);
         }
       }
@@ -79,7 +79,8 @@ public final class FileTree {
   }
 
   /**
-   * Syncs files and directories to disk, including their names, except for the name of the root.
+   * Syncs all files and directories of a tree to disk. Does not sync the root's own entry in its
+   * parent directory.
    */
   public static void sync(Path root) throws IOException {
     for (Path path : deepestFirst(root)) {

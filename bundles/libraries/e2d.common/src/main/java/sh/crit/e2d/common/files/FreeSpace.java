@@ -34,12 +34,12 @@ public interface FreeSpace {
   }
 
   /**
-   * Asks the system for the free space. It does not use a FileStore, which needs the mount point. A
-   * container may hide that, whereas the system answers for any path.
+   * Asks the operating system for the free space. This avoids FileStore, which needs the mount
+   * point, because a container may hide its mounts.
    */
   static long ofSystem(Path path) {
     File file = path.toFile();
-    // Zero may also mean a failure, or a file system without a size.
+    // A total size of zero means that the query failed, or that the file system has no size.
     return file.getTotalSpace() == 0 ? UNKNOWN : file.getUsableSpace();
   }
 }

@@ -14,23 +14,23 @@ import java.util.stream.Stream;
 /**
  * A kubelet that runs on this machine, and evicts pods when one of its disks fills up.
  *
- * @param paths a path on each file system that it watches
+ * @param paths a path on each file system that the kubelet watches
  * @param settings its command line and configuration file, as far as they can be read
- * @param defaultPercent its threshold if the settings have none
+ * @param defaultPercent the eviction threshold that applies if the settings have none
  */
 record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   /**
-   * The kubelet's default threshold for the image disk. It is higher than the one for pods, and
-   * most machines have only one disk.
+   * The kubelet's default eviction threshold for the image disk. It is also used for the pods'
+   * disk, whose default is lower, because most machines have only one disk.
    */
   private static final int UPSTREAM_PERCENT = 15;
 
-  /** The default of k3s and RKE2. */
+  /** The default eviction threshold of k3s and RKE2. */
   private static final int RANCHER_PERCENT = 5;
 
   private static final Pattern RANCHER = Pattern.compile("/rancher/(k3s|rke2)/");
 
-  /** A list of hard thresholds in a flag, in YAML or in JSON. */
+  /** Matches a list of hard eviction thresholds in a flag, in YAML or in JSON. */
   private static final Pattern HARD =
       Pattern.compile("eviction(?:-h|H)ard(?:\\W+\\w+\\.\\w+\\W+[\\d.]+[\\w%]*)+");
 
@@ -38,7 +38,7 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   private static final Pattern DISK_SIGNAL =
       Pattern.compile("(?:node|image)fs\\.available\\W+(\\d+(?:\\.\\d+)?)(%|[kKMGT]i?|)");
 
-  /** A search reads the name of every process, so its result is reused for this long. */
+  /** How long the found kubelets are cached, because a search reads the name of every process. */
   private static final long REUSE_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static volatile Search last;
@@ -67,8 +67,8 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   }
 
   /**
-   * Returns the kubelet of this pod, which cannot see the kubelet's process. The pod's root is on
-   * the image disk, and its hosts file is on the kubelet's disk.
+   * Returns the assumed kubelet when e2d runs in a pod, where the kubelet's process is not visible.
+   * The pod's root is on the image disk, and its hosts file is on the kubelet's disk.
    */
   private static Kubelet ofPod(Path proc) {
     return new Kubelet(
@@ -96,8 +96,8 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   }
 
   /**
-   * Trusts only processes of root and of this user. Other users must not be able to get backups
-   * deleted by giving a process the kubelet's name.
+   * Trusts only processes of root and of this user. Otherwise another user could give a process the
+   * kubelet's name, and so make e2d delete backups to free space.
    */
   private static boolean isTrusted(Path process) {
     try {

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * A log file and the four before it: {@code NAME}, {@code NAME.1} (the newest of the old) and so
- * on.
+ * A rotated log: the current file {@code NAME}, and up to four older files, of which {@code NAME.1}
+ * is the newest.
  *
- * @param current the file that is written
+ * @param current the file that is being written
  */
 public record NumberedFiles(Path current) {
   private static final int KEPT = 4;
 
-  /** Returns an old file. */
+  /** Returns the path of the older file with this number. */
   public Path old(int number) {
     return current.resolveSibling(current.getFileName() + "." + number);
   }
@@ -29,7 +29,9 @@ public record NumberedFiles(Path current) {
     }
   }
 
-  /** Begins an empty file, and creates its directory if it is missing. */
+  /**
+   * Rotates the log unless it is empty, and creates the current file and its directory if needed.
+   */
   public void begin() throws IOException {
     Files.createDirectories(current.getParent(), Permissions.OWNER_DIRECTORY);
     if (Files.exists(current) && Files.size(current) > 0) {

@@ -9,16 +9,16 @@ import java.nio.file.Path;
 
 /** A file with the password of one of etcd's users. */
 public final class PasswordFile {
-  /** etcd hashes passwords with bcrypt, which accepts no more bytes than this. */
+  /** The maximum password length, which is the limit of bcrypt, etcd's password hash. */
   private static final int MAX_BYTES = 72;
 
   private PasswordFile() {}
 
   /**
-   * Returns the password without its trailing newline. Spaces are part of it.
+   * Returns the password without its trailing newline. Spaces are part of the password.
    *
-   * @throws IOException also if the content is not a valid password; the message never contains the
-   *     content
+   * @throws IOException if the file is unreadable or holds no valid password; the message never
+   *     contains the content
    */
   public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {

@@ -3,7 +3,7 @@ package sh.crit.e2d.common.files;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream with a position of its own, so that several can read one file independently. */
+/** A stream with its own position, so that several streams can read one file independently. */
 public final class PositionedInput extends InputStream {
   private final Source source;
   private long position;

@@ -12,9 +12,9 @@ public final class SavedText {
   private SavedText() {}
 
   /**
-   * The text without its byte order mark.
+   * Decodes the bytes, and removes the byte order mark.
    *
-   * @throws CharacterCodingException if it is in another encoding, or no text
+   * @throws CharacterCodingException if the bytes are not UTF-8 or UTF-16 text
    */
   public static String decode(byte[] bytes) throws CharacterCodingException {
     return withoutMark(charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
@@ -33,7 +33,10 @@ public final class SavedText {
         : bytes;
   }
 
-  /** Encodes a text like the previous content, with a byte order mark if that had one. */
+  /**
+   * Encodes a text in the encoding of the previous content, and adds a byte order mark if that
+   * content had one.
+   */
   public static byte[] encodeLike(byte[] previous, String text) {
     Charset charset = charset(previous);
     boolean marked = new String(previous, charset).startsWith(BYTE_ORDER_MARK);
@@ -41,8 +44,8 @@ public final class SavedText {
   }
 
   /**
-   * Detects the encoding. Files that people write for an application begin with an ASCII character
-   * or a byte order mark.
+   * Detects the encoding from the first two bytes. This assumes that a hand-written file begins
+   * with an ASCII character or a byte order mark.
    */
   private static Charset charset(byte[] bytes) {
     int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);

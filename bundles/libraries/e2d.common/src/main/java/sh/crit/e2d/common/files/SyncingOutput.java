@@ -13,12 +13,12 @@ import java.util.concurrent.FutureTask;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Syncs data to the disk continuously. The kernel would only start writing back when a tenth of the
- * memory is full, and all other durable writes, such as etcd's, would then have to wait for all of
- * that data. A writer that is faster than the disk waits, so no sync has more than one step to
- * write.
+ * A stream that syncs its data to disk at regular steps. Otherwise the kernel would only start
+ * writing when the data fills a tenth of the memory, and all other durable writes, such as etcd's,
+ * would have to wait behind it. A writer that is faster than the disk is blocked, so no sync has
+ * more than one step of data to write.
  *
- * <p>One thread writes. A second thread exists only during a sync, and waits for the disk.
+ * <p>Only one thread may write. Each sync runs on a short-lived background thread.
  */
 public final class SyncingOutput extends FilterOutputStream {
   private static final long STEP = 16 << 20;
@@ -31,12 +31,12 @@ public final class SyncingOutput extends FilterOutputStream {
   /** The last sync. The kernel reports a failure only once, so the result is kept here. */
   private Optional<FutureTask<Void>> running = Optional.empty();
 
-  /** Returns when everything written until now is on the disk. Any thread. */
+  /** Blocks until everything written so far is on the disk. May be called from any thread. */
   interface Sync {
     void run() throws IOException;
   }
 
-  /** Writes to a file, and closes it at the end. */
+  /** Creates a stream that writes to a file. Closing the stream closes the file. */
   public SyncingOutput(FileChannel file) {
     this(Channels.newOutputStream(file), () -> file.force(false), STEP);
   }
@@ -86,9 +86,9 @@ public final class SyncingOutput extends FilterOutputStream {
   }
 
   /**
-   * Waits until the disk is idle.
+   * Waits until the running sync, if any, has finished.
    *
-   * @throws IOException when writing to the disk has failed, at this and all later calls
+   * @throws IOException if a sync has failed; all later calls then fail too
    */
   public void settle() throws IOException {
     if (running.isEmpty()) {

@@ -33,8 +33,8 @@ public final class TemporaryFile extends OutputStream {
   /**
    * Where temporary files are stored, and how they avoid disturbing etcd.
    *
-   * @param gentle whether files grow and shrink in steps, because etcd's writes would have to wait
-   *     behind a gigabyte written at once
+   * @param gentle whether files are synced in steps as they grow and shrink, so that etcd's writes
+   *     never have to wait behind a gigabyte of data
    */
   public record Disk(DiskReserve reserve, boolean gentle) {
     /** Creates a file without a name. */
@@ -57,8 +57,8 @@ public final class TemporaryFile extends OutputStream {
   }
 
   /**
-   * Opens an unlinked file, which leaves nothing behind even if the process is killed. It is not a
-   * channel, which the interrupt of one thread would close for all threads.
+   * Opens an unlinked file, which leaves nothing behind even if the process is killed. Returns no
+   * FileChannel, because interrupting one thread would close a channel for all threads.
    */
   public static RandomAccessFile openUnnamed(Path directory) throws IOException {
     Path name = Files.createTempFile(directory, ".scratch-", ".tmp");
@@ -122,7 +122,10 @@ public final class TemporaryFile extends OutputStream {
     file.readFully(bytes, 0, length);
   }
 
-  /** Reads from a position on. The stream need not be closed, and several may be in use. */
+  /**
+   * Returns a stream that reads from the given position. It need not be closed, and several such
+   * streams may be open at once.
+   */
   public InputStream from(long start) {
     return new PositionedInput(
         start,
@@ -133,7 +136,10 @@ public final class TemporaryFile extends OutputStream {
         });
   }
 
-  /** Maps bytes that were written. They must not be touched after the file is closed. */
+  /**
+   * Maps a written part of the file into memory. The buffer must not be used after the file is
+   * closed.
+   */
   public ByteBuffer map(long position, long length) throws IOException {
     return file.getChannel().map(FileChannel.MapMode.READ_WRITE, position, length);
   }
@@ -147,8 +153,8 @@ public final class TemporaryFile extends OutputStream {
   }
 
   /**
-   * Deletes the file. It is truncated too, because a mapping holds its disk space until it is
-   * garbage collected.
+   * Deletes the file. Also truncates it, because a memory mapping would otherwise keep the disk
+   * space in use until the buffer is garbage collected.
    */
   @Override
   public void close() {

@@ -6,7 +6,10 @@ import java.util.regex.Pattern;
 
 /** Reads the log of an etcd with {@code log-format: console}. */
 public final class ConsoleLog {
-  /** Time, level, perhaps a logger, caller, message, and perhaps fields, with tabs between them. */
+  /**
+   * Matches a log entry. Its tab-separated parts are time, level, an optional logger, caller,
+   * message, and optional fields.
+   */
   private static final Pattern ENTRY =
       Pattern.compile(
           "(\\d{4}-\\S+)\t([a-z]+)\t(?:(\\S+)\t)??(\\S+:\\d+)\t(.*?)(?:\t\\{(\".*))?",

@@ -26,14 +26,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The JSON form of views, as {@code --output json} and reports have it. The fields are the record
- * components in declaration order, enum constants are in lower case, and absent values are null.
+ * Converts views, the records that commands return, to and from the JSON of {@code --output json}
+ * and of reports. The fields are the record components in declaration order, enum constants are in
+ * lower case, and absent values are null.
  *
  * <p>Writing does not use Gson's reflection, which has no defined field order and fails on values
  * that a plugin may return, such as a path.
  */
 public final class ViewJson {
-  /** A constant that this release does not know is read as null. */
+  /** Reads an enum constant. A constant that this e2d version does not know is read as null. */
   private static final JsonDeserializer<Object> CONSTANT =
       (json, type, context) ->
           Gsons.COMPACT.fromJson(
@@ -109,7 +110,10 @@ public final class ViewJson {
     return fields;
   }
 
-  /** Reads null as an empty Optional. Gson never passes null to a JsonDeserializer. */
+  /**
+   * Reads null as an empty Optional. A JsonDeserializer cannot do that, because Gson never passes
+   * null to it.
+   */
   private static final class OptionalFields implements TypeAdapterFactory {
     @Override
     public <T> TypeAdapter<T> create(Gson gson, TypeToken<T> type) {

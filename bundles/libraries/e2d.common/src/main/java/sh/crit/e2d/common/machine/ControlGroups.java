@@ -9,12 +9,12 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The limits of a process: those of its cgroups in version 1 or 2, of their parents as far as these
- * are visible, and of the machine. The cgroups are looked up once, and can still be read after the
- * process has exited. Thread-safe; nothing here waits for a disk.
+ * The memory and CPU limits of a process: those of its cgroups (v1 or v2), of their visible
+ * parents, and of the machine. The cgroups are looked up once, and can still be read after the
+ * process has exited. Thread-safe; no method waits for a disk.
  */
 public final class ControlGroups {
-  /** The lines of memory.stat that count what cannot be reclaimed, in version 1 and 2. */
+  /** The lines of memory.stat that count unreclaimable memory, in cgroup v1 and v2. */
   private static final List<String> HELD_1 = List.of("total_rss", "total_shmem");
 
   private static final List<String> HELD_2 =
@@ -33,7 +33,7 @@ public final class ControlGroups {
    */
   public record MemoryLimit(long limitBytes, long usedBytes, boolean ofGroup) {}
 
-  /** Finds the groups of a process in a directory that has the form of /proc. */
+  /** Finds the cgroups of a process. {@code proc} is /proc, or a directory with the same layout. */
   public ControlGroups(Path proc, long pid) {
     this.membership = KernelFile.read(proc.resolve(pid + "/cgroup"));
     List<String> groups = membership.text().lines().toList();
@@ -47,14 +47,17 @@ public final class ControlGroups {
     return new ControlGroups(Path.of("/proc"), pid);
   }
 
-  /** Returns the cgroups of a process, if it is alive and they differ from these. */
+  /**
+   * Returns the current cgroups of a process, if it is alive and they differ from this object's.
+   */
   public Optional<ControlGroups> othersOf(long pid) {
     KernelFile now = KernelFile.read(proc.resolve(pid + "/cgroup"));
     if (now.equals(membership)) {
       return Optional.empty();
     }
     ControlGroups others = new ControlGroups(proc, pid);
-    // An exiting process has no memory any more, and cgroup version 1 lists it in the root group.
+    // Ignore an exiting process, which cgroup v1 lists in the root cgroup. Such a process is
+    // recognised by having no memory.
     boolean lives = KernelFile.read(proc.resolve(pid + "/statm")).number().orElse(0) > 0;
     return lives ? Optional.of(others) : Optional.empty();
   }
@@ -63,7 +66,7 @@ public final class ControlGroups {
     return proc;
   }
 
-  /** The directory of the group, and then those of its parents. */
+  /** Returns the directory of the controller's cgroup, followed by those of its parents. */
   private static List<Path> directories(
       String controller, List<String> groups, List<MountPoint> mounts) {
     Optional<Path> first = group(controller, groups);
@@ -73,7 +76,8 @@ public final class ControlGroups {
           first.isPresent()
               ? mount.type().equals("cgroup") && mount.options().contains(controller)
               : mount.type().equals("cgroup2");
-      // A container may see its own group as the root.
+      // Use the path relative to the mount's root, because a container may see its own cgroup as
+      // the root.
       if (fits && group.isPresent() && group.get().startsWith(mount.root())) {
         Path own = mount.place().resolve(mount.root().relativize(group.get()));
         return Stream.iterate(
@@ -142,8 +146,8 @@ public final class ControlGroups {
   /**
    * How much CPU limits have throttled the cgroup so far.
    *
-   * @param nanos summed over all CPUs
-   * @param periodNanos the total length of the periods in which it was throttled
+   * @param nanos the throttled time, summed over all CPUs
+   * @param periodNanos the total length of the scheduler periods in which the cgroup was throttled
    */
   record Throttling(long nanos, long periodNanos) {}
 

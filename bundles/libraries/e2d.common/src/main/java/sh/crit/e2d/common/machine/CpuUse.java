@@ -11,13 +11,13 @@ public final class CpuUse {
   private final ControlGroups.Throttling throttling;
 
   /**
-   * The times between two moments, summed over the threads.
+   * How long the threads together ran and waited for a CPU between two moments.
    *
-   * @param throttledNanos the part of the waiting that the limit of a cgroup explains
+   * @param throttledNanos the part of the waiting time that a cgroup's CPU limit caused
    */
   public record Times(long ranNanos, long waitedNanos, long throttledNanos) {}
 
-  /** Reads the counters of a process that is in these groups. */
+  /** Reads the counters of a process that is in the given cgroups. */
   public CpuUse(long pid, ControlGroups groups) {
     Path tasks = groups.proc().resolve(pid + "/task");
     String[] ids = tasks.toFile().list();
@@ -31,7 +31,7 @@ public final class CpuUse {
     throttling = groups.throttling();
   }
 
-  /** The times since an earlier reading; empty if the kernel does not count them. */
+  /** Returns the times since the earlier counters were read; empty if the kernel collects none. */
   public Optional<Times> since(CpuUse before) {
     if (threads.isEmpty() || before.threads.isEmpty()) {
       return Optional.empty();

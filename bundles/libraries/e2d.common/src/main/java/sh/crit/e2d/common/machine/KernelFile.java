@@ -28,7 +28,7 @@ record KernelFile(String text) {
     return space < 0 ? OptionalLong.empty() : numberAt(space);
   }
 
-  /** The number in the line that begins with a name and a space. */
+  /** Returns the number in the line that begins with the given name and a space. */
   OptionalLong number(String name) {
     int line = ("\n" + text).indexOf("\n" + name + " ");
     return line < 0 ? OptionalLong.empty() : numberAt(line + name.length());
@@ -43,7 +43,7 @@ record KernelFile(String text) {
     while (end < text.length() && Character.isDigit(text.charAt(end))) {
       end++;
     }
-    // Longer numbers stand for "unlimited".
+    // A number with more than 18 digits stands for "unlimited".
     return end == start || end - start > 18
         ? OptionalLong.empty()
         : OptionalLong.of(Long.parseLong(text, start, end, 10));

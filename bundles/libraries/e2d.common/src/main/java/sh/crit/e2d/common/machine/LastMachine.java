@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import sh.crit.e2d.common.files.DurableFile;
 
 /**
- * The machine on which data was last used. A copy of the data still records the machine of its
- * original.
+ * Records the machine on which data was last used. If the data is copied to another machine, the
+ * copy still names the original machine.
  */
 public final class LastMachine {
   private LastMachine() {}
@@ -15,7 +15,7 @@ public final class LastMachine {
   /**
    * Records this machine.
    *
-   * @param file is stored with the data
+   * @param file the file to write, which is stored with the data
    */
   public static void record(Path file) throws IOException {
     if (!Files.exists(file) || isAnother(file)) {
@@ -23,7 +23,7 @@ public final class LastMachine {
     }
   }
 
-  /** Whether another machine is recorded, or may be, because the file cannot be read. */
+  /** Whether the file names another machine. Also true if the file exists but cannot be read. */
   public static boolean isAnother(Path file) {
     try {
       return Files.exists(file)

@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A disk that a machine should have.
+ * A disk that should be mounted, for example according to fstab or a systemd mount unit.
  *
- * @param place its mount point
- * @param source what is mounted there; for a bind mount a directory
- * @param options as in fstab
- * @param listedIn the file that lists it
+ * @param place the mount point
+ * @param source what is mounted there; a directory for a bind mount
+ * @param options the mount options, as in fstab
+ * @param listedIn the file that lists the disk
  */
 public record ListedDisk(Path place, String source, List<String> options, Path listedIn) {
   private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|\\S)+");
@@ -30,7 +30,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
   private static final Pattern HEX = Pattern.compile("\\\\x(\\p{XDigit}{2})");
   private static final String UNIT = ".mount";
 
-  /** Reads a file in the form of fstab. One that cannot be read lists nothing. */
+  /** Reads a file in fstab format. Returns no disks if the file cannot be read. */
   public static List<ListedDisk> inTable(Path table) {
     List<ListedDisk> disks = new ArrayList<>();
     for (String line : lines(table)) {
@@ -70,7 +70,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
       }
     }
     if (!values.containsKey("What") && !values.containsKey("Where")) {
-      // A masked unit is empty.
+      // Skip a masked unit, whose file is empty.
       return Optional.empty();
     }
     // Without Where, systemd derives the mount point from the name of the unit.
@@ -87,7 +87,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     return path(place).map(at -> new ListedDisk(at, source, List.of(options.split(",")), file));
   }
 
-  /** The directory that a bind mount shows; empty for other mounts. */
+  /** Returns the source directory of a bind mount; empty for other mounts. */
   Optional<Path> boundFrom() {
     return options.contains("bind") || options.contains("rbind") ? path(source) : Optional.empty();
   }
@@ -100,7 +100,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     return boundFrom().isPresent() || options.stream().anyMatch(o -> o.startsWith("subvol"));
   }
 
-  /** Empty unless the text is an absolute path that Java can use in this locale. */
+  /** Parses a path; empty unless it is absolute, and valid for Java in the current locale. */
   static Optional<Path> path(String text) {
     try {
       return Optional.of(Path.of(text).normalize()).filter(Path::isAbsolute);
@@ -140,7 +140,8 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
     try {
       return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
     } catch (IOException e) {
-      // Containers have no such tables, and other systems have different ones.
+      // The file may be missing: containers have no mount tables such as fstab, and other operating
+      // systems have different ones.
       return List.of();
     }
   }

@@ -37,7 +37,7 @@ record MountPoint(
     return all;
   }
 
-  /** Whether it is only a placeholder for a disk that is mounted at the first access. */
+  /** Whether this is only an autofs placeholder for a disk that is mounted at the first access. */
   boolean isTrigger() {
     return type.equals("autofs");
   }

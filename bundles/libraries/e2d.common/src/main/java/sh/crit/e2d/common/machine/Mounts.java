@@ -13,12 +13,13 @@ import java.util.Optional;
 
 /**
  * Compares the disks that a machine should have with those that are mounted, so that a mount point
- * without its disk is not taken for an empty disk. Every call reads the tables again. Any thread.
+ * without its disk is not mistaken for an empty disk. Every call reads the tables again.
+ * Thread-safe.
  *
- * @param table the administrator's table of disks
+ * @param table the fstab file
  * @param units the directories of the administrator's systemd units
- * @param mounted the kernel's table, in the form of /proc/self/mountinfo
- * @param usual directories below which disks are mounted by hand or by scripts
+ * @param mounted the kernel's mount table, in the format of /proc/self/mountinfo
+ * @param usual directories below which disks are usually mounted by hand or by scripts
  */
 public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usual) {
   public static final Mounts OF_MACHINE =
@@ -69,8 +70,8 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
     }
     Path holder = holder(end(way), all);
     for (ListedDisk disk : listed) {
-      // Resolve links only as a last resort, because that would need an answer from every mounted
-      // server.
+      // Resolve links only if the kernel does not list the mount point as it is written, because
+      // resolving them all would need an answer from every mounted file server.
       boolean known = all.stream().anyMatch(m -> m.place().equals(disk.place()));
       Path place = known ? disk.place() : end(way(disk.place()));
       boolean covered = holder.startsWith(place) && !holder.equals(place);
@@ -97,8 +98,8 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
             .filter(m -> m.place().equals(place) && !m.isTrigger())
             .anyMatch(m -> disk.mayShowItsOwnPlace() || !m.showsItsOwnPlace(all));
     try {
-      // A directory that was bind-mounted before its disk was mounted still shows the empty mount
-      // point.
+      // For a bind mount, compare the directories themselves. If it was made before the source's
+      // disk was mounted, it still shows the empty mount point.
       return disk.boundFrom().isPresent() ? Files.isSameFile(disk.boundFrom().get(), place) : there;
     } catch (IOException e) {
       return there;
@@ -119,14 +120,17 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
         .orElse(ROOT);
   }
 
-  /** Whether a directory looks like a mount point without its disk, although no table lists it. */
+  /**
+   * Whether a directory looks like an unlisted mount point without its disk: it is empty, below one
+   * of the usual directories, and on the root file system.
+   */
   public boolean looksUnmounted(Path directory) {
     Path real = end(way(directory));
     return usual.stream().anyMatch(real::startsWith) && holding(real).isEmpty() && isEmpty(real);
   }
 
   private static boolean isEmpty(Path directory) {
-    // Files that e2d itself writes there have hidden names.
+    // Ignore hidden files, because e2d itself writes such files there.
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, "[!.]*")) {
       return !entries.iterator().hasNext();
     } catch (IOException e) {

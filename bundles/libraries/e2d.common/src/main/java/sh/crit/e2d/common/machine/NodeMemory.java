@@ -15,18 +15,22 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.text.ShellQuoting;
 
 /**
- * Facts about a node's earlier setup, so that a missing configuration key, an empty directory or an
- * unmounted disk does not weaken the node. Only an explicit value or a command changes a fact.
+ * Persists facts about a node's earlier setup, so that a missing configuration key, an empty
+ * directory or an unmounted disk does not turn off a protection such as TLS. Only an explicitly
+ * configured value or a command changes a fact.
  *
  * <p>Each fact is a small file with up to two copies. The copy in the data directory moves with the
- * data, and survives a new installation of e2d. The copy outside survives the loss of the data.
- * Every call reads the files again, so the launcher and the bundles share no other state.
+ * data, and survives a new installation of e2d. The copy outside that directory survives the loss
+ * of the data. Every call reads the files again, so the launcher and the OSGi bundles share no
+ * other state.
  *
- * @param dataDir absolute and normalized
- * @param directories where the outside copy may be, the preferred one first
+ * @param dataDir the data directory, absolute and normalized
+ * @param directories the possible directories for the outside copy, the preferred one first
  */
 public record NodeMemory(Path dataDir, List<Path> directories) {
-  /** The framework property that passes the directories to the bundles. */
+  /**
+   * The OSGi framework property that passes the directories for the outside copy to the bundles.
+   */
   public static final String PROPERTY = "e2d.memory";
 
   /** A memory that has no facts, and cannot store any. */
@@ -36,7 +40,10 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     directories = directories.stream().filter(each -> !each.startsWith(dataDir)).toList();
   }
 
-  /** The memory of the node in a framework with these properties; empty if no node runs there. */
+  /**
+   * Returns the node's memory from the OSGi framework's properties; empty if the framework runs no
+   * node.
+   */
   public static Optional<NodeMemory> ofNode(UnaryOperator<String> properties) {
     return Optional.ofNullable(properties.apply("e2d.dataDir"))
         .map(dataDir -> new NodeMemory(Path.of(dataDir), directories(properties)));
@@ -50,12 +57,12 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
         .toList();
   }
 
-  /** The last {@code cluster.size} that was given, or taken from the other nodes. */
+  /** The last {@code cluster.size} that was configured, or adopted from the other nodes. */
   public Fact size() {
     return ofData("size", false);
   }
 
-  /** Present if the data has been in encrypted backups. */
+  /** Present if the backups of this data have been encrypted. */
   public Fact encryption() {
     return ofData("encryption", false);
   }
@@ -68,7 +75,9 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return ofData("store", true);
   }
 
-  /** Present if the node's etcd has used TLS. It lists the certificates that the node issues. */
+  /**
+   * Present if the node's etcd has used TLS. Lists the certificates that the node issues to itself.
+   */
   public Fact certificates() {
     return outside("certificates-" + digest(dataDir), false);
   }
@@ -92,7 +101,7 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
   }
 
   /**
-   * The data directory that a node used at its last start. The node is identified by its
+   * The data directory that a node used at its last start. {@code node} identifies the node by its
    * configuration.
    */
   public Fact lastDataDir(String node) {
@@ -139,12 +148,12 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
    * One thing that the node remembers.
    *
    * @param inside the copy in the data directory
-   * @param outside the places of the other copy, of which the first writable one is used
-   * @param ofMachine whether it counts only on the machine that wrote it
+   * @param outside the possible paths of the other copy; the first writable one is used
+   * @param ofMachine whether the fact is valid only on the machine that wrote it
    */
   public record Fact(Optional<Path> inside, List<Path> outside, boolean ofMachine) {
 
-    /** The files that have the fact now. */
+    /** Returns the copies that exist and are readable. */
     public List<Path> copies() {
       return Stream.concat(inside.stream(), outside.stream()).filter(Files::isReadable).toList();
     }
@@ -171,7 +180,8 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     }
 
     /**
-     * Stores the fact durably. A copy that has it already keeps its modification time.
+     * Stores the fact durably. A copy that already has this value is not rewritten, and so keeps
+     * its modification time.
      *
      * @throws IOException if no copy can be written
      */
