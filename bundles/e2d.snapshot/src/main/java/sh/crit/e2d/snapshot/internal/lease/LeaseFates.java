@@ -19,19 +19,19 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Determines from a cluster's lease record which leases a restored state still has. Times are
- * milliseconds since 1970.
+ * Decides which leases survive a restore, based on the lease record that was saved for the
+ * backed-up cluster. Times are milliseconds since 1970.
  *
  * <p>A lock must not return to a previous holder. So if a lease gained or lost keys in the writes
  * that the restore loses, it does not keep the keys that it has in the restored state.
  *
- * <p>A long lease that has not been renewed yet may hold either locks or data. If its keys have
- * changed, they move to a new lease that no client knows, so that both leases expire. If they kept
- * the old lease ID, a previous holder could renew the lease while its lock runs out. In a
- * deliberate rollback, renewals after the restored state are ignored.
+ * <p>The keys of a long lease that has not been renewed yet may be either locks or data. If they
+ * have changed, the restored keys move to a new lease that no client knows, and expire with it. If
+ * they kept the old lease ID, a previous lock holder could renew that lease. In a deliberate
+ * rollback, renewals after the restored state are ignored.
  *
- * @param revision the revision of the state
- * @param asOf the time of the state's last write, or of its backup
+ * @param revision the revision of the restored state
+ * @param asOf the time of that state's last write, or of its backup
  * @param now the time of the restore
  * @param rewinds whether this is a deliberate rollback, which discards later states
  */
@@ -78,8 +78,8 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Returns the later entry if its keys are known, and otherwise the earlier one. A lease that was
-   * a client session remains a session in a restored cluster.
+   * Merges two entries for the same lease. Returns the later entry if its keys are known, and
+   * otherwise the earlier one. A lease that was a client session remains one in a restored cluster.
    */
   private static Lease latestKeys(Lease earlier, Lease later) {
     if (later.unrenewedKeys() == KnownLeases.ANY_KEYS) {
@@ -91,8 +91,8 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   /**
    * Determines what happens to each lease in the restore.
    *
-   * @param successor the lease record of a cluster that has been restored since, in which sessions
-   *     continued
+   * @param successor the lease record of a cluster that has since been restored from this one, and
+   *     in which the clients' sessions continued
    */
   Basis of(LeaseRecord record, Optional<LeaseRecord> successor, long backupMillis) {
     Moment last = record.last();
@@ -120,9 +120,10 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * Whether a recorded lease applies to the restored state. A lease that ended before that state is
-   * a different lease with the same ID. A lease whose deadline had passed by then was renewed
-   * without being recorded. If recording had stopped, the same may be true of any other lease.
+   * Whether a lease's entry in the record is valid for the restored state. It is not if the lease
+   * ended before that state, because the ID was then reused. Nor is it if the deadline had passed
+   * by then, because a renewal was then missed. If recording had stopped, any renewal may have been
+   * missed, so the deadline is compared with the time of the restore.
    */
   private boolean appliesToState(LeaseRecord record, Lease lease) {
     long current =
@@ -150,7 +151,8 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
   }
 
   /**
-   * A lease that was granted after the state is not restored, so that its client notices the loss.
+   * Decides what the restore does with a lease. A lease that was granted after the restored state
+   * is not restored, so that its client notices the loss.
    */
   private Fate fate(Lease lease, long latestRenewal) {
     if (Math.min(lease.deadline(), latestRenewal + lease.ttlMillis()) <= now) {

@@ -14,23 +14,21 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
  * The leases of a cluster at one time. They are recorded because neither full nor incremental
  * backups show when a lease was renewed or revoked. All times are milliseconds since 1970.
  *
- * @param moments for each of the latest revisions, the last time that the cluster was seen at it,
- *     oldest first; the last entry is the moment of this record
+ * @param moments the most recent revisions, oldest first, each with the last time that the cluster
+ *     was seen at that revision; the last entry gives the revision and time of this record
  * @param period the time until the next poll of the leases
- * @param leases the live leases, and those that have ended but may exist in a restorable state
+ * @param leases the live leases, and the expired or revoked ones that a backup may still contain
  */
 record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<Lease> leases) {
-  /**
-   * Limits the leases in a record, so that the record and the requests for it use little of the
-   * heap.
-   */
+  /** The most leases in a record. Limits the heap that the record and its etcd requests need. */
   static final int MAX_LEASES = 100_000;
 
   static final int MAX_MOMENTS = 60;
 
   /**
-   * The {@code until} value of an extra stored entry that holds only the unrenewed keys of the next
-   * entry. The extra entry looks like a lease that ended before any state.
+   * A special {@code until} value in the stored format. It marks an extra entry that holds only the
+   * {@code unrenewedKeys} of the next entry, and that looks like a lease which ended before any
+   * revision.
    */
   private static final long PREFIX = -1;
 
@@ -42,11 +40,14 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   /**
    * One lease.
    *
-   * @param deadline when it expires at the latest, unless it is renewed after the next poll
-   * @param since a revision at which it was first seen
-   * @param until a revision at which it had ended; 0 while it is alive
-   * @param keys see {@link sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease}
-   * @param unrenewedKeys likewise; at most one of the two is known
+   * @param deadline the latest time at which the lease expires, unless it is renewed after the next
+   *     poll
+   * @param since the revision at which the lease was first seen
+   * @param until a revision by which the lease had expired or been revoked; 0 while it is alive
+   * @param keys a fingerprint of the lease's keys; see {@link
+   *     sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease}
+   * @param unrenewedKeys used instead of {@code keys} for a long lease that was never seen to be
+   *     renewed
    */
   record Lease(
       long id,
@@ -112,7 +113,7 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
     }
   }
 
-  /** Reads a record to its end. */
+  /** Reads a record, which must be the whole content of the stream. */
   static LeaseRecord readFrom(DataInputStream in) throws IOException {
     if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC) || in.readInt() != VERSION) {
       throw new IOException("it is not a record of leases of a known version");

@@ -22,36 +22,36 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * Records the state of the leases in the store. The leader's node does this, in regular turns, and
- * uploads only when something has changed. Safe for several threads.
+ * Polls etcd's leases, and uploads a record of them to the backup store when something has changed.
+ * Runs on the leader's node. Thread-safe.
  *
  * <p>It polls every second if there are at most 50 short or renewed leases, and otherwise every 10
- * seconds. A lock that changes hands after the last poll can return to its previous holder. etcd's
- * locks and elections are recognised if etcd chose the ID of their lease and a poll saw them.
+ * seconds. After a restore, a lock that changed hands after the last poll can return to its
+ * previous holder. etcd's own locks and elections are recognised if etcd chose the ID of their
+ * lease and a poll saw them.
  *
- * <p>The record is stored next to the chunks. The remaining time is not written into a restored
- * lease, because without etcd's checkpoints the lease would stay that short after each renewal.
+ * <p>The record is stored next to the incremental backups. A restored lease gets its full TTL
+ * rather than its remaining time, because without etcd's lease checkpoints each renewal would keep
+ * the shortened TTL.
  */
 public final class LeaseRecorder {
-  /**
-   * While keys are written, a record is uploaded at least this often, to show that it is current.
-   */
+  /** While clients write, a record is uploaded at least this often, to show that it is current. */
   static final Duration CONFIRMED = Duration.ofMinutes(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRecorder.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /**
-   * The pause while etcd is behind the stored history. Polls are spaced out because listing many
-   * leases is costly for etcd.
+   * The pause between polls while etcd's revision is behind the backups. It is long because listing
+   * many leases is costly for etcd.
    */
   private static final Duration WHILE_BEHIND = Duration.ofSeconds(10);
 
   private static final Duration WHILE_TOO_MANY = Duration.ofMinutes(10);
 
   /**
-   * Between two full polls, the keys of up to {@code MAX_POLLED} leases are checked this often
-   * while keys are written.
+   * How often the keys of possible lock leases are checked between two full polls. This happens
+   * only while clients write, and only if there are at most {@code MAX_POLLED} such leases.
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -96,14 +96,14 @@ public final class LeaseRecorder {
   }
 
   /**
-   * Makes the next turn upload a record even if nothing has changed, so that the record is newer
-   * than a backup.
+   * Makes the next call of {@code turn} upload a record even if nothing has changed, so that the
+   * record is newer than a backup.
    */
   public void want() {
     wanted = true;
   }
 
-  /** Polls the leases, and returns the pause before the next turn. */
+  /** Polls the leases or only their keys, and returns how long to wait before the next call. */
   public synchronized Duration turn() throws E2dException {
     if (pollsLeft-- <= 0 || wanted) {
       pollsLeft = 0;
@@ -152,8 +152,8 @@ public final class LeaseRecorder {
   }
 
   /**
-   * Whether etcd is behind the stored history. An emptied etcd may have the previous cluster ID,
-   * and must not mark the leases of that history as ended.
+   * Whether etcd has older data than the store. A wiped etcd may have the same cluster ID as
+   * before, and its missing leases must not be recorded as ended.
    */
   private boolean hasGoneBack(MemberStatus status) throws E2dException {
     Optional<Moment> later =
@@ -173,8 +173,8 @@ public final class LeaseRecorder {
   }
 
   /**
-   * Adds the keys of the long leases that have not been renewed yet. A lease that holds an etcd
-   * lock is treated as a client session instead.
+   * Adds to the record the key fingerprints of the long leases that have not been renewed yet. If
+   * such a lease holds an etcd lock, it is treated as a client session instead.
    */
   private LeaseRecord withUnrenewedKeys(LeaseRecord record) throws E2dException {
     LeaseTracker tracker = term.orElseThrow().tracker();
@@ -191,15 +191,19 @@ public final class LeaseRecorder {
   }
 
   /**
-   * Whether a key is one of etcd's own locks or elections, whose names end with the lease ID. Short
-   * IDs are ignored: a client chose them, and a numbered data key may match by chance.
+   * Whether a key is one of etcd's own locks or elections, whose names end with the lease ID. Lease
+   * IDs that fit in 32 bits are ignored, because a client chose them, and an ordinary key that ends
+   * with a number may match by chance.
    */
   private static boolean isLock(byte[] key, long lease) {
     return lease >>> Integer.SIZE != 0
         && new String(key, StandardCharsets.ISO_8859_1).endsWith("/" + Long.toHexString(lease));
   }
 
-  /** Adds the keys of the leases that may hold locks. They are only read again after a write. */
+  /**
+   * Adds to the record the key fingerprints of the leases that may hold locks. A lease's keys are
+   * read again only if the revision has changed.
+   */
   private LeaseRecord withKeys(LeaseRecord record, MemberStatus before) throws E2dException {
     LeaseTracker tracker = term.orElseThrow().tracker();
     List<Long> locks = tracker.locks(clock.millis());
@@ -229,8 +233,8 @@ public final class LeaseRecorder {
   }
 
   /**
-   * Returns the tracker of the current term. In a new term the record is read again, because
-   * another node may have written it since this node was last the leader.
+   * Returns the tracker for the current Raft term. In a new term the stored record is read again,
+   * because another node may have written it since this node was last the leader.
    */
   private LeaseTracker tracker(MemberStatus status) throws E2dException {
     if (!isOfTerm(status)) {

@@ -26,8 +26,8 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Stores the latest {@link LeaseRecord} of each cluster next to its backups, encrypted if they are.
- * Safe for several threads.
+ * Stores the latest {@link LeaseRecord} of each cluster next to its backups. The record is
+ * encrypted if the backups are. Thread-safe.
  */
 public record LeaseStore(ChunkStore chunks) {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseStore.class);
@@ -57,7 +57,7 @@ public record LeaseStore(ChunkStore chunks) {
     upload(store, record.clusterId(), stored.toByteArray());
   }
 
-  /** Copies the record of a cluster to another store as it is, if there is one. */
+  /** Copies a cluster's lease record, if there is one, unchanged to another store. */
   public static void copy(Store from, Store to, long clusterId) throws E2dException {
     Optional<byte[]> stored = download(from, clusterId);
     if (stored.isPresent()) {
@@ -70,8 +70,8 @@ public record LeaseStore(ChunkStore chunks) {
   }
 
   /**
-   * Downloads the record. Returns empty if it is missing or access is denied, because backups are
-   * useful without it.
+   * Downloads the record. Returns empty instead of failing if it is missing or access is denied,
+   * because a backup can be restored without it.
    */
   private static Optional<byte[]> download(Store store, long clusterId) throws E2dException {
     String name = name(store, clusterId);

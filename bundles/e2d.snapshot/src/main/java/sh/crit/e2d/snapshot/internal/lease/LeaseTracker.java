@@ -14,11 +14,11 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 
 /**
- * Builds records from the polls of the leases during one term of a leader. One thread at a time.
+ * Builds lease records from the polls of etcd's leases during one Raft term. Not thread-safe.
  *
- * <p>A cluster is always lost between two polls. If a client is due to renew its lease by the next
- * poll, the record assumes that it does: a lock that is restored for a few seconds too long does
- * less harm than a lock that its holder loses.
+ * <p>A record misses the renewals between the last poll and the loss of the cluster. If a client is
+ * due to renew its lease by the next poll, the record therefore assumes that it does. A restored
+ * lock that lasts a few seconds too long does less harm than one that its holder loses.
  */
 final class LeaseTracker {
   /**
@@ -30,11 +30,12 @@ final class LeaseTracker {
   private static final Duration MIN_PERIOD = Duration.ofSeconds(10);
 
   /**
-   * Polling a lease takes one or two requests, so this limits the load to 100 requests a second.
+   * The poll period per lease. A lease takes one or two requests, so this limits the load to 100
+   * requests a second.
    */
   private static final Duration PERIOD_PER_LEASE = Duration.ofMillis(20);
 
-  /** Leases with a TTL up to this are treated as locks before any renewal is seen. */
+  /** A lease with at most this TTL is assumed to hold a lock, even before a renewal is seen. */
   private static final long LOCK_SECONDS = 60;
 
   private final long clusterId;
@@ -44,14 +45,14 @@ final class LeaseTracker {
   /**
    * A lease with the deadline that etcd has reported.
    *
-   * @param pace the time between its last two observed renewals; 0 if there were none, and {@link
-   *     #PREVIOUS} for a lease from the record of an earlier term
-   * @param seen the latest time at which it may have been alive
+   * @param pace the time between the lease's last two observed renewals; 0 if there were none, and
+   *     {@link #PREVIOUS} for a lease from the record of an earlier term
+   * @param seen the latest time at which the lease may have been alive
    */
   private record Tracked(Lease lease, long pace, long seen) {
     /**
-     * The pace of a lease from an earlier term. A leader election renews all leases, which says
-     * nothing about their clients.
+     * The {@code pace} of a lease from an earlier term. A leader election extends all leases, so a
+     * later deadline does not show that a client has renewed the lease.
      */
     static final long PREVIOUS = -1;
 
@@ -63,7 +64,7 @@ final class LeaseTracker {
   }
 
   /**
-   * @param before the cluster's last record
+   * @param before the cluster's last stored lease record, if any
    */
   LeaseTracker(long clusterId, Optional<LeaseRecord> before) {
     this.clusterId = clusterId;
@@ -84,17 +85,17 @@ final class LeaseTracker {
   }
 
   /**
-   * Processes one poll of the leases.
+   * Processes one poll of the leases, and returns the resulting record.
    *
-   * @param now the moment, read after the leases
+   * @param now the revision and time, read after the leases
    */
   LeaseRecord recordPoll(List<LiveLease> living, Moment now) {
     Map<Long, Tracked> next = new HashMap<>();
     living.forEach(lease -> next.put(lease.id(), alive(lease, tracked.remove(lease.id()), now)));
     tracked.values().stream()
         .map(gone -> gone.lease().hasEnded() ? gone : ended(gone, now))
-        // Forget an ended lease after its TTL. By then any state that contains it is so old that a
-        // restore expires the lease anyway.
+        // Forget an ended lease once its TTL has passed. By then, any backed-up state that contains
+        // the lease is so old that a restore expires the lease anyway.
         .filter(gone -> gone.seen() + gone.lease().ttlMillis() > now.millis())
         .sorted(Comparator.comparingLong(gone -> -gone.seen()))
         .limit(Math.min(LeaseRecord.MAX_LEASES - living.size(), 1000 + living.size()))
@@ -112,8 +113,8 @@ final class LeaseTracker {
   }
 
   /**
-   * Returns the live leases whose keys matter, because their clients may keep them alive
-   * indefinitely.
+   * Returns the IDs of the live leases that may hold locks. Their keys must be recorded, because
+   * their clients may keep them alive indefinitely.
    */
   List<Long> locks(long now) {
     return tracked.values().stream()
@@ -123,7 +124,7 @@ final class LeaseTracker {
         .toList();
   }
 
-  /** Returns the long leases that no client is known to renew yet. */
+  /** Returns the IDs of the live leases with a long TTL that no client is known to renew yet. */
   List<Long> unrenewed() {
     return tracked.values().stream()
         .filter(each -> !each.isSession())
@@ -138,15 +139,15 @@ final class LeaseTracker {
   }
 
   /**
-   * Returns a copy of the record with these key fingerprints, which are mapped by lease ID.
+   * Returns a copy of the record with the given key fingerprints, which are indexed by lease ID.
    *
-   * @param now the moment, read after the keys
+   * @param now the revision and time, read after the keys
    */
   LeaseRecord withKeys(LeaseRecord record, Map<Long, Long> keys, Moment now) {
     return with(record, keys, Lease::withKeys, now);
   }
 
-  /** Like {@link #withKeys}, for leases that stay {@link #unrenewed}. */
+  /** Like {@link #withKeys}, but for the leases that are still {@link #unrenewed}. */
   LeaseRecord withUnrenewedKeys(LeaseRecord record, Map<Long, Long> keys, Moment now) {
     return with(record, keys, Lease::withUnrenewedKeys, now);
   }
@@ -220,7 +221,7 @@ final class LeaseTracker {
       return lease;
     }
     long renewal = lease.deadline() - lease.ttlMillis() + each.pace();
-    // Allow two periods, because the renewal pace is accurate only to about one period.
+    // Allow two poll periods, because the time between renewals is known only to about one period.
     boolean due =
         each.pace() > 0
             && renewal >= now - TOLERANCE_MILLIS

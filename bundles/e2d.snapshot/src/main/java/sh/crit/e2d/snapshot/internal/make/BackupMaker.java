@@ -37,10 +37,10 @@ import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
- * Makes a backup of the member, reads it back and adds it to the catalog. The backup is made
- * regardless of what else is in the store, and replaces nothing.
+ * Makes a full backup of the etcd member, verifies it by reading it back, and adds it to the
+ * catalog. The backup is made regardless of what else is in the store, and overwrites nothing.
  *
- * <p>Any thread, one call at a time.
+ * <p>May be called from any thread, but not concurrently.
  */
 public final class BackupMaker {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMaker.class);
@@ -64,8 +64,8 @@ public final class BackupMaker {
   private final LongConsumer begins;
 
   /**
-   * @param random random numbers, for IDs
-   * @param begins receives the revision of each backup that begins
+   * @param random supplies the random part of backup IDs
+   * @param begins is called with the revision of each backup when that backup begins
    */
   public BackupMaker(
       BackupSettings settings,
@@ -97,10 +97,11 @@ public final class BackupMaker {
   /**
    * The result of a backup request.
    *
-   * @param entry the backup that has the current state, or whose changes lead to it
-   * @param fresh whether it was just made, because something had changed
-   * @param unpublished why the newest backup is not at the published name, one line; or empty
-   * @param incident a message for the operator about the cluster, one line; or empty
+   * @param entry the backup that holds the current state, alone or with its incremental backups
+   * @param fresh whether the backup was just made, rather than reused
+   * @param unpublished one line on why the newest backup was not copied to {@code snapshot.file};
+   *     or empty
+   * @param incident a one-line message for the operator about the cluster; or empty
    * @param storedUntil the time of the last stored change, if later changes are not stored yet
    */
   public record Made(
@@ -111,11 +112,11 @@ public final class BackupMaker {
       Optional<Instant> storedUntil) {}
 
   /**
-   * Makes a backup, unless the newest one of this cluster has the current state and this node can
-   * read it. A backup that an operator requests is also made after changes that do not raise the
-   * revision, such as changes of leases.
+   * Makes a backup, unless this cluster's newest backup has the current state and this node can
+   * read it. If an operator requests the backup, it is also made after changes that do not raise
+   * the revision, such as lease changes.
    *
-   * @param before the content of the store, read before the member is asked
+   * @param before a listing of the store, which was read before the member's status
    */
   public Made make(Catalog catalog, Listing before, BackupCause cause, Consumer<String> progress)
       throws E2dException {
@@ -129,8 +130,8 @@ public final class BackupMaker {
     BackupPlacement.Side side =
         placement.side(
             catalog, before, member.origin(), cause == BackupCause.REPLACE_NEWER, this::marker);
-    // List the store again, because another node may have begun a timeline while this node waited
-    // for the store's owner to answer.
+    // List the store again. While this node waited for the cluster that owns the store to answer,
+    // another node may have begun a new timeline (sequence of backups).
     Listing listing = side == BackupPlacement.Side.CONTINUES ? before : catalog.listing();
     listing =
         listing.seenFrom(
@@ -203,8 +204,8 @@ public final class BackupMaker {
   }
 
   /**
-   * Chooses the timeline of the backup. Only an operator's command or a recovery lets older data
-   * replace the stored history.
+   * Chooses the timeline that the backup belongs to. Older data can replace the history that
+   * restores use only after an operator's command or a recovery.
    */
   private Timeline timeline(Listing before, Task task, Origin now, boolean rolledBack)
       throws E2dException {
@@ -219,7 +220,7 @@ public final class BackupMaker {
     Optional<Entry> own = before.headOf(now.clusterId());
     boolean jumped =
         own.filter(last -> history.witness().hasJumped(last.origin(), now)).isPresent();
-    // The recorder may have found a rollback meanwhile.
+    // The recorder of incremental backups may have found a rollback since the side was chosen.
     boolean stale = task.side() == BackupPlacement.Side.CONTINUES && before.viewpoint().diverged();
     if (task.side() == BackupPlacement.Side.DIVERGED || (stale && !ordered)) {
       return NextTimeline.diverged(before, now, rolledBack || jumped);
@@ -235,8 +236,9 @@ public final class BackupMaker {
   }
 
   /**
-   * Adds the auth version to the state. A change of users is recorded in the store first, so that
-   * it is known even if this backup fails or is lost.
+   * Adds the auth version (the version of etcd's users and roles) to the state. If it has changed,
+   * records that in the store first, so that the change is known even if this backup fails or is
+   * lost.
    */
   private Origin withUsers(Catalog catalog, Listing before, Origin state) {
     Origin now = new MemberUsers(member, settings.database()).addTo(state);
@@ -268,8 +270,8 @@ public final class BackupMaker {
   private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
     progress.accept(
         "revision " + last.origin().revision() + " is in backup " + last.id() + " already");
-    // Compare only at the same revision, because agreement on later data says nothing about a value
-    // that has since been overwritten.
+    // Compare the members only if they are still at the backup's revision. Agreement on later data
+    // says nothing about a backed-up value that has since been overwritten.
     if (last.origin().revision() == now.revision()) {
       majority.compareLater(last);
     }
@@ -289,8 +291,8 @@ public final class BackupMaker {
   }
 
   /**
-   * Copies the newest backup to the published name. A failure is returned as a message and not
-   * thrown, because the backup is valid without that copy.
+   * Copies the newest backup to the name in {@code snapshot.file}. A failure is returned as a
+   * message instead of being thrown, because the backup is valid without that copy.
    */
   public String publish(Catalog catalog, boolean ordered, Consumer<String> progress) {
     String why;
@@ -308,8 +310,8 @@ public final class BackupMaker {
   /**
    * Returns the state of the member after it has caught up with the cluster.
    *
-   * @throws E2dException PRECONDITION_FAILED if it lacks some of the backed-up changes, and there
-   *     is no quorum to catch up with
+   * @throws E2dException PRECONDITION_FAILED if the member is behind the backed-up revision, and
+   *     cannot catch up because there is no quorum
    */
   private Origin upToDate(Catalog catalog, long stored) throws E2dException {
     boolean all = member.catchUp();
@@ -327,7 +329,7 @@ public final class BackupMaker {
             .formatted(url, stored, now.revision()));
   }
 
-  /** Whether the backup is verified and in the configured format. If not, a new one is made. */
+  /** Whether the backup can be reused: it is verified, and has the configured format and key. */
   private boolean isUsable(Entry own, Optional<String> keyId) {
     return own.verified().isPresent()
         && own.seal().isPresent() == settings.form().encrypted()
@@ -336,8 +338,7 @@ public final class BackupMaker {
   }
 
   /**
-   * Stores a backup in the history, and writes its sidecar last. After a failure, deletes what it
-   * has written.
+   * Stores a backup, and writes its metadata file last. Deletes what was written if this fails.
    *
    * @param first whether the cluster has no backup yet, in which case this backup does not wait for
    *     the members' data to be compared

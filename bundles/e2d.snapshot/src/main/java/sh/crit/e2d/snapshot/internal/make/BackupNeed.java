@@ -26,13 +26,14 @@ import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Gathers the facts for {@link BackupPolicy#due}. They come from the store, so a restart or a new
- * leader neither causes nor postpones a backup. One call at a time.
+ * Gathers the facts from which {@link BackupPolicy#due} decides whether a full backup is due. They
+ * come from the backup store, so a restart or a new leader neither causes nor postpones a backup.
+ * Not thread-safe.
  */
 final class BackupNeed {
   private static final Logger LOG = LoggerFactory.getLogger(BackupNeed.class);
 
-  /** The tolerated clock skew. A backup from further in the future was made with a wrong clock. */
+  /** The tolerated clock skew. A backup dated further in the future was made with a wrong clock. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
 
   private final BackupSettings settings;
@@ -41,8 +42,8 @@ final class BackupNeed {
   private Expected awaited = new Expected("", 0, Instant.EPOCH);
 
   /**
-   * A revision that the member had at the given time, and that is expected in the chain of the
-   * given backup.
+   * A revision that the member had at the given time, and that the incremental backups after the
+   * given full backup are expected to reach.
    */
   private record Expected(String backup, long revision, Instant since) {}
 
@@ -53,7 +54,7 @@ final class BackupNeed {
   }
 
   /**
-   * The cluster's last usable backup, with its changes if those can be read.
+   * The cluster's last usable full backup, with its incremental backups if those can be read.
    *
    * @param keys how the member's keys compare with the backup; UNKNOWN if their revisions differ
    */
@@ -117,8 +118,8 @@ final class BackupNeed {
   }
 
   /**
-   * Whether the backup can still be read from the store. S3 lists a backup that a lifecycle rule
-   * has archived like any other.
+   * Whether the backup can still be read from the store. A listing does not show this, because S3
+   * also lists objects that a lifecycle rule has archived.
    */
   private static boolean isThere(Store store, Entry backup) throws E2dException {
     try (InputStream in = store.read(backup.object(), 0)) {
@@ -148,8 +149,9 @@ final class BackupNeed {
   }
 
   /**
-   * Whether a member that made or confirmed the backup has left the cluster. That member may have
-   * been replaced because its data differed, without this node knowing.
+   * Whether a member that made or confirmed the backup has left the cluster. The backup is then in
+   * doubt, because that member may have been replaced for having different data, without this node
+   * knowing.
    */
   private boolean hasLostMember(Entry base) throws E2dException {
     Set<Long> previous = new HashSet<>(base.agreement().agreed());

@@ -27,7 +27,7 @@ import sh.crit.e2d.spi.storage.Store;
 
 /** Reads stored backups and checks them. Safe for several threads. */
 public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
-  /** The number of bytes to peek at, which is more than the magic number of a database needs. */
+  /** The number of decoded bytes that {@code peek} reads, enough to recognise a database. */
   private static final int ENOUGH = 512;
 
   /** Checks every byte of a backup, like {@link #read}. */
@@ -36,11 +36,12 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Reads a backup. It must match its sidecar or, if another program wrote it, the hash in its ID.
+   * Reads and verifies a backup. It must match its metadata file (sidecar) or, if another
+   * application wrote it, the hash in its ID.
    *
    * @param quick whether it is enough to verify the database, and not the whole stored object
-   * @throws E2dException WRONG_KEY only if the sidecar specifies another key; otherwise an object
-   *     that cannot be decrypted counts as damaged
+   * @throws E2dException WRONG_KEY only if the sidecar specifies another encryption key; otherwise
+   *     an object that cannot be decrypted is reported as damaged
    */
   public Report read(
       Store store, Entry entry, boolean quick, OutputStream sink, Consumer<String> progress)
@@ -99,8 +100,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Refuses a backup that caKey cannot decrypt, or that needs a newer version, without reading all
-   * of it.
+   * Refuses a backup that caKey cannot decrypt, or that needs a newer e2d version. Reads at most
+   * the beginning of the backup.
    *
    * @throws E2dException WRONG_KEY, BAD_CONFIGURATION or FAILED, with the object's name
    */
@@ -111,15 +112,17 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
       return;
     }
     Optional<E2dException> reason = peek(store, entry.object());
-    // For a backup in the catalog, report only key problems here. Others show up in the full read.
+    // For e2d's own backups, report only problems with the encryption key here. The full read finds
+    // the other problems.
     if (reason.isPresent() && (entry.isForeign() || Failures.isAboutKey(reason.get()))) {
       throw reason.get();
     }
   }
 
   /**
-   * Checks caKey against the key ID in the sidecar, because the format of e2d's Go version does not
-   * identify its key. Restoring an older backup because of a wrong key would lose data.
+   * Checks caKey against the key ID in the backup's metadata, because the backup format of e2d's Go
+   * version does not identify its key. If a wrong key were mistaken for damage, an older backup
+   * would be restored, and data would be lost.
    *
    * @return whether caKey is known to be the right key
    */
@@ -132,7 +135,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
       throw otherKey(ErrorCode.BAD_CONFIGURATION, url, wanted, "no caKey is configured");
     }
     List<String> given = cipher.keyIds(caKey.get());
-    // For the format of e2d's Go version, only the first key is tried.
+    // caKey may hold several keys, but only the first is tried for the format of e2d's Go version.
     boolean any = entry.seal().filter(SealFormat.SEALED::equals).isPresent();
     if (!(any ? given : given.subList(0, 1)).contains(wanted)) {
       throw otherKey(ErrorCode.WRONG_KEY, url, wanted, "caKey is the key " + given.get(0));
@@ -146,8 +149,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Adds the compression and encryption of another program's backup, as detected from its first
-   * bytes.
+   * If another application wrote the backup, returns its entry with the compression and encryption
+   * that its first bytes show. Returns other entries unchanged.
    */
   public static Entry inspect(Store store, Entry entry) throws E2dException {
     if (!entry.isForeign()) {
@@ -176,7 +179,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   /**
    * Reads the beginning of an object.
    *
-   * @return why it is not a usable backup; empty if it begins like one
+   * @return why the object is not a usable backup; empty if it begins like a backup
    * @throws E2dException when the store cannot be read
    */
   public Optional<E2dException> peek(Store store, String object) throws E2dException {

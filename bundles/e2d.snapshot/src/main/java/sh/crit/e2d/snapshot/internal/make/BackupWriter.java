@@ -17,14 +17,15 @@ import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Writes the objects of a backup in one format. */
+/** Encodes an etcd snapshot in the given backup format, and uploads it to the store. */
 record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder backup) {
   Optional<String> keyId() throws E2dException {
     return backup.keyId(form, settings.caKey());
   }
 
   /**
-   * Refuses to follow encrypted backups with unencrypted ones, unless the configuration says so.
+   * Refuses to write an unencrypted backup after encrypted ones, unless encryption is explicitly
+   * disabled.
    */
   void requireForm(Catalog catalog, Listing listing) throws E2dException {
     if (!form.encrypted()) {

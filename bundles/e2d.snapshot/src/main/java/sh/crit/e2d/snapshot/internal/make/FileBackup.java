@@ -38,8 +38,9 @@ public record FileBackup(
   private static final Logger LOG = LoggerFactory.getLogger(FileBackup.class);
 
   /**
-   * Makes the backup. It may begin a timeline only if it is the cluster's first backup, or the
-   * first since a recovery, because no quorum confirms that the member's data is still current.
+   * Makes the backup. It begins a new timeline (sequence of backups) only if it is the cluster's
+   * first backup, or the first since a recovery, because no quorum confirms that the member's data
+   * is still current.
    */
   void make(Catalog catalog, Listing listing, MemberRemains member, String node)
       throws E2dException {
@@ -107,8 +108,8 @@ public record FileBackup(
   }
 
   /**
-   * Returns a writer that encrypts if encryption is about to be enabled, because a stopping node
-   * cannot wait for the configuration to change.
+   * Returns the writer for the backup. If encryption is about to be enabled, the writer already
+   * encrypts, because a stopping node cannot wait for the configuration to change.
    */
   private BackupWriter writer(Listing listing) {
     BackupFormat form = settings.form();

@@ -21,20 +21,19 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Keeps data that the majority of the members contradicts out of new backups. Backups continue when
- * no comparison is available. Safe for several threads.
+ * Prevents backups of a member whose data differs from that of the majority. While the data
+ * differs, the member's node makes neither full nor incremental backups. Backups continue if the
+ * members cannot be compared. Thread-safe.
  *
  * <p>A backup that a majority contradicts is deleted before a restore or a standby can see it. If
- * no version of the data has a majority, or there is no result in time, the backup is verified
- * without an agreement, and commands and the log warn that it may hold wrong data. The first backup
- * of a cluster does not wait. While its member's data differs, a node makes no backups and records
- * no changes.
+ * no version of the data has a majority, or there is no result in time, the backup is accepted
+ * without confirmation, and commands and the log warn that it may hold wrong data.
  *
- * <p>A backup waits 4 minutes for the comparison. The comparison reads the member's database, not
- * the stored backup, so it misses a damaged value that was overwritten and compacted during the
- * upload.
+ * <p>Each backup except a cluster's first waits up to 4 minutes for the comparison. The comparison
+ * reads the member's database, not the stored backup, so it misses a damaged value that was
+ * overwritten and compacted during the upload.
  *
- * @param comparison empty while no bundle provides a comparison
+ * @param comparison supplies the service that compares the members; empty while there is none
  * @param background runs work that no backup waits for
  */
 public record MajorityCheck(
@@ -71,7 +70,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Whether a backup is from another member that left the cluster before its data was confirmed.
+   * Whether a backup was taken from another member, which left the cluster before a majority
+   * confirmed the backup's data.
    */
   boolean isUnconfirmable(Entry backup, long ownId) throws E2dException {
     long source = backup.agreement().member();
@@ -93,8 +93,9 @@ public record MajorityCheck(
   }
 
   /**
-   * Refuses a member whose data differs from the majority's. The pending marks are checked too,
-   * because they cover a member that has left the cluster during its backup.
+   * Refuses to back up a member whose data differs from the majority's. Also checks {@code marks},
+   * the members whose backups are yet to be marked as wrong, because this member may have left the
+   * cluster during its backup.
    */
   void requireUncontradicted(long memberId) throws E2dException {
     if (isContradicted() || marks.all().stream().anyMatch(each -> each.memberId() == memberId)) {
@@ -107,8 +108,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Starts comparing the members' data. The result is the IDs of the majority that has the same
-   * data as this member, or empty if no comparison is available.
+   * Starts comparing the members' data. The result holds the IDs of the members with the same data
+   * as this one if they are a majority. It is empty otherwise, or if no comparison is available.
    */
   CompletableFuture<Set<Long>> compare() {
     return comparison
@@ -131,8 +132,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Runs the missing comparison for a backup in the background, so that later damage does not cast
-   * doubt on the backup.
+   * If no majority has confirmed a backup yet, compares the members in the background, so that
+   * damage that occurs later does not cast doubt on the backup.
    */
   void compareLater(Entry backup) {
     Entry.Agreement known = backup.agreement();
@@ -142,8 +143,8 @@ public record MajorityCheck(
   }
 
   /**
-   * Records which members agree with a backup when the comparison finishes. No thread waits for the
-   * result, because it may take hours.
+   * When the comparison finishes, records in the store which members agree with the backup. No
+   * thread waits for the result, because the comparison may take hours.
    */
   void recordLater(Entry backup, CompletableFuture<Set<Long>> result) {
     long memberId = backup.agreement().member();

@@ -10,12 +10,15 @@ import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 
-/** Numbers the timeline of a backup that does not continue the last one of its cluster. */
+/**
+ * Chooses the timeline of a backup that does not continue its cluster's last backup. A timeline is
+ * a numbered sequence of backups that continue each other.
+ */
 final class NextTimeline {
   private NextTimeline() {}
 
   /**
-   * Returns a timeline that restores use.
+   * Returns a new timeline, which restores will use.
    *
    * @param ordered whether the cluster took over the store by an operator's command, and not by a
    *     restore
@@ -40,14 +43,15 @@ final class NextTimeline {
   }
 
   /**
-   * Returns a timeline that no restore uses automatically.
+   * Returns a diverged timeline, which no restore uses automatically.
    *
-   * @param rolledBack whether the cluster does not continue its own last backup either
+   * @param rolledBack whether the cluster has been rolled back since its own last backup, so that
+   *     it cannot continue an existing diverged timeline
    */
   static Timeline diverged(Listing listing, Origin now, boolean rolledBack) {
 
     Optional<Timeline> own = listing.headOf(now.clusterId()).map(e -> e.origin().timeline());
-    // Clones share a cluster ID, so only the number distinguishes their timelines.
+    // Clones of a cluster share its ID, so only the timeline number distinguishes their backups.
     long number =
         listing.entries().stream()
             .map(Entry::origin)

@@ -21,14 +21,16 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.owner.HistoryWitness;
 
 /**
- * Detects that the cluster was restored from this store while its own data still existed, for
- * example when a disk returns after a restore happened without it. Each of the two histories may
- * have writes that the other lacks, and only an operator can choose between them. Any thread.
+ * Detects that another cluster was restored from this cluster's backups while this cluster's data
+ * still existed, for example because a disk returned after the restore. Each cluster may have
+ * writes that the other lacks, and only an operator can choose between them. Thread-safe.
  */
 public final class OtherHistory {
   private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);
 
-  /** How long the warning is shown after this cluster has taken the store back. */
+  /**
+   * How long the warning is still shown once this cluster's backups have superseded the other's.
+   */
   private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
   private final HistoryWitness witness;
@@ -37,8 +39,8 @@ public final class OtherHistory {
   private final InstantSource clock;
 
   /**
-   * Caches the last state after each backup of the restored cluster, because finding it reads all
-   * changes.
+   * Maps the ID of a backup of the restored cluster to the ID of the last restorable state after
+   * it. This is cached, because finding that state reads all incremental backups.
    */
   private final Map<String, String> ends = new ConcurrentHashMap<>();
 
@@ -50,7 +52,7 @@ public final class OtherHistory {
     this.clock = clock;
   }
 
-  /** The warning in one line; empty if there is none, or if no etcd answers here. */
+  /** Returns the warning in one line; empty if there is none, or if the member does not answer. */
   public Optional<String> warning(Catalog catalog, Listing listing) {
     if (listing.entries().stream().allMatch(e -> e.origin().timeline().follows() == 0)) {
       return Optional.empty();

@@ -20,14 +20,14 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Keeps a copy of the newest backup at the name in {@code snapshot.file}. Restores do not need it,
- * so a failure only causes a warning. Another program's object there is only replaced after it was
- * copied to the history.
+ * Publishes the newest backup, which means copying it to the name in {@code snapshot.file}.
+ * Restores do not need that copy, so a failure only causes a warning. If another application has
+ * written an object at that name, the object is saved in the backup history before it is replaced.
  *
- * <p>One thread at a time.
+ * <p>Not thread-safe.
  *
- * <p>A directory and Azure cannot copy an object atomically, so there the node writes each backup
- * twice.
+ * <p>Directory and Azure stores cannot copy an object atomically, so the node writes each backup to
+ * them twice.
  */
 final class Publisher {
   private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -40,15 +40,14 @@ final class Publisher {
   private final InstantSource clock;
 
   /**
-   * The last object of another program that was not replaced, cached so that it is not read each
-   * time.
+   * The last object of another application that was left in place. Cached to avoid rereading it.
    */
   private Optional<Obstacle> last = Optional.empty();
 
   /**
-   * An object that e2d did not write.
+   * An object at the published name that e2d did not write.
    *
-   * @param report a description of its content, as for a backup
+   * @param report a description of the object's content, if it is a readable backup
    */
   private record Obstacle(StoredObject object, Optional<Report> report, String why) {}
 
@@ -60,10 +59,10 @@ final class Publisher {
   }
 
   /**
-   * Publishes the newest backup, unless that was done before.
+   * Publishes the newest backup, unless it is already published.
    *
-   * @param ordered whether the operator wants any other object replaced
-   * @return why it is not published, one line; empty if it is
+   * @param ordered whether the operator has asked to replace another application's object
+   * @return one line on why the backup is not published; empty if it is published
    * @throws E2dException when the store cannot be read
    */
   Optional<String> publish(Catalog catalog, boolean ordered, Consumer<String> progress)
@@ -100,7 +99,10 @@ final class Publisher {
             + " there");
   }
 
-  /** Copies another program's object to the history, or returns why it is not replaced. */
+  /**
+   * Saves a copy of another application's object so that it can be replaced, or returns why it must
+   * stay.
+   */
   private Optional<String> clear(
       Catalog catalog, StoredObject foreign, boolean ordered, Consumer<String> progress)
       throws E2dException {
@@ -145,8 +147,9 @@ final class Publisher {
   }
 
   /**
-   * Handles an unreadable object. If backups were published at that name before, the object is
-   * probably a damaged e2d backup, and is kept under another name.
+   * Handles an unreadable object at the published name, and returns why it must stay, if it must.
+   * If e2d has published backups there before, the object is probably a damaged e2d backup, and is
+   * kept under another name.
    */
   private Optional<String> unread(
       Catalog catalog, StoredObject foreign, boolean ordered, E2dException reason)
@@ -172,7 +175,7 @@ final class Publisher {
 
   /**
    * Counts the unreadable objects that were kept under another name. Their number is limited, in
-   * case another program keeps overwriting the published backup.
+   * case another application keeps overwriting the published backup.
    */
   private static long kept(Catalog catalog) throws E2dException {
     return catalog.store().list(catalog.names().folder()).stream()
@@ -180,7 +183,7 @@ final class Publisher {
         .count();
   }
 
-  /** Adds another program's backup to the history. A retry resumes an interrupted attempt. */
+  /** Adds another application's backup to the history. A retry resumes an interrupted attempt. */
   private void take(Catalog catalog, StoredObject foreign, Report report, Consumer<String> progress)
       throws E2dException {
     Store store = catalog.store();

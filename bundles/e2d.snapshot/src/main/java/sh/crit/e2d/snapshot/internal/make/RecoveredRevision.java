@@ -10,16 +10,16 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
 /**
- * Finds the revision that a cluster had before a recovery raised it. The raised revision would
- * otherwise hide that the recovery has discarded stored writes.
+ * Finds the revision that a cluster had before a recovery from quorum loss bumped it. The bumped
+ * revision would hide that the recovery has discarded writes that were backed up.
  */
 final class RecoveredRevision {
   private RecoveredRevision() {}
 
   /**
-   * Returns the revision up to which a cluster shares the history of its last backup: the current
-   * revision, or the one before a recovery. Returns 0 if this is unknown because another node ran
-   * the recovery.
+   * Returns the revision to compare with the cluster's last backup: the current revision or, if
+   * there has been a recovery since that backup, the revision before the recovery. Returns 0 if
+   * that revision is unknown because another node ran the recovery.
    */
   static long since(Optional<Entry> last, Origin now, NodeFiles files) {
     Origin before = last.map(Entry::origin).orElse(now);

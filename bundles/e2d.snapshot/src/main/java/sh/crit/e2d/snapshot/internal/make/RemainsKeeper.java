@@ -22,10 +22,11 @@ import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Stores the data that a member without a quorum has and the store lacks: as changes if the newest
- * chain can be continued, and otherwise as a full backup. It only extends the cluster's stored
- * history, and only with committed writes. So several members may do this concurrently, even while
- * a majority continues recording. Safe for several threads.
+ * Backs up the writes that a member without a quorum has, but the backup store lacks. They are
+ * stored as incremental backups (chunks) if the existing ones can be continued, and otherwise as a
+ * full backup. This only extends the cluster's stored history, and only with committed writes.
+ * Several members may therefore do it concurrently, even while a majority continues its own
+ * backups. Thread-safe.
  */
 public record RemainsKeeper(
     BackupSettings settings,
@@ -37,14 +38,15 @@ public record RemainsKeeper(
   private static final Logger LOG = LoggerFactory.getLogger(RemainsKeeper.class);
 
   /**
-   * This limit is ample, because each failed attempt means that another node has stored a chunk.
+   * The most attempts to append a chunk. This is ample, because each failed attempt means that
+   * another node has stored a chunk.
    */
   private static final int ATTEMPTS = 100;
 
   /**
-   * Stores the data in the database of a running etcd.
+   * Backs up the data from the database file of a running etcd.
    *
-   * @param mayBackUp whether to make a full backup if changes do not suffice
+   * @param mayBackUp whether to make a full backup if incremental backups do not suffice
    * @return the revision that the store has reached; 0 if nothing could be stored
    */
   public long storeRunning(boolean mayBackUp) throws E2dException {
@@ -58,7 +60,7 @@ public record RemainsKeeper(
     }
   }
 
-  /** Stores the data of a stopped etcd, whose log may be ahead of its database. */
+  /** Backs up the data of a stopped etcd, whose Raft log may be ahead of its database. */
   public long storeStopped() throws E2dException {
     Optional<MemberRemains> found = files.remains();
     if (found.isEmpty()) {
@@ -66,8 +68,8 @@ public record RemainsKeeper(
     }
     try (MemberRemains member = found.get();
         Catalog catalog = sources.store().open()) {
-      // Store the database's changes first, which is quick, because the machine may be gone before
-      // the log is applied.
+      // First store the changes that are already in the database. That is quick, whereas the
+      // machine may be gone before the Raft log has been applied.
       record(catalog, member);
       Optional<MemberRemains> completed;
       try {
@@ -93,8 +95,8 @@ public record RemainsKeeper(
       if (own.isEmpty() && !hasTakenPart(at)) {
         return 0;
       }
-      // Refuse during a restore: the backup would have writes that the restored cluster lacks, and
-      // nobody would be warned.
+      // Refuse while another cluster is being restored from the store. This backup would have
+      // writes that the restored cluster lacks, and nobody would be warned.
       if (new OwnerObject(sources.chunks())
               .trace(catalog, listing, Party.of(at.clusterId(), at.term(), ""))
           != RestoreTrace.NONE) {
@@ -111,16 +113,16 @@ public record RemainsKeeper(
 
   /**
    * Whether the member has taken part in the cluster. An initial member that still waits for the
-   * others has only entries of the first term, and a learner may not have applied its own admission
-   * yet. Neither has data that could be lost.
+   * others has only entries of the first term, and a learner may not yet have applied the entry
+   * that added it. Neither has data that could be lost.
    */
   private static boolean hasTakenPart(Applied at) {
     return at.term() > 1 && at.admitted();
   }
 
   /**
-   * Stores the member's missing changes as chunks. Returns the revision that the store has
-   * afterwards; 0 if a full backup is needed.
+   * Stores the changes that the store lacks as incremental backups. Returns the revision that the
+   * store has afterwards; 0 if a full backup is needed.
    */
   private long record(Catalog catalog, MemberRemains member) throws E2dException {
     Applied at = member.applied();
@@ -175,7 +177,7 @@ public record RemainsKeeper(
         || at.authVersion() > Math.max(1, base.origin().authVersion());
   }
 
-  /** Returns the cluster's newest backup with its changes; empty if none is usable. */
+  /** Returns the cluster's newest full backup with its incremental backups; empty if unusable. */
   private Optional<Chain> chain(Catalog catalog, Applied at) throws E2dException {
     Listing listing = listing(catalog);
     Optional<Entry> own = listing.headOf(at.clusterId());

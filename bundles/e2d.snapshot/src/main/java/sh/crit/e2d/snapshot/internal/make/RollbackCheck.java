@@ -10,15 +10,15 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
- * Detects a rollback by comparing the member with its last backup before a new backup is made. One
- * call at a time.
+ * Detects whether the cluster was rolled back to older data, by comparing the member with the last
+ * backup before a new backup is made. Not thread-safe.
  */
 final class RollbackCheck {
   private final HistoryProbe probe;
   private final OwnMember member;
   private Optional<Comparison> lastComparison = Optional.empty();
 
-  /** The last state of the member that continued the stored history. */
+  /** The member's state when it was last found to be consistent with the backups. */
   private Origin continued = Origin.UNKNOWN;
 
   RollbackCheck(HistoryProbe probe) {
@@ -27,10 +27,11 @@ final class RollbackCheck {
   }
 
   /**
-   * Whether the member has different data at a stored revision. The member is asked once after each
-   * election.
+   * Whether the member has different data than the backups at a backed-up revision. The member is
+   * queried only once after each leader election.
    *
-   * @param again whether to ask in any case, because the recorder has found a problem
+   * @param again whether to query the member again anyway, because the recorder of incremental
+   *     backups has found a problem
    */
   boolean contradicts(
       Catalog catalog, Listing listing, BackupNeed.Last last, Origin now, boolean again)
@@ -51,8 +52,8 @@ final class RollbackCheck {
   }
 
   /**
-   * Whether etcd has run continuously between two states. A return to older data needs a restart of
-   * etcd, which shows in the term, the index or the version.
+   * Whether etcd has run continuously between two states. A rollback needs a restart of etcd, which
+   * shows in the Raft term, the Raft index or the etcd version.
    */
   private static boolean goesOn(Origin before, Origin now) {
     return now.clusterId() == before.clusterId()
@@ -70,9 +71,9 @@ final class RollbackCheck {
   }
 
   /**
-   * Whether the member has the history from which the backup was taken. The revision does not show
-   * this, because revisions are reused after a rollback. Hashing takes time, so the last result is
-   * cached while it is valid.
+   * Compares the member's keys with those of a backup at the same revision. An equal revision does
+   * not prove equal data, because revisions are reused after a rollback. Hashing takes time, so the
+   * last result is cached while it is valid.
    */
   OwnMember.Lineage keys(Entry backup, Origin now) {
     if (backup.origin().revision() != now.revision()) {

@@ -21,14 +21,15 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Keeps a backup from blocking its member. While etcd sends a snapshot, it cannot reuse the pages
- * that it frees, and a defragmentation or a growth of the memory map waits while holding all locks.
+ * Keeps a slow backup from blocking the etcd member. While etcd sends a snapshot, it cannot reuse
+ * the pages that it frees. A defragmentation or a resize of the memory map has to wait for the
+ * snapshot, and holds all locks meanwhile.
  *
- * <p>Once the member has waited briefly for the store, the rest of the snapshot is spooled to a
- * file. If there is no space for that, the backup continues at the pace of the store for as long as
- * it does not harm etcd, because a cluster with a small disk and a slow link needs backups too.
- * Spooled or not, a snapshot is aborted if the database meanwhile grows by half of its remaining
- * quota.
+ * <p>Once the member has waited briefly for the backup store, the rest of the snapshot is spooled
+ * to a local file. If there is no space for that, the backup continues at the pace of the store for
+ * as long as it does not harm etcd, because a cluster with a small disk and a slow link needs
+ * backups too. Spooled or not, a snapshot is aborted if the database meanwhile grows by half of its
+ * remaining quota.
  */
 public final class SnapshotGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotGuard.class);
@@ -40,31 +41,32 @@ public final class SnapshotGuard {
   static final Duration LOOK = Duration.ofMillis(250);
 
   /**
-   * How long the member may wait in total before spooling starts. Most backups finish by then, and
-   * never touch the disk.
+   * How long the member may wait for the store in total before spooling starts. Most backups finish
+   * by then, and need no spool file.
    */
   private static final Duration GRACE = Duration.ofSeconds(2);
 
   /**
-   * How long the transfer may stall. Stores accept several megabytes at a time, which takes a while
-   * on a slow link.
+   * How long the transfer may stall before it is aborted. Stores accept several megabytes at a
+   * time, which takes a while on a slow link.
    */
   private static final Duration STALL = Duration.ofSeconds(30);
 
   /**
-   * A member that reports no status for this long is asked again, over the snapshot's connection.
+   * The timeout of a status request. If it expires, a second request is sent over the snapshot's
+   * connection.
    */
   private static final Duration SUSPECT = Duration.ofSeconds(2);
 
   /**
-   * If the second status request takes this long, the member's database is locked. A member that is
-   * only busy answers sooner.
+   * The timeout of the second status request. If it expires, the member's database is locked,
+   * because a member that is only busy answers sooner.
    */
   private static final Duration BLOCKED = Duration.ofSeconds(4);
 
   private static final long MIN_GROWTH = 64 << 20;
 
-  /** A snapshot is the database, followed by its SHA-256. */
+  /** The size of the SHA-256 that follows the database in a snapshot. */
   private static final int HASH_BYTES = 32;
 
   /** The subject of the error if a snapshot was aborted because of the quota. */
@@ -83,13 +85,13 @@ public final class SnapshotGuard {
   /**
    * The disk space for the spool file.
    *
-   * @param spare how many bytes may still be written there
-   * @param forStore how many of those bytes the backup itself may need
+   * @param spare supplies the number of bytes that may still be written to the directory
+   * @param forStore how many of those bytes the backup itself needs, if the store shares that disk
    */
   record SpoolSpace(Path directory, LongSupplier spare, long forStore) {}
 
   /**
-   * @param status asks the member that sends the snapshot
+   * @param status requests the status of the member that sends the snapshot
    */
   SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<MemberStatus> status, SpoolSpace space) {
     this.snapshot = snapshot;
@@ -98,7 +100,8 @@ public final class SnapshotGuard {
   }
 
   /**
-   * Opens a snapshot that includes a state, and guards it until the member has sent it.
+   * Opens a snapshot that is at least as recent as the given state, and guards it until the member
+   * has sent it.
    *
    * @param target the URL of the backup
    */
@@ -119,7 +122,7 @@ public final class SnapshotGuard {
                 directory,
                 () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),
                 shared ? bytes : 0));
-    // Use two threads, and keep the guard's thread off the spool's disk, because that disk may hang
+    // Use separate threads, so that the guard never accesses the spool's disk. That disk may hang
     // together with the store.
     repeat("guard", guard::look);
     repeat("spool", guard::tendSpool);
@@ -140,8 +143,8 @@ public final class SnapshotGuard {
   }
 
   /**
-   * Spools the rest when that is due and there is space, and frees the space if etcd needs it.
-   * Returns whether to continue.
+   * Spools the rest of the snapshot once the member has waited too long, if there is space. Aborts
+   * a spooled snapshot if etcd needs the space. Returns whether to call this method again.
    */
   boolean tendSpool() {
     if (snapshot.isSpooled()) {
@@ -221,8 +224,9 @@ public final class SnapshotGuard {
   }
 
   /**
-   * Whether the database has grown by half of its remaining quota. False under a NOSPACE alarm,
-   * because the database then accepts no more keys, and the backup may be needed before a repair.
+   * Whether the database has grown by half of the quota that was left when the snapshot began.
+   * False under a NOSPACE alarm, because the database then accepts no more keys, and the backup may
+   * be needed before a repair.
    */
   private boolean fillsQuota(MemberStatus member) {
     long before = snapshot.bytes().orElseThrow() - HASH_BYTES;

@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.LongSupplier;
 
 /**
- * A file that one thread fills while another reads it. It has no name, so nothing is left of it
- * after a crash.
+ * A temporary file that one thread fills while another reads it. The file is unlinked when it is
+ * opened, so nothing is left of it after a crash.
  */
 final class Spool implements AutoCloseable {
   private static final int BLOCK = 256 << 10;
@@ -38,8 +38,8 @@ final class Spool implements AutoCloseable {
   }
 
   /**
-   * Copies a stream to its end. After a failure the caller must close the spool, so that the reader
-   * fails too.
+   * Copies the whole stream into the file. After a failure the caller must close the spool, so that
+   * the reader fails too.
    */
   void fill(InputStream from, LongSupplier spare) throws IOException {
     byte[] block = new byte[BLOCK];

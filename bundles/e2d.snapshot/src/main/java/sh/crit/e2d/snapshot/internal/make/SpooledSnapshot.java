@@ -20,8 +20,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * A snapshot with one reader. Other threads can release the member by spooling the rest of the
- * snapshot, or by aborting it. Until then the bytes pass straight through.
+ * An etcd snapshot stream with one reader, which normally reads directly from the member. So that
+ * the member need not wait for a slow reader, other threads can spool the rest of the snapshot to a
+ * file, or abort it.
  */
 final class SpooledSnapshot implements EtcdContent.Snapshot {
   private static final Logger LOG = LoggerFactory.getLogger(SpooledSnapshot.class);
@@ -62,12 +63,16 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     return source.memberAnswers(time);
   }
 
-  /** Returns how many bytes the member has yet to send; 0 when it is released. */
+  /**
+   * Returns how many bytes the member has yet to send; 0 after the snapshot is closed or aborted.
+   */
   long outstanding() {
     return released ? 0 : source.bytes().orElseThrow() - received.get();
   }
 
-  /** Whether this node is waiting for the member, and not the other way round. */
+  /**
+   * Whether this node is waiting for data from the member, rather than the member for this node.
+   */
   boolean awaitsMember() {
     return awaited;
   }
@@ -99,7 +104,8 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     } catch (UnusableObjectException | InterruptedIOException | ClosedByInterruptException e) {
       throw e;
     } catch (IOException e) {
-      // Any other exception type would be mistaken for a failure of the store.
+      // Wrap the error, because a plain IOException would be mistaken for a failure of the backup
+      // store.
       abort("etcd's snapshot was aborted: " + Failures.firstLine(e));
       throw new UnusableObjectException(failure.get());
     } finally {
@@ -135,8 +141,8 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
   }
 
   /**
-   * Copies the rest into a file, as fast as the member sends it. If no file can be created, the
-   * bytes continue to pass straight through.
+   * Copies the rest of the snapshot into a file, as fast as the member sends it. If no file can be
+   * created, the reader continues to read directly from the member.
    */
   void spool(Path directory, LongSupplier spare) {
     try {
@@ -164,7 +170,7 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     abort("etcd", reason);
   }
 
-  /** Releases the member, and lets the reader fail with this reason. */
+  /** Closes the stream from the member, and makes the reader fail with the given reason. */
   void abort(String subject, String reason) {
     failure.compareAndSet(
         null, new E2dException(ErrorCode.UNREACHABLE, "snapshot.make", subject, reason));

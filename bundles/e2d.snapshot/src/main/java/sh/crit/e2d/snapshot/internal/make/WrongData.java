@@ -12,9 +12,9 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Detects that a backup whose data differs from the other members' was restored, or would be chosen
- * by a restore. The difference and the restore are both recorded persistently, so every node knows
- * of them, even after a restart.
+ * Detects that a backup with wrong data was restored, or would be chosen by a restore. A backup has
+ * wrong data if its member's data differed from that of the other members. The difference and the
+ * restore are both recorded persistently, so every node knows of them, even after a restart.
  */
 public final class WrongData {
   private static final Logger LOG = LoggerFactory.getLogger(WrongData.class);

@@ -9,12 +9,12 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
 /**
  * Reads etcd's auth version (the version of its users and roles) from the member's database file,
- * which lags slightly behind what clients have seen. A companion asks the cluster first. Safe for
- * several threads.
+ * which lags slightly behind what clients have seen. A companion first requests the version from
+ * etcd. Thread-safe.
  *
- * <p>The companion's request changes no data, but adds about 12 entries a minute to etcd's log.
- * With etcd 3.4, and in the last seconds before the cluster is lost, only the file in
- * companion.etcdDataDir shows a change.
+ * <p>The companion's requests change no data, but add about 12 entries a minute to the Raft log.
+ * They cannot detect a change with etcd 3.4, or in the last seconds before the cluster is lost. In
+ * those cases, only the database file in companion.etcdDataDir shows the change.
  */
 public record MemberUsers(OwnMember member, Path database) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberUsers.class);
@@ -25,8 +25,8 @@ public record MemberUsers(OwnMember member, Path database) {
   }
 
   /**
-   * Returns an auth version that includes all changes up to a revision and a log index; 0 if the
-   * file does not provide it in time.
+   * Returns the auth version once the file includes the given revision and Raft index; 0 if the
+   * file does not catch up in time.
    */
   public long versionAfter(long revision, long index) {
     try {

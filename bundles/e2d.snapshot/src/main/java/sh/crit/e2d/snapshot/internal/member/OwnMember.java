@@ -19,16 +19,16 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 
 /**
- * The source of backups and changes: the node's own member, or the one that a companion reads now.
- * Safe for several threads.
+ * The etcd member from which backups are taken: the node's own member, or the one that a companion
+ * currently reads. Thread-safe.
  */
 public class OwnMember {
   private static final Logger LOG = LoggerFactory.getLogger(OwnMember.class);
   static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /**
-   * The largest database that is hashed. A member applies no write and renews no lease while it
-   * hashes, and a hash reads the whole database.
+   * The size limit for hashing a database. A hash reads the whole database, and the member applies
+   * no writes and renews no leases meanwhile.
    */
   private static final long MAX_HASHED_BYTES = 32 << 20;
 
@@ -68,17 +68,17 @@ public class OwnMember {
     return node.get();
   }
 
-  /** Whether the member's data may be gone when it stops, before any node has stored that data. */
+  /** Whether the member's data may disappear when it stops, before any node has backed it up. */
   public boolean mayVanish() {
     return false;
   }
 
-  /** Whether the member's log is in this directory. */
+  /** Whether the member keeps its write-ahead log in the given directory. */
   public boolean hasLogAt(Path directory) {
     return true;
   }
 
-  /** Whether a member has the history from which a backup of its cluster was taken. */
+  /** Whether a member's data continues the data in a backup of its cluster. */
   public enum Lineage {
     SAME,
     OTHER,
@@ -87,12 +87,13 @@ public class OwnMember {
   }
 
   /**
-   * A position in the raft log.
+   * A position in the Raft log.
    *
-   * @param revision a revision that includes the log up to this index and the beginning of the term
+   * @param revision a revision that includes all log entries up to this index, and the beginning of
+   *     this term
    */
   public record Position(long term, long index, long revision) {
-    /** Whether it is a later position in the log. */
+    /** Whether this position comes after the other one in the Raft log. */
     public boolean isAfter(Position other) {
       return term > other.term || (term == other.term && index > other.index);
     }
@@ -116,8 +117,8 @@ public class OwnMember {
   }
 
   /**
-   * Whether a member may have been the leader since a backup began. This can be ruled out only if
-   * the term is unchanged and has another leader.
+   * Whether the given member may have been the leader since a backup began. This can be ruled out
+   * only if the term is unchanged and another member is the leader.
    */
   public boolean mayHaveLed(Contradiction member, Entry backup) {
     try {
@@ -132,12 +133,12 @@ public class OwnMember {
     }
   }
 
-  /** Returns the members of the cluster, as this one knows them. */
+  /** Returns the members of the cluster, as this member knows them. */
   public List<Member> members() throws E2dException {
     return cluster.known(endpoint(), DEADLINE);
   }
 
-  /** Reads a key through the quorum, so that the member first applies all committed entries. */
+  /** Performs a linearizable read, which makes the member apply all committed entries first. */
   public void askQuorum() throws E2dException {
     content.get(List.of(endpoint()), RestoreMarker.KEY, DEADLINE);
   }
@@ -164,9 +165,9 @@ public class OwnMember {
   }
 
   /**
-   * Asks a companion's cluster for the auth version, because the companion may have no database
-   * file, or only that of a member which is down. Returns 0 if there is no answer, and on a node
-   * that runs its own member.
+   * Requests the auth version from etcd. Only a companion does this, because it may have no
+   * database file, or only the file of a member that is down. Returns 0 if there is no answer, and
+   * on a node that runs its own member.
    *
    * @param admitted an auth version under which etcd has accepted this node's requests; 0 for none
    */
@@ -194,7 +195,7 @@ public class OwnMember {
     }
   }
 
-  /** Returns the cluster's restore marker; empty if the cluster was not restored. */
+  /** Reads the key that marks a restored cluster; empty if the cluster was not restored. */
   public Optional<RestoreMarker> marker() throws E2dException {
     return content
         .get(List.of(endpoint()), RestoreMarker.KEY, DEADLINE)
@@ -202,9 +203,9 @@ public class OwnMember {
   }
 
   /**
-   * Returns a position in the log, with a revision that includes it and the beginning of the term.
+   * Returns the member's current position in the Raft log.
    *
-   * @return empty if it cannot be determined now; changes are useful without it
+   * @return empty if the position cannot be determined now; incremental backups work without it
    */
   public Optional<Position> position() {
     try {
@@ -221,8 +222,8 @@ public class OwnMember {
   }
 
   /**
-   * Returns the number and hash of the member's keys at a revision, which restore tests compare. A
-   * backup is useful without them, and they are omitted for a large database.
+   * Returns the count and hash of the member's keys at a revision, which restore tests check. They
+   * are optional for a backup, so the result is empty after a failure, and for a large database.
    */
   public Optional<EtcdContent.Proof> proof(long revision) {
     try {
@@ -239,7 +240,7 @@ public class OwnMember {
         : Optional.of(content.prove(endpoint(), revision, PROOF_DEADLINE));
   }
 
-  /** Compares the member with the history from which a backup was taken. */
+  /** Checks whether the member had the same data as a backup at that backup's revision. */
   public Lineage lineage(Entry backup, String etcdVersion) {
     if (backup.proof().isEmpty()) {
       return Lineage.UNKNOWN;
@@ -250,15 +251,15 @@ public class OwnMember {
           .orElse(Lineage.UNKNOWN);
     } catch (E2dException e) {
       LOG.debug("backup {} is not compared with the member", backup.id(), e);
-      // A learner refuses the request. Assume the same history: a learner gets all data from the
-      // leader, and the leader's node makes the comparison.
+      // A learner refuses the hash request. Assume that its data matches, because a learner gets
+      // all data from the leader, and the leader's node makes the comparison.
       return e.code() == ErrorCode.REFUSED_FOR_NOW ? Lineage.SAME : Lineage.UNKNOWN;
     }
   }
 
   /**
-   * Compares key counts and, where possible, hashes. etcd hashes only what a compaction has left,
-   * and that differs between etcd versions.
+   * Compares the key counts and, where possible, the hashes. etcd hashes only the revisions that a
+   * compaction has left, and etcd versions differ in which ones they leave.
    */
   private static Lineage compare(Entry backup, EtcdContent.Proof here, String etcdVersion) {
     EtcdContent.Proof there = backup.proof().orElseThrow();
@@ -278,8 +279,8 @@ public class OwnMember {
   }
 
   /**
-   * Opens a snapshot that includes the given state. A companion may have read that state from
-   * another member.
+   * Opens a snapshot that is at least as recent as the given state. A companion may have read that
+   * state from a member other than {@code source}.
    */
   public EtcdContent.Snapshot snapshot(String source, Origin state) throws E2dException {
     return content.snapshot(source, SILENCE);

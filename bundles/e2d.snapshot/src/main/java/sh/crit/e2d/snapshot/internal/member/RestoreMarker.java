@@ -22,20 +22,19 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 
 /**
- * The marker of a restored cluster.
+ * Records which backup a cluster was restored from. It is stored in an etcd key and in a file.
  *
- * @param backup the ID of the restored backup or state
- * @param instead the cluster that was replaced by the operator's command, in hexadecimal digits;
- *     may be null
- * @param time when the restore was decided, ISO 8601 in UTC; null in a marker of a build before
- *     1.0.0
- * @param cluster the cluster of the backup, in hexadecimal digits; null if it is not known
+ * @param backup the ID of the restored backup, optionally followed by a revision
+ * @param instead the hexadecimal ID of the cluster that an operator's command replaced; may be null
+ * @param time when the restore was decided, ISO 8601 in UTC; null if a build before 1.0.0 wrote the
+ *     marker
+ * @param cluster the hexadecimal ID of the cluster that made the backup; null if it is not known
  */
 public record RestoreMarker(String backup, String instead, String time, String cluster) {
   static final String KEY = "/_e2d/snapshot";
   private static final Logger LOG = LoggerFactory.getLogger(RestoreMarker.class);
 
-  /** Returns the ID of the backup, without a revision after it. */
+  /** Returns the ID of the restored backup, without any revision suffix. */
   public String base() {
     return PointId.parse(backup).id();
   }
@@ -53,7 +52,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
     }
   }
 
-  /** Whether the restored backup belongs to the history in this store. */
+  /** Whether the cluster was restored from a backup in the listed store's main history. */
   public boolean isFrom(Listing listing) {
     return listing.entries().stream()
         .filter(e -> !e.origin().timeline().diverged())
@@ -67,15 +66,15 @@ public record RestoreMarker(String backup, String instead, String time, String c
 
   /**
    * Returns the marker of this node's cluster; empty if the cluster was not restored. The marker
-   * file next to the data takes precedence over the key: clients are served before the key is
-   * written, and until then the key is missing or describes an earlier restore.
+   * file takes precedence over the etcd key, because clients are served before the key is written.
+   * Until then, the key is missing or describes an earlier restore.
    */
   public static Optional<RestoreMarker> of(NodeFiles files, OwnMember member) throws E2dException {
     Optional<RestoreMarker> own = beside(files);
     return own.isPresent() ? own : member.marker();
   }
 
-  /** Returns the marker from the files of a member that cannot be asked. */
+  /** Reads the marker from the marker file or the database, if the member cannot be queried. */
   public static Optional<RestoreMarker> of(NodeFiles files, DatabaseRecords records)
       throws E2dException {
     AtomicReference<Optional<RestoreMarker>> found = new AtomicReference<>(beside(files));

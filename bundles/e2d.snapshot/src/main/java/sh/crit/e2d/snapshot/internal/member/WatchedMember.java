@@ -13,12 +13,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 
 /**
- * The member that a companion currently reads. It is not run by e2d, and may be on another machine.
+ * The etcd member that a companion currently reads. e2d does not run this member, and it may be on
+ * another machine.
  */
 public final class WatchedMember extends OwnMember {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedMember.class);
 
-  /** The timeout for reading the auth version. Changes are not stored until the answer arrives. */
+  /** The timeout for reading the auth version. Incremental backups wait for the answer. */
   private static final Duration USERS_DEADLINE = Duration.ofSeconds(3);
 
   public WatchedMember(
@@ -42,8 +43,9 @@ public final class WatchedMember extends OwnMember {
       return source.isEmpty() ? 0 : content().askAuthVersion(source, USERS_DEADLINE);
     } catch (E2dException e) {
       LOG.debug("{} does not tell of its users and roles", source, e);
-      // If etcd accepted this node before and rejects it now, the auth version is at least the next
-      // even one. Even versions have authentication enabled.
+      // If etcd accepted this node before and rejects it now, authentication is enabled and has
+      // changed. Assume the next even auth version, because even versions have authentication
+      // enabled.
       boolean changed = admitted != 0 && e.code() == ErrorCode.PRECONDITION_FAILED;
       return changed ? admitted + 2 - admitted % 2 : 0;
     }

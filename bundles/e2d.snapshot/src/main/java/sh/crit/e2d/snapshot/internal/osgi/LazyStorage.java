@@ -49,8 +49,8 @@ final class LazyStorage implements StorageProvider {
   }
 
   /**
-   * Creates the provider and keeps it, because a component without users is deactivated and loses
-   * its state.
+   * Gets the provider on first use, and returns whether it is available. The service is kept,
+   * because OSGi deactivates a component without users, and its state would be lost.
    */
   private boolean isMade() {
     if (made.get() == null) {

@@ -50,9 +50,9 @@ import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.storage.StorageProvider;
 
 /**
- * Registers the services for backups. A change of the configuration recreates everything, whereas
- * storage plugins may be added and removed at any time. The references to core's services are
- * optional, because core uses the backups before its own services exist.
+ * Registers the OSGi services for backups. A configuration change recreates all of them, whereas
+ * storage plugins may be added and removed at any time. The references to the core bundle's
+ * services are optional, because that bundle uses the backups before its own services exist.
  */
 @Component(
     configurationPid = "sh.crit.e2d.snapshot",
@@ -184,8 +184,8 @@ public final class SnapshotComponent {
   }
 
   /**
-   * Called after {@link #addStorage}, so that users of the services see every storage plugin that
-   * is present.
+   * Registers the services. OSGi calls this after {@link #addStorage}, so that their users see
+   * every storage plugin that is present.
    */
   @Activate
   void register() {
@@ -253,8 +253,8 @@ public final class SnapshotComponent {
   }
 
   /**
-   * Returns the local status, because the full status waits for every member, and each turn of the
-   * recorder asks several times.
+   * Returns the local status rather than the full status, which waits for every member. The
+   * recorder of incremental backups needs the status several times in each iteration.
    */
   private Optional<NodeStatusView> status() {
     return nodeService().map(NodeService::localStatus);

@@ -19,7 +19,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 
-/** Reads snapshot files as backups are read, but without a store and without a key. */
+/** Reads local snapshot files with the same decoder as backups, but does not decrypt them. */
 @Component
 public final class SnapshotFilesComponent implements SnapshotFiles {
 

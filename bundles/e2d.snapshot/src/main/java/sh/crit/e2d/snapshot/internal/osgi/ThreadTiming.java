@@ -10,8 +10,8 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * The system's clock and threads. There are several threads, so that neither restore tests nor the
- * recording of changes delay backups.
+ * Provides the system clock and a thread pool. The pool has several threads, so that neither
+ * restore tests nor incremental backups delay full backups.
  */
 final class ThreadTiming implements Timing, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ThreadTiming.class);

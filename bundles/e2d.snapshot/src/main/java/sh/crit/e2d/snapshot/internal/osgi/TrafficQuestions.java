@@ -14,9 +14,7 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 
-/**
- * Exchanges the statistics of the store's traffic with the other nodes. Safe for several threads.
- */
+/** Exchanges statistics on the backup store's traffic with the other nodes. Thread-safe. */
 final class TrafficQuestions {
   private static final String TOPIC = "store-traffic";
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -42,7 +40,7 @@ final class TrafficQuestions {
    * that does not reply.
    */
   Map<String, String> ask(List<PeerSighting> sightings, Optional<NodeStatusView> status) {
-    // A companion skips the members, because they run no e2d node that could answer.
+    // A companion ignores etcd's members, because they run no e2d node that could answer.
     List<MemberView> members =
         status
             .filter(own -> own.companion().isEmpty())

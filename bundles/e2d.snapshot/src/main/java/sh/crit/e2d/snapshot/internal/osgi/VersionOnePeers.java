@@ -6,11 +6,11 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Asks the nodes that still run version 1 whether they take incremental backups. By default they do
- * not, and an upgraded node must not report that as a failure during the upgrade.
+ * Asks the nodes that still run e2d version 1 whether they take incremental backups. By default
+ * they do not, and an upgraded node must not report that as a failure during the upgrade.
  */
 final class VersionOnePeers {
-  /** Only version 1 answers this topic. */
+  /** Only nodes that run e2d version 1 answer questions on this topic. */
   private static final String TOPIC = "settings";
 
   private static final String DISABLED = "snapshot.deltaInterval=0";

@@ -19,11 +19,12 @@ import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Decides whether a backup goes into the history that restores use, after updating the cluster's
- * relation to that history. Safe for several threads.
+ * Decides whether a backup goes into the store's history, which is the sequence of backups that
+ * restores use. This depends on whether the cluster owns the store and continues that history, so
+ * both are checked first. Thread-safe.
  *
- * @param hasCore whether the core bundle reports on which machines the cluster runs, in which case
- *     that report is awaited
+ * @param hasCore whether the core bundle reports which machines the cluster runs on, in which case
+ *     a backup waits for that report
  */
 public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupPlacement.class);
@@ -31,7 +32,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
 
   /** Where the next backup of a cluster goes. */
   public enum Side {
-    /** To the history that restores use. */
+    /** To the current timeline of the history that restores use. */
     CONTINUES,
     /** To a new timeline, which restores use as soon as the backup is verified. */
     BEGINS,
@@ -44,8 +45,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Decides where a backup of this state goes. If the cluster that owns the store has to be asked,
-   * waits for its answer.
+   * Decides where a backup of the given state goes. If the cluster that owns the store has to be
+   * asked whether it is alive, waits for its answer.
    *
    * @param ordered whether the operator wants restores to use this cluster
    */
@@ -66,7 +67,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
       return Side.DIVERGED;
     }
     if (ordered && wasClone && history().continues()) {
-      // The clone must not append to the timeline of its original.
+      // Report a rollback, so that the clone begins a new timeline. It must not append to the
+      // timeline of the cluster that it was cloned from.
       history().reportRollback(listing.head().orElseThrow());
     }
     return history().continues() ? Side.CONTINUES : Side.BEGINS;
@@ -86,8 +88,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Reads the owner's record again. If that fails, the backup continues unless the cluster's
-   * relation to the history is unknown.
+   * Checks the store's owner record again. If that fails, the backup proceeds, unless it is unknown
+   * whether the cluster continues the history.
    */
   private void confirm(Catalog catalog, Listing listing, Origin now, Marker marker)
       throws E2dException {
@@ -128,8 +130,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Returns this node as a claimant for the store's ownership. A member without a quorum keeps the
-   * role DOWN, because one member does not prove that a previous owner is back.
+   * Describes this node for the ownership check. If its cluster has backups in the store but no
+   * quorum, the role stays DOWN, because one member does not prove that a previous owner is back.
    */
   private Claimant claimant(Listing listing, Origin now, boolean ordered) {
     Optional<Claimant> node = owner.node();
@@ -148,8 +150,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
   }
 
   /**
-   * Takes a turn of the ownership protocol if the relation to the history is unknown. Returns
-   * whether it is known afterwards.
+   * Runs an ownership check if it is unknown whether the cluster continues the history. Returns
+   * whether that is known afterwards.
    */
   public boolean identify() throws E2dException {
     Optional<Claimant> node = owner.node();
@@ -159,13 +161,14 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     return !history().isUnknown();
   }
 
-  /** Updates the owner's record and the status after a backup has begun a timeline. */
+  /** Updates the store's owner record and the node's status after a backup has begun a timeline. */
   public void begun(Catalog catalog, Origin stored, Marker marker) {
     try {
       Listing listing = catalog.listing();
       owner.saw(listing);
-      // A clone begins a history only on an operator's command, so claim the store as a command
-      // does. While the store was empty, there was no owner's record to claim.
+      // A clone begins a history only on an operator's command, so claim the store with the
+      // authority of that command. This could not be done earlier, because an empty store has no
+      // owner record.
       boolean ordered = history().witness().isClone() && !stored.timeline().diverged();
       owner.turn(catalog, claimant(listing, stored, ordered), marker, () -> {});
     } catch (E2dException e) {

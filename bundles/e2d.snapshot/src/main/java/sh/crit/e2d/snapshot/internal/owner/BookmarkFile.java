@@ -17,15 +17,15 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
- * Maintains the {@link OwnerBookmark} file while this node's cluster owns the store. A failure only
- * slows down the next start. One thread at a time.
+ * Maintains the {@link OwnerBookmark} file, a local copy of the backup store's owner record, while
+ * this node's cluster owns the store. A failure only slows down the next start. Not thread-safe.
  */
 final class BookmarkFile {
   private static final Logger LOG = LoggerFactory.getLogger(BookmarkFile.class);
 
   /**
-   * How often the signed link to the owner's record is renewed, because it expires with the
-   * credentials that signed it.
+   * How often the signed URL of the owner record is renewed. The URL expires with the credentials
+   * that signed it.
    */
   private static final Duration RENEWAL = Duration.ofMinutes(5);
 
@@ -35,7 +35,7 @@ final class BookmarkFile {
   private Optional<Duration> linked = Optional.empty();
   private Optional<OwnerBookmark> saved = Optional.empty();
 
-  /** Deletes the last bookmark, which may belong to another store. */
+  /** Deletes any existing bookmark file, because it may refer to another store. */
   BookmarkFile(Path file, Timing timing) {
     this.file = file;
     this.timing = timing;
@@ -55,7 +55,8 @@ final class BookmarkFile {
     } catch (E2dException | IOException e) {
       LOG.debug("{} cannot be saved", file, e);
     } catch (RuntimeException e) {
-      // Log only the exception's class, because a plugin's message may contain the signed link.
+      // Log only the exception's class, because a storage plugin's message may contain the signed
+      // URL.
       LOG.debug("{} cannot be saved: {}", file, e.getClass().getName());
     }
   }

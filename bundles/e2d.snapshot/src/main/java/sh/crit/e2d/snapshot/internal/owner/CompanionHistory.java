@@ -26,16 +26,16 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 
 /**
- * Determines whether a companion's etcd continues the history that restores use. The cluster ID
- * does not show this, because etcd derives it from the addresses of the initial members. A cluster
- * that was rolled back soon reaches its previous revision again, so the result is saved in a file.
- * One thread at a time.
+ * Determines whether a companion's etcd continues the history, which is the sequence of backups
+ * that restores use. The cluster ID does not show this, because etcd derives it from the addresses
+ * of the initial members. The result is saved in a file, because new writes soon hide a rollback by
+ * raising the revision again. Not thread-safe.
  */
 public final class CompanionHistory implements HistoryWitness {
 
   /**
-   * A safety margin. It exceeds the number of revisions that etcd can write between the read of its
-   * raft index and the read of its revision.
+   * The tolerance when a revision is compared with a Raft index. The two are not read atomically,
+   * and this is more revisions than etcd can write in between.
    */
   static final long UNLOGGED = 500_000;
 
@@ -49,18 +49,19 @@ public final class CompanionHistory implements HistoryWitness {
   private OwnMember.Lineage compared = OwnMember.Lineage.UNKNOWN;
 
   /**
-   * The content of the file. A timeline is identified by its cluster ID and number.
+   * The content of the file. A timeline is a section of the history, and is identified by its
+   * cluster ID and number.
    *
    * @param cluster the last cluster ID that etcd had
    * @param continued the last timeline that etcd has continued
    * @param left a timeline with etcd's own cluster ID from which etcd has diverged; or empty
-   * @param leftAt etcd's latest revision since it diverged, updated until it reaches the timeline's
-   *     revision
+   * @param leftAt etcd's latest revision since it diverged, updated until it reaches the revision
+   *     of that timeline's last backup
    * @param leftTerm etcd's term at that revision; stored, but not used
-   * @param members the members that etcd had while it continued the history, except those that it
-   *     had when it diverged
-   * @param leftHead the last backup of that timeline at the time; null if there is none, or in a
-   *     file from 1.0.0
+   * @param members the IDs of the members that etcd had while it continued the history. When etcd
+   *     diverges, the members that it still has are removed
+   * @param leftHead the ID of the last backup in {@code left} when this was saved; null if there is
+   *     none, or in a file from e2d 1.0.0
    */
   private record Known(
       String cluster,
@@ -130,8 +131,8 @@ public final class CompanionHistory implements HistoryWitness {
     } else if (decided instanceof HistoryRelation.Diverged) {
       note(head.get(), seen);
     } else if (!(decided instanceof HistoryRelation.Unknown)) {
-      // Keep the known members, because a wiped initial member may be read briefly before the
-      // changes show that it was rolled back.
+      // Keep the saved members unless there is a new one. The companion may briefly read a wiped
+      // initial member before the incremental backups reveal the rollback.
       Set<Long> now = members();
       Set<Long> members = known().members().containsAll(now) ? known().members() : now;
       saved.set(new Known(id, timeline(head.get()), "", 0, 0, members, null));
@@ -141,8 +142,8 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   /**
-   * Compares etcd's data with the store when a diverged backup appears. Such a backup alone proves
-   * no rollback, because it may come from a rehearsal.
+   * Compares etcd's data with the store when a diverged backup (one outside the history) appears.
+   * Such a backup alone proves no rollback, because it may come from a rehearsal.
    */
   @Override
   public boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException {
@@ -160,7 +161,8 @@ public final class CompanionHistory implements HistoryWitness {
       Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
     boolean exported =
         new ExportMarks(probe.sources().chunks(), catalog).isOriginOf(listing, member.origin());
-    // Without a backup, nothing shows that the cluster continues a previous owner with its ID.
+    // If the history has no backup with this cluster ID, treat the cluster as diverged. Nothing
+    // then shows that it continues a previous owner of the store that had the same ID.
     Party party =
         listing.lastOwnedBy(HexId.parse(me.party().cluster())).isEmpty()
             ? me.party().leaving(listing.timeline())
@@ -179,8 +181,8 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   /**
-   * Whether the saved state refers to another store. A new or emptied store numbers its timelines
-   * from the beginning.
+   * Whether the file refers to another store. Timeline numbers do not show this, because a new or
+   * emptied store numbers its timelines from the beginning.
    */
   private boolean isOfAnotherStore(Listing listing) {
     String head = known().leftHead();
@@ -237,8 +239,8 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   /**
-   * Whether the member has the stored data. Only the data proves that the right disk is back,
-   * because client writes can reach any revision.
+   * Whether the member has the same data as the backups. Only this proves that the right disk is
+   * back, because client writes can raise the revision to any value.
    */
   private boolean hasStoredData(Listing listing, Entry head) throws E2dException {
     return compared == OwnMember.Lineage.SAME
@@ -246,8 +248,8 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   /**
-   * Whether a state can be a continuation of an earlier one. A restore starts a new raft log, and
-   * each revision needs a log entry.
+   * Whether etcd can have reached a state from an earlier one without a restore. A restore starts a
+   * new Raft log, and in a continuous log each revision needs an entry.
    */
   static boolean isContinuation(Origin last, Origin now) {
     long revisions = now.revision() - last.revision();
@@ -259,8 +261,8 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   /**
-   * Compares the member with the history's last backup. The result is cached, because a hash delays
-   * etcd's writes, and different data can only appear with another term or member.
+   * Compares the member with the history's last backup. The result is cached, because hashing
+   * delays etcd's writes, and the result can only change with a new term or another member.
    */
   private OwnMember.Lineage lineage(Entry head, Origin now) throws E2dException {
     List<Object> at =
@@ -276,7 +278,10 @@ public final class CompanionHistory implements HistoryWitness {
     return member.members().stream().map(Member::id).collect(Collectors.toSet());
   }
 
-  /** Uses a new instance that reads the file again, because commands run on another thread. */
+  /**
+   * Delegates to a new instance that reads the file again, because commands call this method on
+   * another thread.
+   */
   @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
     return new CompanionHistory(file, probe).findStranger(listing, running);
@@ -295,8 +300,8 @@ public final class CompanionHistory implements HistoryWitness {
       return own ? Optional.empty() : Optional.of(HexId.format(running.get().clusterId()));
     }
     if (known().cluster().isEmpty()) {
-      // This configuration's cluster is unknown, so the operator may mean any cluster with diverged
-      // backups in this store.
+      // The file has no cluster ID, so the operator may mean any cluster that has diverged backups
+      // in this store.
       return listing.entries().stream()
           .filter(any -> Files.exists(file))
           .filter(e ->

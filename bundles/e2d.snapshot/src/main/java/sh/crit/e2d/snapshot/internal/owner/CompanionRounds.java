@@ -14,8 +14,8 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Runs the store ownership protocol for a companion. A companion has no data itself, so it takes
- * part only while its etcd has a leader.
+ * Periodically checks, on a companion, which cluster owns the backup store. A companion has no data
+ * itself, so it takes part in the ownership protocol only while its etcd has a leader.
  */
 public final class CompanionRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompanionRounds.class);

@@ -19,8 +19,9 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**
- * Records the revision at which each exported snapshot begins. e2d does not take part in restoring
- * an export, so only the revision shows that a cluster was restored from one.
+ * Records in the backup store the revision at which each exported snapshot begins. e2d does not
+ * take part in restoring an export, so only a cluster's revision shows that it was restored from an
+ * export.
  */
 public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   private static final Logger LOG = LoggerFactory.getLogger(ExportMarks.class);
@@ -50,9 +51,10 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   }
 
   /**
-   * Records an export, and returns what the operator has to do if that fails.
+   * Records an export. If it is not recorded, returns instructions for the operator.
    *
-   * @param base the exported backup. A diverged backup gives no cluster a right to the store
+   * @param base the exported backup. The export of a diverged backup (one that automatic restores
+   *     do not use) is not recorded, because it must not entitle a cluster to take over the store
    */
   public Optional<String> add(Entry base, long revision) {
     try {
@@ -75,8 +77,8 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
 
   /** Whether a cluster was restored from an export, and has stored no backup since. */
   boolean isOriginOf(Listing listing, Origin now) throws E2dException {
-    // A cluster can be at most one revision per raft log entry past the export that it was restored
-    // from.
+    // Each revision needs a Raft log entry, so a restored cluster's revision can exceed that of its
+    // export by at most its Raft index.
     return read().stream()
         .flatMap(revision -> Stream.of(revision, revision + BUMP))
         .filter(begin ->

@@ -15,10 +15,13 @@ import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
-/** Prevents an export that specifies no backup from taking another cluster's data. Any thread. */
+/**
+ * Prevents an export command that specifies no backup from exporting another cluster's data.
+ * Thread-safe.
+ */
 public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {
   /**
-   * Refuses the export if the history that restores use does not belong to this node's cluster, and
+   * Refuses the export if the backups that restores use do not belong to this node's cluster, and
    * never did.
    */
   public void requireOwn(Catalog catalog, Listing listing, Optional<Origin> running)
@@ -55,7 +58,7 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
                 points.lastState(catalog, listing, head)));
   }
 
-  /** Returns notes on what an export has skipped, and on what could not be checked. */
+  /** Returns notes for the operator on diverged or skipped backups, and on what was not checked. */
   public List<String> notes(Listing listing, Entry base, boolean named) {
     List<String> notes = new ArrayList<>();
     if (base.origin().timeline().diverged()) {
@@ -75,8 +78,8 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
   }
 
   /**
-   * Whether the highest timeline may have been started by a build before 1.0.0, which did not check
-   * who owns the store.
+   * Whether the newest timeline (sequence of backups) may have been started by a build before
+   * 1.0.0. Those builds did not check which cluster owns the store.
    */
   public boolean isUnclaimed(Catalog catalog, Listing listing) throws E2dException {
     Optional<OwnerRecord> stored = new OwnerObject(chunks).read(catalog);

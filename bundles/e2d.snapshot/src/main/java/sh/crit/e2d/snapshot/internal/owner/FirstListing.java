@@ -15,12 +15,15 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Answers the core bundle's store ownership checks (turns) during the first listing of the backups,
- * which reads every backup's description. Until the listing finishes, the answers are based on the
- * owner's record alone. Safe for several threads.
+ * Answers the core bundle's checks of which cluster owns the backup store (turns) while the backups
+ * are listed for the first time. That listing reads every backup's metadata. Until it finishes, the
+ * answers are based only on the store's owner record. Thread-safe.
  */
 public final class FirstListing implements StoreOwnership {
-  /** After a store has not responded for this long, it stops delaying the node's start. */
+  /**
+   * If the store does not respond for this long, the check fails instead of delaying the node's
+   * start any further.
+   */
   private static final Duration STALLED = Duration.ofSeconds(20);
 
   private final StoreOwner owner;
@@ -42,8 +45,8 @@ public final class FirstListing implements StoreOwnership {
     if (owner.hasListed() || me.role() == Claimant.Role.EMPTY || !owner.describe(me)) {
       return owner.turn(me);
     }
-    // Read the record first, so that a store that is still booting does not count as a failed
-    // listing.
+    // Read the owner record before starting the listing, so that a store that is still booting does
+    // not cause a failed listing.
     Optional<StoreStanding> own = owner.answer(me);
     if (running.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "the listing of the backups", this::list);
@@ -72,8 +75,8 @@ public final class FirstListing implements StoreOwnership {
   private void list() {
     try (Catalog catalog = watchdog.watch(watchdog::open)) {
       owner.saw(watchdog.watch(catalog::listing));
-      // Take a full turn immediately, because the recorder waits for one, and core's next turn may
-      // be seconds away.
+      // Run a full ownership check immediately. Incremental backups wait for one, and the core
+      // bundle's next check may be seconds away.
       owner.turn(owner.node().orElseThrow());
     } catch (E2dException e) {
       failure.set(e);

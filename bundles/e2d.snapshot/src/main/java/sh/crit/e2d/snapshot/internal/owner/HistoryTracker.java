@@ -21,8 +21,9 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
 
 /**
- * The only writer of the cluster's {@link HistoryRelation}. Other classes report evidence to it.
- * Its lock is never held during a call to the store or to etcd.
+ * Tracks the cluster's {@link HistoryRelation}: whether it continues the history of backups that
+ * restores use. Other classes only report evidence to this class. Its lock is never held during a
+ * call to the backup store or to etcd.
  */
 public final class HistoryTracker {
   private final HistoryWitness witness;
@@ -36,11 +37,14 @@ public final class HistoryTracker {
   private boolean claimed;
   private boolean reviewed;
 
-  /** The timeline of a rollback that has not been passed to the HistoryWitness yet; 0 for none. */
+  /**
+   * The number of the timeline in which a rollback was reported, until the report is passed to the
+   * HistoryWitness; 0 for none.
+   */
   private long reported;
 
   /**
-   * @param takesTurns whether anybody reads the owner's record regularly, as on a running node
+   * @param takesTurns whether the store's ownership is checked regularly, as on a running node
    */
   public HistoryTracker(HistoryWitness witness, boolean takesTurns) {
     this.witness = witness;
@@ -81,7 +85,10 @@ public final class HistoryTracker {
     return new Viewpoint(clusterId, place.members(), isDiverged(), continues() || succeeds);
   }
 
-  /** Returns the information about this node that a diverged backup records. */
+  /**
+   * Returns the description of this node that is stored with a diverged backup, which is a backup
+   * outside the history.
+   */
   public synchronized DivergedSource source() {
     return place.address().isEmpty()
         ? DivergedSource.UNKNOWN
@@ -89,7 +96,9 @@ public final class HistoryTracker {
             place.address(), place.fingerprint(), relation().is(Reason.ROLLED_BACK));
   }
 
-  /** Reports that the cluster lacks writes of this backup or its changes. */
+  /**
+   * Reports that the cluster lacks writes that are in this backup or in its incremental backups.
+   */
   public synchronized void reportRollback(Entry backup) {
     if (!backup.origin().timeline().diverged()) {
       reported = backup.origin().timeline().number();
@@ -97,9 +106,7 @@ public final class HistoryTracker {
     }
   }
 
-  /**
-   * Checks a listing for a backup by another node that shows a rollback, and reports that rollback.
-   */
+  /** Reports a rollback if the listing has a backup which shows that another node has found one. */
   public void reportListing(Listing listing, EtcdCluster.MemberStatus now) throws E2dException {
     Party cluster = Party.of(now.clusterId(), now.term(), "");
     // Until its first ownership check, a node does not know which backups its own members made.
@@ -112,8 +119,8 @@ public final class HistoryTracker {
   }
 
   /**
-   * Reports that the members' data differs, so that a single member's data does not prove a
-   * rollback.
+   * Discards any reported rollback. Called when the members' data differs, because a single
+   * member's data then does not prove a rollback.
    */
   public void reportDamagedMember() {
     synchronized (this) {
@@ -126,7 +133,7 @@ public final class HistoryTracker {
     place = own;
   }
 
-  /** Reports the result of an ownership check. One thread at a time. */
+  /** Reports the result of an ownership check. Must not be called concurrently. */
   void reportStanding(Listing listing, Claimant me, StoreStanding standing) throws E2dException {
     boolean wasClone = relation().is(Reason.CLONE);
     synchronized (this) {
@@ -144,15 +151,16 @@ public final class HistoryTracker {
   }
 
   /**
-   * Gathers new evidence, and returns the cluster as it must appear in the owner's record. One
-   * thread at a time.
+   * Gathers new evidence, and returns the cluster's identity for the store's owner record. Must not
+   * be called concurrently.
    */
   Party review(Listing listing, Party cluster) throws E2dException {
     long report;
     boolean savedClone = witness.isClone();
     synchronized (this) {
-      // Apply a saved clone flag only at the first review, when the clone's backups can be
-      // distinguished from those of its original.
+      // If the node has saved that its cluster is a clone, apply that only at the first review.
+      // Before then, the clone's backups cannot be distinguished from those of the original
+      // cluster.
       identity = savedClone && !reviewed ? Identity.CLONE : identity;
       reviewed = true;
       report = reported;

@@ -12,26 +12,30 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 
 /**
- * Gathers the evidence from which HistoryRule decides whether a cluster continues the stored
- * history. Nodes and companions have different sources.
+ * Gathers the evidence from which HistoryRule decides whether a cluster continues the history,
+ * which is the sequence of backups that restores use. Nodes and companions have different
+ * implementations.
  */
 public interface HistoryWitness {
   /**
-   * Compares the cluster with the store. One thread at a time.
+   * Compares the cluster with the backups in the store. Must not be called concurrently.
    *
    * @param reported whether another class has just found a rollback
    */
   Set<Evidence> examine(Listing listing, Party cluster, boolean reported) throws E2dException;
 
-  /** Saves the decision, and returns the cluster as it must appear in the owner's record. */
+  /**
+   * Saves the decided relation, and returns the cluster's identity for the store's owner record.
+   */
   Party remember(Listing listing, Party cluster, HistoryRelation decided) throws E2dException;
 
   /**
-   * Whether a diverged backup in the listing was made by this cluster after a rollback. Any thread.
+   * Whether this cluster made one of the listed diverged backups (those outside the history) after
+   * a rollback. May be called from any thread.
    */
   boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException;
 
-  /** Forgets a rollback that may only be damage in one member. */
+  /** Forgets a saved rollback, because it may only have been damaged data in one member. */
   void forgetRollback();
 
   /**
@@ -40,8 +44,8 @@ public interface HistoryWitness {
   boolean isClone();
 
   /**
-   * Adds to the claimant where its cluster was restored from. Used for a cluster that did not make
-   * the history's last backup.
+   * Returns the claimant with information on whether its cluster was restored, and from where. Used
+   * for a cluster that did not make the history's last backup.
    */
   Claimant withOrigin(Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker)
       throws E2dException;
@@ -55,9 +59,9 @@ public interface HistoryWitness {
    */
   Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException;
 
-  /** Whether a command cannot determine which cluster it runs for. */
+  /** Whether a command cannot determine which cluster its configuration is for. */
   boolean isUnidentified();
 
-  /** The command with which an operator returns to a state. */
+  /** Returns the command line with which an operator can return to the given backed-up state. */
   String restoreCommand(String state);
 }

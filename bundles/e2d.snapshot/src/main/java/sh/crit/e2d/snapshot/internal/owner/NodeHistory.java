@@ -22,7 +22,10 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 
-/** Gathers the evidence about the stored history on a node that runs its own etcd. */
+/**
+ * Gathers evidence on whether the cluster continues the backup history, on a node that runs its own
+ * etcd.
+ */
 public final class NodeHistory implements HistoryWitness {
   private final NodeFiles files;
   private final OwnMember member;
@@ -31,12 +34,12 @@ public final class NodeHistory implements HistoryWitness {
   private final SavedRecord<Divergence> saved;
 
   /**
-   * The content of the file.
+   * The content of {@code divergence.json}.
    *
    * @param store a digest of the store's URL
-   * @param head the backup after which a rollback was found; or empty
-   * @param member the member in which the rollback was found. That member may only have been
-   *     damaged
+   * @param head the ID of the history's last backup when a rollback was found; or empty
+   * @param member the ID of the member in which the rollback was found. It is saved because the
+   *     apparent rollback may only be damage to that member's data
    */
   private record Divergence(String store, boolean cloned, String head, long member) {
     static final Divergence NONE = new Divergence("", false, "", 0);
@@ -78,8 +81,8 @@ public final class NodeHistory implements HistoryWitness {
     return listing
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
-        // If the backup does not record its source, only its time shows whether it may be from this
-        // cluster.
+        // If the backup does not record which node made it, accept it only if it is not older than
+        // the history's last backup.
         .filter(e ->
             !e.origin().source().equals(DivergedSource.UNKNOWN)
                 || !e.time().isBefore(listing.head().orElseThrow().time()))
@@ -89,8 +92,8 @@ public final class NodeHistory implements HistoryWitness {
   }
 
   /**
-   * Saves a clone or a rollback. A rolled-back cluster stays the store's owner, because no restore
-   * may replace it while it serves.
+   * Saves whether the cluster is a clone or was rolled back. A rolled-back cluster stays the
+   * store's owner, because no restore may replace it while it serves clients.
    */
   @Override
   public Party remember(Listing listing, Party cluster, HistoryRelation decided) {

@@ -19,8 +19,8 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The stored object that holds the record of a store's owner. It is downloaded only when it has
- * changed. One thread at a time.
+ * Reads and writes {@code owner.json}, the record of which cluster owns the backup store. The
+ * object is downloaded only when it has changed. Not thread-safe.
  */
 public final class OwnerObject {
   private static final Logger LOG = LoggerFactory.getLogger(OwnerObject.class);
@@ -78,8 +78,9 @@ public final class OwnerObject {
   }
 
   /**
-   * Replaces the record that was read last. The new record is encrypted if the old one was, because
-   * an owner that encrypts would ignore an ownership query in an unencrypted record.
+   * Replaces the record that was read last. The new record is encrypted if the old one was. Other
+   * clusters query the owner through this record, and an owner that uses encryption would ignore an
+   * unencrypted query.
    */
   void write(Catalog catalog, OwnerRecord next) throws E2dException {
     record = Optional.empty();
@@ -91,7 +92,7 @@ public final class OwnerObject {
             object.map(Condition::unchanged).orElse(Condition.ABSENT));
   }
 
-  /** Returns whether another cluster has replaced this one. */
+  /** Returns the store's evidence, if any, that a restored cluster has replaced the given one. */
   public RestoreTrace trace(Catalog catalog, Listing listing, Party cluster) throws E2dException {
     Optional<OwnerRecord> stored = read(catalog);
     return listing

@@ -8,12 +8,15 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
-/** Builds the warnings for the operator when a cluster is not the undisputed owner of its store. */
+/**
+ * Builds the operator's warnings for a cluster that is not the undisputed owner of its backup
+ * store.
+ */
 record OwnerProblems(String url, HistoryWitness witness, Points points) {
   private static final String TAKE_OVER =
       "; to replace the stored history with this cluster's data: e2d snapshot --replace-newer";
 
-  /** Returns the warning for a cluster that does not continue the history stored under its ID. */
+  /** Returns the warning for a cluster whose data does not continue the backups with its ID. */
   String rolledBack(Catalog catalog, Listing listing, Party own) throws E2dException {
     String restore =
         witness.restoreCommand(points.lastState(catalog, listing, listing.head().orElseThrow()));
@@ -35,7 +38,7 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
         "this cluster is a clone of the store's owner, so its backups are marked as diverged, and no automatic restore uses them. Give it another snapshot.file. Only if restores should use this cluster, take over the store: e2d snapshot --replace-newer");
   }
 
-  /** Returns the warning for any other serving cluster; empty if there is no problem. */
+  /** Returns the warning if another cluster owns or also uses the store; otherwise empty. */
   String of(StoreStanding standing, Party own) {
     if (standing.verdict() == StoreStanding.Verdict.APART) {
       return line(

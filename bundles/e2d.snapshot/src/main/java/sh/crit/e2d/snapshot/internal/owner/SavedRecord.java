@@ -11,8 +11,8 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * A record in a JSON file that survives a restart. A failure to read or write the file is only
- * logged. Any thread.
+ * A value that is saved in a JSON file, so that it survives a restart. A failure to read or write
+ * the file is only logged. Thread-safe.
  */
 final class SavedRecord<T> {
   private static final Logger LOG = LoggerFactory.getLogger(SavedRecord.class);

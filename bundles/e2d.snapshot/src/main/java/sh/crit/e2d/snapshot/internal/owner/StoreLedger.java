@@ -12,9 +12,9 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Reads the owner's record and the history of a store. An ownership check (a turn) costs one
- * request as long as the record is unchanged, because it reuses the listings that are made for the
- * status. One thread at a time.
+ * Gives the ownership protocol access to the store's owner record and list of backups. An ownership
+ * check costs only one request while the record is unchanged, because listings that were made for
+ * the node's status are reused. Not thread-safe.
  */
 final class StoreLedger {
   private final OwnerObject object;
@@ -29,7 +29,7 @@ final class StoreLedger {
     this.timing = timing;
   }
 
-  /** Caches a listing that was made for another purpose. Any thread. */
+  /** Caches a listing that was made for another purpose. May be called from any thread. */
   void saw(Listing listing) {
     seen = Optional.of(new Seen(listing, timing.elapsed()));
   }
@@ -42,7 +42,7 @@ final class StoreLedger {
     return seen.isPresent();
   }
 
-  /** The ledger for one turn. */
+  /** The access to the store during one ownership check. */
   final class Transaction implements OwnerProtocol.Ledger {
     private final Catalog catalog;
     private final Duration maxAge;
@@ -55,10 +55,10 @@ final class StoreLedger {
     }
 
     /**
-     * Reads the store, and returns a listing that is consistent with its record.
+     * Reads the owner record, and returns a listing that is consistent with it.
      *
-     * @param timed whether the protocol has to read the record again, to measure how long that
-     *     takes
+     * @param timed whether the protocol must read the record again instead of reusing this read,
+     *     because it measures how long the read takes
      */
     Listing open(boolean timed) throws E2dException {
       record = object.read(catalog);

@@ -29,17 +29,15 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
- * Runs the {@link OwnerProtocol} on this node's store, and reports the results to the {@link
- * HistoryTracker}. Each step of the protocol is a turn. The core bundle triggers the turns on a
- * node, and {@link CompanionRounds} on a companion. Safe for several threads.
+ * Runs the {@link OwnerProtocol}, which decides which cluster owns this node's backup store, and
+ * reports the results to the {@link HistoryTracker}. Each step of the protocol is called a turn. On
+ * a node, the core bundle triggers the turns; on a companion, {@link CompanionRounds} does.
+ * Thread-safe.
  */
 public final class StoreOwner implements StoreOwnership {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOwner.class);
 
-  /**
-   * The maximum age of a reused listing. The regular check of the backups lists the store more
-   * often than this.
-   */
+  /** The maximum age of a reused listing. The periodic backup check lists the store more often. */
   private static final Duration LISTING = Duration.ofMinutes(6);
 
   private final KnownStore known;
@@ -63,7 +61,8 @@ public final class StoreOwner implements StoreOwnership {
   public interface Marker extends Failures.Attempt<Optional<RestoreMarker>> {}
 
   /**
-   * @param newTimeline called when the cluster's backups may be in another timeline than before
+   * @param newTimeline called when the cluster's next backups may belong to a different timeline
+   *     (sequence of backups) than its previous ones
    */
   public StoreOwner(
       KnownStore known,
@@ -105,8 +104,8 @@ public final class StoreOwner implements StoreOwnership {
   }
 
   /**
-   * Records what core knows about this node, unless the turn comes from a command. Returns whether
-   * it was recorded.
+   * Saves the claimant as the description of this node, unless its intent is PROBE or ORDER.
+   * Returns whether it was saved.
    */
   boolean describe(Claimant claimant) {
     boolean regular = claimant.intent() != Intent.PROBE && claimant.intent() != Intent.ORDER;
@@ -121,7 +120,9 @@ public final class StoreOwner implements StoreOwnership {
     return ledger.hasListing();
   }
 
-  /** See {@link OwnerProtocol#answer}. The relation to the history stays unknown. */
+  /**
+   * See {@link OwnerProtocol#answer}. Unlike a turn, this reports nothing to the HistoryTracker.
+   */
   Optional<StoreStanding> answer(Claimant me) throws E2dException {
     if (history.witness().isClone()) {
       return Optional.empty();
@@ -131,7 +132,7 @@ public final class StoreOwner implements StoreOwnership {
     }
   }
 
-  /** Returns the description of this node from its last regular turn. */
+  /** Returns the description of this node that {@code describe} saved last. */
   Optional<Claimant> node() {
     return node;
   }

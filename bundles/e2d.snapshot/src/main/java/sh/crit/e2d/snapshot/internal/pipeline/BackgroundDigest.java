@@ -6,8 +6,9 @@ import java.security.MessageDigest;
 import sh.crit.e2d.common.files.Sha256;
 
 /**
- * Hashes the bytes written to it, on another thread. A backup needs the hash of its database and
- * usually that of its object, and hashing takes most of the time on CPUs without SHA instructions.
+ * An output stream that hashes its bytes on another thread. A backup needs the hash of its
+ * database, and usually that of the stored object too. On CPUs without SHA instructions, hashing
+ * takes most of a backup's time.
  */
 final class BackgroundDigest extends BackgroundOutput {
   private final MessageDigest digest;

@@ -11,12 +11,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
- * Writes on another thread: one buffer is filled while the other one is written. A failure is
- * thrown by a later call, at the latest by {@link #flush}.
+ * An output stream that writes to the underlying stream on another thread. One buffer is filled
+ * while the other is written. A write failure is thrown by a later call, at the latest by {@link
+ * #flush}.
  */
 class BackgroundOutput extends OutputStream {
   /**
-   * Large, because each handover between threads costs time. Short streams use a smaller buffer.
+   * The buffer is large, because each handover between threads costs time. Short streams use a
+   * smaller one.
    */
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -30,7 +32,7 @@ class BackgroundOutput extends OutputStream {
   private byte[] writing = new byte[0];
   private int filled;
 
-  /** Completes with the failure, or with null. */
+  /** The pending background write. Completes with its exception, or with null on success. */
   private CompletableFuture<IOException> work = CompletableFuture.completedFuture(null);
 
   BackgroundOutput(OutputStream to) {

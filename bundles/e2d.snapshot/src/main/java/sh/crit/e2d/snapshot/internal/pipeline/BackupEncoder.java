@@ -15,10 +15,10 @@ import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 
 /**
- * Turns etcd's snapshot stream into the stored object in one pass: checked, encrypted, compressed
- * and hashed. It needs a few megabytes of memory.
+ * Verifies, compresses, encrypts and hashes etcd's snapshot stream in one pass, to produce the
+ * object for the backup store. This needs a few megabytes of memory.
  *
- * <p>Safe for several threads.
+ * <p>Thread-safe.
  */
 public record BackupEncoder(SnapshotCipher cipher, int cores) {
   private static final String OPERATION = "snapshot.write";
@@ -26,10 +26,10 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
   /**
    * A backup to make.
    *
-   * @param object its name in messages, such as its URL
-   * @param caKey the PEM file of the key, if the backup is encrypted
-   * @param sourceBytes the size of the source with etcd's hash, if known; the encrypted format of
-   *     e2d's Go version needs it
+   * @param object the backup's name in messages, such as its URL
+   * @param caKey the PEM file of the encryption key, if the backup is encrypted
+   * @param sourceBytes the size of the snapshot, including the hash that etcd appends, if known;
+   *     the encrypted format of e2d's Go version needs this size
    */
   public record Request(
       String object, BackupFormat form, Optional<Path> caKey, OptionalLong sourceBytes) {
@@ -48,8 +48,9 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
    *
    * @param source a snapshot from etcd; read to its end, never closed
    * @param sink receives the object; flushed, never closed
-   * @throws E2dException SNAPSHOT_DAMAGED and SNAPSHOT_UNSUPPORTED for the source, CANCELLED,
-   *     STORAGE_UNUSABLE when source or sink fail, and those of {@link SnapshotCipher} for the key
+   * @throws E2dException SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED if the source is not a valid
+   *     snapshot, CANCELLED, STORAGE_UNUSABLE if the source or the sink fails, or an error of
+   *     {@link SnapshotCipher} about the key
    */
   public Report run(Request request, InputStream source, OutputStream sink, ByteListener watch)
       throws E2dException {

@@ -22,25 +22,24 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Applies the changes of a chain to the backup before it. Chunks are downloaded ahead, and each is
- * checked to its end before any of it is applied.
+ * Applies incremental backups (chunks) to the full backup that they follow. Chunks are downloaded
+ * in advance, and each is verified completely before any of it is applied.
  */
 public record Replayer(ChunkStore chunks, ChunkCopies copies) {
   /** The TTL for a lease that expired before its real TTL could be read. */
   private static final long UNKNOWN_TTL_SECONDS = 60;
 
   /**
-   * Changes to apply.
+   * The changes to apply.
    *
-   * @param directory holds chunks that wait to be applied, and large revisions
-   * @param rules how the initial members have agreed to apply the changes
-   * @param progress receives the last good revision: before the first change, and after each
-   *     revision
+   * @param directory the directory for chunks that wait to be applied, and for large revisions
+   * @param rules how the initial members of the restored cluster have agreed to apply the changes
+   * @param progress receives the starting revision, and then each revision that was applied
    */
   public record Job(
       Store store, Point point, Path directory, RestoreTerms.Replay rules, LongConsumer progress) {}
 
-  /** Returns the unpacked size of the chunks that a state needs. */
+  /** Returns the uncompressed size of the chunks that are needed to reach a restore point. */
   public static long bytes(Point point) {
     return needed(point, point.chain().base().origin().revision()).stream()
         .mapToLong(Chunk::bytes)
@@ -56,7 +55,7 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
   /**
    * Applies the changes, and returns the revision that is reached.
    *
-   * @param begin the revision of the target, which may be later than the backup's description says
+   * @param begin the target's current revision, which may be later than the backup's metadata says
    * @throws E2dException SNAPSHOT_DAMAGED, whose message identifies the bad chunk, or the revision
    *     whose replay gave a different result
    */

@@ -9,21 +9,21 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Replays changes in a temporary etcd, for a database that cannot be written directly. That takes
- * about a millisecond for each revision, and leases can expire meanwhile.
+ * Replays incremental backups in a temporary etcd, if e2d cannot write them directly to the
+ * database file. That takes about a millisecond per revision, and leases can expire meanwhile.
  *
  * <p>A database cannot be written directly if it has an unknown format, or a value of more than 11
- * MiB. If the changes have used more than 1,000 leases, those without keys are left out, unless
- * they are known to be alive.
+ * MiB. If the changes have used more than 1,000 leases, the leases without keys are left out,
+ * unless they are known to be alive.
  */
 public record TemporaryEtcdReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
   private static final Duration DEADLINE = EtcdRestore.TemporaryEtcd.NO_DEADLINE;
 
   /**
-   * Replays changes as {@link Replayer#replay} does, and then runs the work while leases are kept
-   * alive.
+   * Replays changes as {@link Replayer#replay} does, and then runs {@code work} while the leases
+   * are kept alive.
    *
-   * @throws E2dException also REFUSED_FOR_NOW if a lease has expired meanwhile
+   * @throws E2dException as for that method, or REFUSED_FOR_NOW if a lease has expired meanwhile
    */
   public <T> T replay(Replayer.Job job, String endpoint, Failures.Attempt<T> work)
       throws E2dException {

@@ -23,7 +23,10 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Finds the state that a cluster had at a time. One thread at a time. */
+/**
+ * Finds the state that a cluster had at a given time. A state is a full backup, plus the changes
+ * from its incremental backups (chunks) up to a revision. Not thread-safe.
+ */
 public final class TimedPoints {
   private final Points points;
   private final ChunkStore chunks;
@@ -31,10 +34,7 @@ public final class TimedPoints {
   private final Listing listing;
   private final WrongTimes times;
 
-  /**
-   * Caches the times of the revisions around the last one found, so that they need not be read
-   * again.
-   */
+  /** Caches the times of the last revision found and the next one, to avoid reading them again. */
   private final Map<Long, Instant> around = new HashMap<>();
 
   TimedPoints(Points points, ChunkStore chunks, Catalog catalog, WrongTimes times) {
@@ -46,11 +46,12 @@ public final class TimedPoints {
   }
 
   /**
-   * Finds the state at a time.
+   * Finds the state at the given time.
    *
-   * @param id the backup that the state follows; empty for the last backup before that time
-   * @param running the cluster to which the time refers; empty for the cluster of the newest backup
-   * @throws E2dException NOT_FOUND, also if a wrong clock makes the state impossible to determine
+   * @param id the ID of the full backup to start from; empty for the last backup before that time
+   * @param running the ID of the cluster to search; empty for the cluster of the newest backup
+   * @throws E2dException NOT_FOUND if there is no such state, or if a wrong clock makes the state
+   *     impossible to determine
    */
   public Point find(String id, Instant time, OptionalLong running) throws E2dException {
     if (PointId.parse(id).revision().isPresent()) {
@@ -93,8 +94,8 @@ public final class TimedPoints {
   }
 
   /**
-   * Returns a note if the state that was found for a time may be older than the real state at that
-   * time.
+   * Returns a warning if the state that was found for a time may lack writes that the cluster had
+   * at that time.
    */
   public Optional<String> note(Point state, Instant time) throws E2dException {
     Chain chain = state.chain();
@@ -115,8 +116,8 @@ public final class TimedPoints {
   }
 
   /**
-   * Whether the next revision or backup has a wrong timestamp, so that it may really precede the
-   * requested time.
+   * Whether the revision or backup that follows a state has a wrong timestamp. If so, it may really
+   * have been written before the requested time.
    */
   private boolean isFollowedByWrongTime(Point state) {
     Entry base = state.chain().base();
@@ -145,8 +146,8 @@ public final class TimedPoints {
   }
 
   /**
-   * Returns the ID of the state at a revision, based on the last backup before it. Searches the
-   * same backups as a search by time.
+   * Returns the ID of the state at a revision, based on the last backup before that revision.
+   * Considers the same backups as a search by time.
    */
   public PointId idAt(long revision, OptionalLong running) throws E2dException {
 
@@ -175,8 +176,8 @@ public final class TimedPoints {
   }
 
   /**
-   * Whether a backup may be past a revision, because it can contain revisions that were written
-   * while it was taken.
+   * Whether a backup may already contain data later than the given revision. A backup can include
+   * revisions that were written while it was being taken.
    */
   private boolean mayBeBeyond(Entry base, long revision) throws E2dException {
     Chain chain = points.after(catalog, listing, base, c -> c.reach() > revision);
@@ -192,7 +193,7 @@ public final class TimedPoints {
         .or(listing::best);
   }
 
-  /** Returns the backups of the newest backup's cluster, excluding those of its clones. */
+  /** Returns the backups of the cluster that made the given backup, but not those of its clones. */
   private Stream<Entry> history(Optional<Entry> newest) {
     return newest.stream()
         .flatMap(head ->
@@ -203,9 +204,9 @@ public final class TimedPoints {
   }
 
   /**
-   * Returns the last backup before a time. Two backups may be taken concurrently, and the one with
-   * the lower revision may finish later. A later timeline always counts as later, regardless of
-   * timestamps.
+   * Returns the last backup before a time. Revisions decide the order, because the older of two
+   * concurrent backups may finish later. A backup in a later timeline (which begins with a restore,
+   * for example) is always later, regardless of timestamps.
    */
   public static Optional<Entry> lastBefore(Instant time, Stream<Entry> of) {
     List<Entry> before = of.filter(e -> e.problem().isEmpty() && !e.time().isAfter(time)).toList();
@@ -220,8 +221,8 @@ public final class TimedPoints {
   }
 
   /**
-   * Explains that there is no backup before a time. A restored cluster has a new ID, so earlier
-   * backups may belong to its predecessor.
+   * Builds the error message for a time before the cluster's first backup. A restored cluster has a
+   * new ID, so earlier backups may belong to its predecessor.
    */
   private String noneBefore(Optional<Entry> newest, Instant time) {
     Optional<Entry> other = lastBefore(time, listing.entries().stream());
@@ -280,8 +281,7 @@ public final class TimedPoints {
   }
 
   /**
-   * Refuses a time in the future, which a typing mistake would otherwise turn into the newest
-   * state.
+   * Refuses a time in the future, because a mistyped time would silently select the newest state.
    */
   public static void requirePast(Instant at, Instant now) throws E2dException {
 

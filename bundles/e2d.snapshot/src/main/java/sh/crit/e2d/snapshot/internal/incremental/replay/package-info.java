@@ -1,2 +1,2 @@
-/** Finds a point in time in the chains, and applies the changes up to it. */
+/** Finds a point in time in the backups, and replays the incremental backups up to that point. */
 package sh.crit.e2d.snapshot.internal.incremental.replay;
