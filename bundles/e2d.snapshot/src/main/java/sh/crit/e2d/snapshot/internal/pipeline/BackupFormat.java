@@ -8,9 +8,9 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 /**
  * The format of a backup.
  *
- * @param family the programs that can read it
- * @param packing the compression; encrypted data does not shrink, so gzip wraps it without
- *     compressing
+ * @param family the basic format, which determines the tools that can read the backup
+ * @param packing the compression. If the backup is encrypted but not padded, gzip only wraps it,
+ *     because encrypted data does not shrink
  * @param padded whether the data is compressed and padded before it is encrypted
  */
 public record BackupFormat(
@@ -36,18 +36,18 @@ public record BackupFormat(
     }
   }
 
-  /** A format in which nothing is compressed before it is encrypted. */
+  /** Returns a format in which nothing is compressed before it is encrypted. */
   public static BackupFormat unpadded(
       Family family, boolean encrypted, CompressionSettings packing) {
     return new BackupFormat(family, encrypted, packing, false);
   }
 
-  /** The compression that is the outermost layer of the object. */
+  /** Returns the compression that is applied last, after any encryption. */
   public CompressionSettings outerPacking() {
     return padded ? CompressionSettings.NONE : packing;
   }
 
-  /** The compression inside of the encryption. */
+  /** Returns the compression that is applied before the encryption. */
   CompressionSettings innerPacking() {
     return padded ? packing : CompressionSettings.NONE;
   }
@@ -61,7 +61,7 @@ public record BackupFormat(
     return encrypted ? Optional.of(format) : Optional.empty();
   }
 
-  /** Whether the object is exactly etcd's snapshot. */
+  /** Whether the backup is a plain etcd snapshot, neither compressed nor encrypted. */
   boolean bare() {
     return !encrypted && packing.compression() == Compression.NONE;
   }

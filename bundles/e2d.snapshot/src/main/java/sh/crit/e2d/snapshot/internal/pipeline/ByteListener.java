@@ -5,18 +5,19 @@ import java.util.function.Consumer;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * Observes the writing or reading of a backup, on the thread that does it. It is called every 64
- * KiB and must be quick.
+ * Observes the progress of writing or reading a backup. The listener is called every 64 KiB on the
+ * thread that does the work, and must return quickly.
  */
 public interface ByteListener {
-  /** Never cancels. */
+  /** A listener that ignores the progress and never cancels. */
   ByteListener NONE = (bytesIn, bytesOut) -> true;
 
   /**
-   * Reports progress every 256 MiB, and cancels when the thread is interrupted.
+   * Returns a listener that reports progress every 256 MiB, and cancels the work when the thread is
+   * interrupted.
    *
    * @param verb what happened to the bytes, for example {@code read}
-   * @param object the name of the object
+   * @param object the name of the backup's object in the store
    */
   static ByteListener reporting(String verb, String object, Consumer<String> progress) {
     long step = 256L << 20;
@@ -31,9 +32,9 @@ public interface ByteListener {
   }
 
   /**
-   * Receives the bytes read from the source and written to the sink so far.
+   * Receives the numbers of bytes read from the source and written to the sink so far.
    *
-   * @return whether to continue; otherwise the work ends with CANCELLED
+   * @return true to continue, or false to make the work fail with CANCELLED
    */
   boolean moved(long bytesIn, long bytesOut);
 }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Counts what is read, and distinguishes failures of the store from damaged content. */
+/**
+ * Counts the bytes that are read. A read error is reported as a failure of the backup store, so
+ * that it is not mistaken for damaged content.
+ */
 public final class CountedInput extends FilterInputStream {
   private final String name;
   private OutputStream copy = OutputStream.nullOutputStream();

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Counts what is written, and distinguishes failures of the sink from others. Never closes the
- * sink.
+ * Counts the bytes that are written. A write error is reported as a failure of the store, to
+ * distinguish it from other errors. Never closes the underlying stream.
  */
 public final class CountedOutput extends FilterOutputStream {
   private final String name;

@@ -11,9 +11,9 @@ import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.FirstPage;
 
 /**
- * Copies a database stream, and checks its first page, its size, and the hash that etcd appends. It
- * holds back as many bytes as that hash has, because only the end of the stream shows whether there
- * is one.
+ * Copies an etcd database from a stream, and checks its first page, its size, and the hash that
+ * etcd appends to a snapshot. The last 32 bytes read are always held back, because only the end of
+ * the stream shows whether they are that hash.
  */
 final class DatabaseStream {
   /** The size of etcd's pages is a multiple of this on every system. */
@@ -36,8 +36,8 @@ final class DatabaseStream {
    * The expected properties of a database.
    *
    * @param name identifies the database in messages
-   * @param noDatabase the failure if the stream does not begin like a database
-   * @param databaseBytes its size without the hash, if known
+   * @param noDatabase the exception to throw if the stream does not begin like a database
+   * @param databaseBytes the size of the database without the hash, if known
    * @param hashDemanded whether etcd's hash is required
    * @param keepsHash whether the hash is copied to the output
    */
@@ -49,7 +49,7 @@ final class DatabaseStream {
       boolean keepsHash) {}
 
   /**
-   * @param digest a new SHA-256
+   * @param digest a new, unused SHA-256 digest
    */
   DatabaseStream(Rules rules, MessageDigest digest, OutputStream to) {
     this.rules = rules;
@@ -67,10 +67,10 @@ final class DatabaseStream {
   }
 
   /**
-   * Copies everything.
+   * Copies the stream, except for the last bytes, which {@code end()} handles.
    *
-   * @param in counts the bytes from the source, for the listener
-   * @param out counts the bytes to the sink
+   * @param in counts the bytes read from the source, for the listener
+   * @param out counts the bytes written to the sink, for the listener
    */
   void copy(InputStream from, ByteListener watch, CountedInput in, CountedOutput out)
       throws IOException {
@@ -90,8 +90,8 @@ final class DatabaseStream {
     try {
       return from.read(buffer, holding, BUFFER_BYTES);
     } catch (UnusableObjectException e) {
-      // The first page was decrypted, which proves that the key is right, so this failure means
-      // damage.
+      // A valid first page has been decrypted, so the encryption key is right and the backup must
+      // be damaged.
       if (e.error().code() == ErrorCode.WRONG_KEY && passed >= FirstPage.BYTES) {
         throw damaged("is damaged: its authentication code does not match its content");
       }

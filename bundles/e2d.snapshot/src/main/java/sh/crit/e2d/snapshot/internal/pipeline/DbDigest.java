@@ -1,10 +1,10 @@
 package sh.crit.e2d.snapshot.internal.pipeline;
 
 /**
- * The database in a backup, without the hash that etcd appends.
+ * The size and hash of the database in a backup, excluding the hash that etcd appends.
  *
- * @param sha256 in hexadecimal digits, the same as etcd's hash
- * @param proven whether etcd's hash was present and right
+ * @param sha256 the database's SHA-256 in hexadecimal, which is the same hash that etcd computes
+ * @param proven whether etcd's hash was present and correct
  */
 public record DbDigest(long bytes, String sha256, boolean proven) {
   public static final int HASH_BYTES = 32;

@@ -40,7 +40,7 @@ public final class Failures {
     return new E2dException(code, operation, url, url + ": " + problem);
   }
 
-  /** Returns the failure of a local file, whose path begins the message. */
+  /** Returns an error about a local file. The message begins with the file's path. */
   public static E2dException ofFile(String operation, Path file, String problem, IOException e) {
     return new E2dException(
         ErrorCode.STORAGE_UNUSABLE, operation, file.toString(), file + " " + problem, e);
@@ -62,9 +62,10 @@ public final class Failures {
   }
 
   /**
-   * Reports an exception as a failure of the store, unless it has another cause.
+   * Converts an exception to a failure of the backup store, unless it is an interruption or already
+   * has an error code.
    *
-   * @param what follows the object's name, for example {@code cannot be read}
+   * @param what the text that follows the object's name, for example {@code cannot be read}
    */
   public static E2dException ofStore(String operation, String object, String what, IOException e) {
     return of(operation, object, ofStore(e, object + ": " + what, object));
@@ -90,7 +91,7 @@ public final class Failures {
     }
   }
 
-  /** Whether the content caused the failure, not the store. */
+  /** Whether the failure was caused by an object's content, and not by the store. */
   public static boolean isDamage(E2dException e) {
     return e.code() == ErrorCode.SNAPSHOT_DAMAGED || e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED;
   }
@@ -101,8 +102,9 @@ public final class Failures {
   }
 
   /**
-   * Whether the store is full. Disks and stores report that only in the message text. A full local
-   * disk, which a snapshot may need for spooling, is reported as UNREACHABLE instead.
+   * Whether the error means that the backup store is full, which disks and stores report only in
+   * the message text. A full local disk on which a snapshot is spooled does not match, because it
+   * is reported as UNREACHABLE.
    */
   public static boolean isStoreFull(E2dException e) {
     return e.code() == ErrorCode.STORAGE_UNUSABLE
@@ -110,7 +112,7 @@ public final class Failures {
             .anyMatch(t -> FULL.matcher(String.valueOf(t.getMessage())).find());
   }
 
-  /** Whether a write was refused because it would take the space that is kept for etcd. */
+  /** Whether a write was refused because it would use the disk space reserved for etcd. */
   public static boolean isReserved(E2dException e) {
     return Stream.iterate((Throwable) e, Objects::nonNull, Throwable::getCause)
         .anyMatch(DiskReserve.ReservedException.class::isInstance);
@@ -122,8 +124,8 @@ public final class Failures {
   }
 
   /**
-   * Reads, and retries once after finding damage: bytes may have been altered in transit, and an
-   * intact backup must not be rejected for that.
+   * Runs a read, and retries it once if it finds damage. The bytes may have been altered in
+   * transit, which must not cause an intact backup to be rejected.
    */
   public static <T> T rereadIfDamaged(Attempt<T> reading) throws E2dException {
     try {

@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognises common files that are not backups, and says what to do. */
+/** Recognises common files that are not backups, and tells the operator how to proceed. */
 final class ForeignFile {
   private static final String UNPACK =
       "unpack it, and store the snapshot uncompressed or with gzip";
   private static final String DECRYPT = "decrypt it, and store the snapshot";
 
-  /** An error that an object store returned instead of an object. */
+  /** Matches an object store's XML error response that was saved instead of a snapshot. */
   private static final Pattern STORE_ERROR = Pattern.compile("<Code>(\\w{1,60})</Code>");
 
   private static final List<Kind> KINDS =
@@ -38,9 +38,10 @@ final class ForeignFile {
   private ForeignFile() {}
 
   /**
-   * Describes a file that is neither a database nor compressed or encrypted in a known way.
+   * Describes a file that is neither an etcd database nor compressed or encrypted in a supported
+   * format.
    *
-   * @param head its first few hundred bytes
+   * @param head the first few hundred bytes of the file
    */
   static String describe(byte[] head) {
     if (head.length == 0) {

@@ -17,10 +17,10 @@ import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 
 /**
- * Converts a stored object to a database. It recognises the format by magic numbers, never by
- * names.
+ * Unpacks and decrypts a stored backup into an etcd database. The format is recognised by magic
+ * numbers, never by the object's name.
  *
- * <p>Safe for several threads.
+ * <p>Thread-safe.
  */
 public record Restore(SnapshotCipher cipher) {
   private static final String OPERATION = "snapshot.read";
@@ -32,18 +32,18 @@ public record Restore(SnapshotCipher cipher) {
   /** The suffix of the message about a key that is wrong or missing. */
   public static final String KEY_REMEDY = "; set caKey to the CA key of the cluster that wrote it";
 
-  /** The number of bytes to peek at, which is enough to recognise other file types too. */
+  /** How many leading bytes are inspected, enough to also recognise files that are not backups. */
   private static final int HEAD_BYTES = 512;
 
   /**
    * A backup to read.
    *
-   * @param object its name in messages, such as its URL
-   * @param caKey PEM file of the key; needed only for encrypted backups
-   * @param databaseBytes the expected size of the database without the hash, if known
-   * @param stored the expected size and hash of the object, if known
-   * @param quick whether the expected hash of the object is reported without being checked, as for
-   *     a restore. The caller must then compare the hash of the database instead
+   * @param object the backup's name in messages, such as its URL
+   * @param caKey the PEM file of the CA key; needed only for encrypted backups
+   * @param databaseBytes the expected size of the database without etcd's hash, if known
+   * @param stored the expected size and hash of the stored object, if known
+   * @param quick whether to skip hashing the stored object and report its expected hash, as a
+   *     restore does. The caller must then verify the hash of the database instead
    */
   public record Request(
       String object,
@@ -57,15 +57,16 @@ public record Restore(SnapshotCipher cipher) {
   }
 
   /**
-   * Reads a backup. <b>The caller may use the output only after this has returned</b>, because the
-   * checksums of most formats come last. So the sink is a temporary file, or discards everything if
-   * the backup is only checked.
+   * Reads a backup. <b>The caller may use the output only after this method has returned</b>,
+   * because the checksums of most formats come last. The sink should therefore be a temporary file,
+   * or discard everything if the backup is only being checked.
    *
-   * @param stored the object; read to its end, and perhaps closed
-   * @param sink receives the database, with etcd's hash if there is one; written by several
-   *     threads, one at a time; flushed, never closed
+   * @param stored the stored object, which is read to its end and may be closed
+   * @param sink receives the database, with etcd's hash if there is one. It is written by several
+   *     threads, one at a time, and is flushed but never closed
    * @throws E2dException SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED, WRONG_KEY, CANCELLED,
-   *     BAD_CONFIGURATION if a key is needed but missing, STORAGE_UNUSABLE when store or sink fail
+   *     BAD_CONFIGURATION if a key is needed but missing, STORAGE_UNUSABLE if the store or the sink
+   *     fails
    */
   public Report run(Request request, InputStream stored, OutputStream sink, ByteListener watch)
       throws E2dException {
@@ -177,9 +178,9 @@ public record Restore(SnapshotCipher cipher) {
   }
 
   /**
-   * Rewords an error about the encryption key for a command that runs without a node, so that it
-   * points to --key. A Kubernetes administrator would take "the cluster's CA" to mean a different
-   * CA.
+   * Rewords an error about the encryption key so that it refers to --key, for commands that run
+   * without a node. The usual advice mentions the cluster's CA, which a Kubernetes administrator
+   * would take to mean a different CA.
    */
   public static E2dException askingForKeyFlag(E2dException e) {
     String remedy = "; set --key to the file that tls.caKey specified when the backup was taken";

@@ -3,20 +3,22 @@ package sh.crit.e2d.snapshot.internal.recording;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.node.CompanionView;
 
-/** Determines whether it is this node's job to make backups and record changes. Any thread. */
+/**
+ * Determines whether it is this node's job to make backups and record etcd's changes. May be called
+ * from any thread.
+ */
 public interface BackupDuty extends AutoCloseable {
   /** Whether this node has the job. May block for seconds. */
   boolean leads();
 
-  /**
-   * Whether this node has the job, decided without blocking from the given status of the member.
-   */
+  /** Whether this node has the job, given its etcd member's status. Does not block. */
   default boolean leads(EtcdCluster.MemberStatus now) {
     return now.leaderId() == now.memberId();
   }
 
   /**
-   * Whether a node without the job can be sure that the node with the job uses the same directory.
+   * Whether the way in which the job is assigned proves that this node uses the same backup
+   * directory as the node that has the job.
    */
   default boolean provesSharedStore() {
     return false;

@@ -22,20 +22,20 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
- * The store always lags slightly behind the cluster. This class closes the gap, or reports it, for
- * commands that take the newest state from the store. Safe for several threads.
+ * The backup store always lags slightly behind the cluster. This class closes that gap, or reports
+ * it, for commands that read the newest state from the store. Thread-safe.
  */
 public record LatestWrites(
     KnownStore known, MemberUsers users, Points points, Optional<Recorder> recorder) {
   private static final Logger LOG = LoggerFactory.getLogger(LatestWrites.class);
   private static final String OPERATION = "snapshot.catchUp";
 
-  /** How long to wait for this node's recorder. */
+  /** How long to wait for this node's recorder to store etcd's latest changes. */
   private static final Duration RECORDER = Duration.ofSeconds(10);
 
   /**
-   * The wait before a stop. A service manager allows little time for stopping, and etcd needs most
-   * of it.
+   * The flush timeout before etcd is stopped. It is short because a service manager allows little
+   * time for stopping, and etcd needs most of that time.
    */
   private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
 
@@ -77,7 +77,7 @@ public record LatestWrites(
     }
   }
 
-  /** Flushes, and reports if the newest state in the store lacks writes of this cluster. */
+  /** Flushes, and warns if the newest state in the store still lacks writes of this cluster. */
   public void flushAndReportGap(Consumer<String> progress) throws E2dException {
     Optional<MemberStatus> now = acknowledged();
     if (now.isPresent()) {
@@ -92,8 +92,9 @@ public record LatestWrites(
   }
 
   /**
-   * Refuses a point-in-time state if it is merely the end of the recorded changes. The writes that
-   * the store still lacks may have happened before the requested time.
+   * Refuses the state that was found for a requested time if it is the last stored state and the
+   * cluster is already ahead of it. The writes that the store still lacks may have happened before
+   * the requested time.
    */
   public void requireNotAtEnd(Snapshots.Target found, Instant at) throws E2dException {
     Optional<MemberStatus> now = recorder.isPresent() ? acknowledged() : Optional.empty();
@@ -111,9 +112,10 @@ public record LatestWrites(
   }
 
   /**
-   * Makes the newest state in the store hold all acknowledged writes.
+   * Ensures that the newest state in the store contains all acknowledged writes. If the cluster has
+   * no quorum, only reports that writes are missing.
    *
-   * @param backup makes a full backup
+   * @param backup makes a full backup, if flushing is not enough
    */
   public void require(Consumer<String> progress, Failures.Attempt<?> backup) throws E2dException {
     Optional<MemberStatus> now = acknowledged();
@@ -165,12 +167,14 @@ public record LatestWrites(
     }
   }
 
-  /** Returns the member's state with all acknowledged writes; empty without a quorum. */
+  /** Returns the member's status once it has all acknowledged writes; empty without a quorum. */
   private Optional<MemberStatus> acknowledged() throws E2dException {
     return member().catchUp() ? Optional.of(member().status()) : Optional.empty();
   }
 
-  /** Returns the revision that a restore would reach; 0 if it would not be of this cluster. */
+  /**
+   * Returns the revision that a restore would reach; 0 if it would not use this cluster's backup.
+   */
   private long stored(MemberStatus now) throws E2dException {
     try (Catalog catalog = known.open()) {
       Listing listing = catalog.listing();

@@ -11,13 +11,16 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 
-/** Runs the lease recorder's turns on the leader's node, and reports when they keep failing. */
+/** Runs the lease recorder periodically on the leader's node, and reports repeated failures. */
 public final class LeaseRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseRounds.class);
   private static final String NAME = "the recording of leases";
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** How many turns may fail before a problem is reported. Turns fail while etcd restarts. */
+  /**
+   * The number of consecutive failed runs at which a problem is reported. A few failures are normal
+   * while etcd restarts.
+   */
   private static final int FAILURE_THRESHOLD = 6;
 
   private final LeaseRecorder recorder;
@@ -43,7 +46,7 @@ public final class LeaseRounds implements AutoCloseable {
     loop.repeatOn(timing::after, PAUSE, this::regularTurn, PAUSE);
   }
 
-  /** Uploads a lease record immediately, concurrently with the backup that is starting. */
+  /** Uploads the state of the leases immediately, concurrently with the backup that is starting. */
   public void noteBackup() {
     recorder.want();
     if (started) {
@@ -58,8 +61,8 @@ public final class LeaseRounds implements AutoCloseable {
   }
 
   /**
-   * Schedules an extra turn. If that turn finds locks, further extra turns follow until the next
-   * regular one.
+   * Schedules an extra run of the recorder. If that run finds leases that may hold locks, further
+   * extra runs follow until the next regular run.
    */
   private void extraTurnAfter(Duration delay) {
     Runnable work =

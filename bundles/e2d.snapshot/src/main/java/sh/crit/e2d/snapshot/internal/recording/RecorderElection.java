@@ -20,21 +20,23 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Elects one of a cluster's companions to make the backups and record the changes. Companions share
- * only the store, because they must not write to etcd. The elected companion renews a {@link
- * RecorderClaim}, and another takes over when the claim has not been renewed for a while. No clocks
- * are compared.
+ * Elects one of a cluster's companions as the recorder, which makes the backups and records etcd's
+ * changes. A companion is an e2d node that backs up an etcd which it does not run. The election
+ * uses only the backup store, because companions must not write to etcd. The recorder keeps
+ * renewing a {@link RecorderClaim}, and another companion takes over when the claim has not been
+ * renewed for a while. No clocks are compared.
  *
- * <p>Two concurrent recorders only waste work, because each chunk of changes is written
+ * <p>Two concurrent recorders only waste work, because each batch of changes is written
  * conditionally. So a node records whenever it is in doubt, for example when it cannot read the
- * store. If each node has its own folder, all of them record. The next recorder continues after the
- * last stored change, long before Kubernetes makes etcd compact the later changes.
- *
- * <p>Safe for several threads.
+ * store. If each node has its own backup directory, all nodes record. A new recorder continues
+ * after the last stored change, long before Kubernetes makes etcd compact the later changes.
  *
  * <p>When the recorder is lost or cut off, another companion takes over within about 45 seconds.
  * Companions do not communicate with each other, so the recorder sends the alerts. The other
- * companions also send an alert once it has lasted for 10 minutes, or if none of them can record.
+ * companions also send an alert once the problem has lasted for 10 minutes, or if none of them can
+ * record.
+ *
+ * <p>Thread-safe.
  */
 public final class RecorderElection implements BackupDuty {
 
@@ -54,7 +56,7 @@ public final class RecorderElection implements BackupDuty {
 
   private volatile String name = "";
 
-  /** The ID of the cluster whose member answered the last request; 0 for none. */
+  /** The cluster ID that etcd reported last; 0 if etcd did not answer the last request. */
   private volatile long cluster;
 
   private volatile String object = "";
@@ -62,14 +64,14 @@ public final class RecorderElection implements BackupDuty {
   private volatile Optional<Rival> rival = Optional.empty();
 
   /**
-   * Whether a claim with this node's name may be its own, from before a crash or from a write that
-   * got no response.
+   * Whether this node may have written a claim without knowing it, before a crash or in a request
+   * that got no response. A claim with this node's name is then treated as its own.
    */
   private volatile boolean unconfirmed;
 
   private record Claim(long cluster, StoredObject object) {}
 
-  /** Another node's claim, and since when it has been unchanged. */
+  /** Another node's claim, and the time since which it has been unchanged. */
   private record Rival(String version, String node, Duration since) {}
 
   public RecorderElection(
@@ -114,9 +116,9 @@ public final class RecorderElection implements BackupDuty {
   }
 
   /**
-   * Takes one turn. A node that cannot read a member with a quorum stops renewing its claim, so
-   * that another node takes over. A member that is cut off still answers, but receives none of the
-   * changes.
+   * Runs one election round, and returns the pause until the next. A node whose etcd member has no
+   * quorum stops renewing its claim, so that another node takes over. Such a member still answers,
+   * but receives none of the changes.
    */
   private Duration turn() {
     MemberStatus status;
@@ -151,8 +153,8 @@ public final class RecorderElection implements BackupDuty {
   }
 
   /**
-   * Resets the state when another claim object applies. The state of the previous object says
-   * nothing about the new one, which this node may have held before.
+   * Resets the election state if the name of the claim object has changed. The old state says
+   * nothing about the new claim, which this node may have held before.
    */
   private void turnTo(RecorderClaim claim) {
     if (!claim.name().equals(object)) {
@@ -185,7 +187,7 @@ public final class RecorderElection implements BackupDuty {
     rival = Optional.empty();
   }
 
-  /** Finds the claim, and records which node holds it. */
+  /** Reads the claim from the store, and remembers which node holds it. */
   private Optional<StoredObject> observe(RecorderClaim claim) throws E2dException {
     Optional<StoredObject> seen = claim.find();
     own = own.filter(last -> Condition.unchanged(last.object()).holds(seen));

@@ -31,40 +31,40 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Checks that changes are stored, without relying on any recorder: it remembers a revision of etcd,
- * and expects it in the store within the promised time. Every node does this, so a problem is
- * noticed even when no node records. The store is not queried while nothing is written. If
- * snapshot.interval is {@code auto}, the leader's node does not query for changes that its recorder
- * has read back, because its regular check of the backups does that.
+ * Checks, independently of the recorder, that etcd's changes reach the backup store. It remembers
+ * an etcd revision, and expects to find it in the store within a deadline (the promise). Every node
+ * does this, so a problem is noticed even when no node records. The store is not queried while
+ * nothing is written. If snapshot.interval is {@code auto}, the leader's node also skips the query
+ * for changes that its recorder has read back, because its regular backup check covers them.
  *
- * <p>A full backup stores the missing changes, but does not clear the warning, because the next
- * change would be just as late. The warning clears only when changes are recorded, or when the
- * recorder has nothing left to record.
+ * <p>Overdue changes cause a warning and a full backup. Further full backups follow after a minute,
+ * and then at growing intervals up to snapshot.interval, or 5 minutes with auto. They do not clear
+ * the warning, because the next change would be just as late. The warning clears only when changes
+ * are recorded, or when the recorder has nothing left to record.
  *
- * <p>Safe for several threads. Queries run separately from the timer, because they may hang.
+ * <p>There is no warning without writes or a quorum, while the first backup is not yet late, or
+ * after a single lost connection to etcd. Nor does a follower's node warn if it cannot read the
+ * store or has its own backup directory.
  *
- * <p>While changes are overdue, full backups follow after a minute and then at growing intervals up
- * to snapshot.interval, or 5 minutes with auto. There is no warning without writes or a quorum, on
- * a follower's node that cannot read the store or has its own folder, while a first backup is not
- * yet late, or after a single lost connection to etcd.
+ * <p>Thread-safe. Queries run separately from the timer, because they may hang.
  */
 public final class RecordingCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordingCheck.class);
   private static final Duration TICK = Duration.ofSeconds(10);
 
   /**
-   * The promised time until a change is stored, in delta intervals: one upload may fail, and the
-   * next one takes time.
+   * The deadline for storing a change, as a multiple of the incremental backup interval. It allows
+   * for one failed upload, and for the duration of the next upload.
    */
   private static final int INTERVALS = 3;
 
-  /** The minimum promised time, which is long enough for a leader change. */
+  /** The minimum deadline for storing a change, which is long enough for a leader change. */
   private static final Duration MIN_PROMISE = Duration.ofSeconds(30);
 
   /** How long a recorder or a query may make no progress before it is restarted. */
   static final Duration STUCK = Duration.ofMinutes(2);
 
-  /** With {@code auto}, how often the followers' nodes query the store, which costs money. */
+  /** How often a follower's node queries the store with {@code auto}. Queries cost money. */
   private static final Duration FOLLOWER_PAUSE = Duration.ofMinutes(1);
 
   private static final String NAME = "the check of the recording";
@@ -88,20 +88,20 @@ public final class RecordingCheck implements AutoCloseable {
   private long seen;
 
   /**
-   * A revision that need not be looked for in the store, because this node recorded it, or found at
-   * that revision that its folder is not shared.
+   * Revisions up to this one need not be looked for in the store. Either this node recorded them,
+   * or it found at this revision that its backup directory is not shared.
    */
   private long excused;
 
   /**
-   * The revision that the stored changes reached at the last check; 0 until the first check after
-   * this node's leadership changed.
+   * The revision that the stored changes had reached at the last check. Reset to 0 when this node
+   * gains or loses the leadership.
    */
   private long followed;
 
   /**
-   * Whether changes have arrived while this node was a follower, which shows that the folder is
-   * shared.
+   * Whether changes have reached the store while this node was a follower, which shows that the
+   * backup directory is shared.
    */
   private boolean othersRecord;
 
@@ -110,7 +110,7 @@ public final class RecordingCheck implements AutoCloseable {
   private Optional<Awaited> awaited = Optional.empty();
   private Optional<Outage> outage = Optional.empty();
 
-  /** A revision that etcd had at that time, and that was not seen in the store yet. */
+  /** A revision that has not been seen in the store yet, and when it was seen in etcd. */
   private record Awaited(long revision, Duration since) {}
 
   /** The timers of a period during which changes are overdue. */
@@ -152,8 +152,8 @@ public final class RecordingCheck implements AutoCloseable {
   }
 
   /**
-   * Sets the check for whether a node with e2d version 1, which may be the leader, records no
-   * changes.
+   * Sets the check for whether some node still runs e2d version 1 and records no changes. That node
+   * may be the leader, so followers do not warn of missing changes meanwhile.
    */
   public void excuseOthersWhile(BooleanSupplier upgrading) {
     this.upgrading = upgrading;
@@ -163,7 +163,7 @@ public final class RecordingCheck implements AutoCloseable {
     loop.repeatOn(timing::after, TICK, this::tick, TICK);
   }
 
-  /** Returns what the store had when it was last asked. */
+  /** Returns the revision up to which the store held the cluster's data at the last query. */
   public synchronized StoredReach stored() {
     return stored;
   }
@@ -216,7 +216,9 @@ public final class RecordingCheck implements AutoCloseable {
       Listing listing = catalog.listing();
       history.reportListing(listing, now);
       if (history.isDiverged() != listing.viewpoint().diverged()) {
-        // This listing still counts the changes of the abandoned history.
+        // This node and the listing disagree on whether the cluster has diverged from the store's
+        // history. Skip the check, because the listing still includes the changes of the abandoned
+        // history.
         return;
       }
       StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
@@ -239,8 +241,8 @@ public final class RecordingCheck implements AutoCloseable {
   }
 
   /**
-   * Whether another node's changes arrive in this store. With {@code auto}, they may be the only
-   * sign that a new leader's node shares the folder.
+   * Whether changes recorded by another node arrive in this store. Used only with {@code auto},
+   * where they may be the only sign that a new leader's node shares the backup directory.
    */
   private synchronized boolean getsChanges(StoredReach reach, Awaited due) {
     othersRecord |= followed > 0 && reach.changes() > followed;
@@ -249,8 +251,8 @@ public final class RecordingCheck implements AutoCloseable {
   }
 
   /**
-   * Whether the store is shared. A folder that only this node uses gets no changes while another
-   * node leads.
+   * Whether other nodes use this store too. A directory that only this node uses receives no
+   * changes while another node is the leader.
    */
   private boolean isShared(Listing listing, MemberStatus now) throws E2dException {
     if (!settings.isFolder() || duty.provesSharedStore()) {
@@ -304,7 +306,8 @@ public final class RecordingCheck implements AutoCloseable {
     if (seen > Math.max(stored.revision(), excused)) {
       awaited = Optional.of(new Awaited(seen, timing.elapsed()));
     } else if (outage.isPresent()) {
-      // Nothing is left to record, so the store cannot show that the recording works again.
+      // No revision is waiting to be stored, so the store cannot show that recording works again.
+      // Decide without the store whether the outage is over.
       if (recording.recorded() >= seen || (!leader && isOver(outage.get().lacked, STUCK))) {
         fixed();
       } else {
@@ -332,8 +335,8 @@ public final class RecordingCheck implements AutoCloseable {
   }
 
   /**
-   * Handles a failed query. On the leader's node it counts as overdue, because that node cannot
-   * write to a store that it cannot read. Other nodes draw no conclusion.
+   * Handles a failed query. The leader's node treats the awaited revision as not stored, because it
+   * cannot write to a store that it cannot read. Other nodes draw no conclusion.
    */
   private synchronized void unanswered() {
     if (leader) {
@@ -367,8 +370,8 @@ public final class RecordingCheck implements AutoCloseable {
   }
 
   /**
-   * Whether this node should request a full backup. A first backup is requested elsewhere anyway.
-   * Followers first give the leader's node time to make its own.
+   * Whether this node should request a full backup. It never requests the first backup, which is
+   * requested elsewhere. Followers first give the leader's node time to make the backup.
    */
   private boolean isMyTurn(Awaited due) {
     Optional<Duration> took = stored.backup().map(Entry::duration);

@@ -9,14 +9,14 @@ import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
-/** Runs the recorder's turns one after another, even if the last one threw an exception. */
+/** Repeatedly runs the recorder, which stores etcd's changes, even after a run has thrown. */
 public final class RecordingLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordingLoop.class);
   private static final Duration AFTER_MISTAKE = Duration.ofSeconds(5);
 
   /**
-   * The interval of the check for lost leadership. It is shorter than the time for which a leaving
-   * member keeps serving after it has lost the leadership.
+   * The interval of the check for lost leadership. It is shorter than the time for which a member
+   * that is leaving the cluster keeps serving after it has lost the leadership.
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
@@ -28,11 +28,11 @@ public final class RecordingLoop implements AutoCloseable {
   private final Loop loop;
   private final Loop handover = new Loop("the handover of the recording", Loop.BRIEF, LOG::error);
 
-  /** Whether the last turn has ended abruptly. */
+  /** Whether the recorder's last run threw an exception. */
   private volatile boolean broken;
 
   /**
-   * @param watchdog through which the recorder opens the store
+   * @param watchdog the watchdog through which the recorder opens the store
    */
   public RecordingLoop(
       Recorder recorder,
@@ -56,7 +56,7 @@ public final class RecordingLoop implements AutoCloseable {
 
   /**
    * Makes a node that has lost the leadership store its pending changes immediately. Otherwise the
-   * next leader's etcd would have to send them again, which delays writes.
+   * new leader's etcd would have to send them again to its own recorder, which delays writes.
    */
   private Duration handOver() {
     long stored = recorder.reach().stored();
@@ -83,13 +83,13 @@ public final class RecordingLoop implements AutoCloseable {
     return recorder.reach().stored();
   }
 
-  /** Restarts the recorder with a new watch, and interrupts it if it hangs on the store. */
+  /** Restarts the recorder with a new etcd watch, and interrupts it if it hangs on the store. */
   public void restart() {
     recorder.restart();
     watchdog.interruptIfUnresponsive(RecordingCheck.STUCK.plus(interval));
   }
 
-  /** Must be called after the last turn has ended. */
+  /** Must be called only after the recorder's last run has finished. */
   @Override
   public void close() {
     loop.close();

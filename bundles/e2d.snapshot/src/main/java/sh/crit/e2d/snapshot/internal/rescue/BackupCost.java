@@ -10,9 +10,11 @@ import sh.crit.e2d.spi.storage.StoreDiagnostics.Billing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Estimates how much full backups upload, and how much storage is still billed for deleted backups.
+ * Estimates how much data full backups upload, and how much storage is still billed for deleted
+ * backups.
  *
- * @param auto whether the amount of changes decides how often a backup is made
+ * @param auto whether snapshot.interval is auto, so that the amount of changes decides how often a
+ *     backup is made
  * @param perDay the number of full backups per day
  * @param bytes the size of the newest backup; 0 if there is none
  */
@@ -22,8 +24,8 @@ record BackupCost(boolean auto, double perDay, long bytes) {
   private static final double EXPENSIVE_BYTES = 1L << 40;
 
   /**
-   * This many billed copies cause a warning at any size, because a store is usually checked while
-   * the database is still empty.
+   * More deleted backups than this on the bill cause a warning regardless of their size, because a
+   * store is usually checked while the database is still empty.
    */
   private static final long EXPENSIVE_COPIES = 1000;
 
@@ -34,8 +36,8 @@ record BackupCost(boolean auto, double perDay, long bytes) {
   private static final double MUCH_PER_DAY = 10L << 30;
 
   /**
-   * Fewer backups a day cause no warning, because with {@code auto} a busy cluster also takes
-   * several.
+   * With fewer backups a day than this, {@code auto} is not suggested, because a busy cluster takes
+   * several a day with {@code auto} too.
    */
   private static final double MANY_PER_DAY = 12;
 
@@ -53,7 +55,7 @@ record BackupCost(boolean auto, double perDay, long bytes) {
         false, interval.isZero() ? 0 : (double) DAY.toMillis() / interval.toMillis(), bytes);
   }
 
-  /** Suggests {@code auto} if it would upload much less than the fixed interval. */
+  /** Suggests {@code auto} if it would upload much less than backups at the fixed interval do. */
   void checkUploads(CheckFindings findings) {
     if (!auto && perDay >= MANY_PER_DAY && perDay * bytes >= MUCH_PER_DAY) {
       findings.add(

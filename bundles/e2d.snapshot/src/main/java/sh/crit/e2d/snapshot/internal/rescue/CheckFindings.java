@@ -5,7 +5,7 @@ import java.util.List;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 
-/** Collects the findings of one node's check of its store. */
+/** Collects the findings of one node's check of its backup store. */
 final class CheckFindings {
   private final String node;
   private final List<Finding> findings = new ArrayList<>();
@@ -26,7 +26,7 @@ final class CheckFindings {
     findings.add(finding);
   }
 
-  /** Adds a store's error message, which has its remedy after a semicolon. */
+  /** Adds a finding from a store's error message. Any text after a semicolon is the remedy. */
   void addError(String check, Result result, String message) {
     String[] parts = message.split("; ", 2);
     add(

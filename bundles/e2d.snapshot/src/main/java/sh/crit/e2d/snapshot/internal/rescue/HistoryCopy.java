@@ -34,9 +34,9 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * One run that copies all backups and changes into a {@link RescueTarget}. The descriptions are
- * written last, starting with that of the best backup, so that an interrupted copy never leads to
- * restoring an older state.
+ * One run that copies all full and incremental backups into a {@link RescueTarget}. The backups'
+ * descriptions (their metadata objects) are written last, starting with the backup that a restore
+ * would prefer. An interrupted copy therefore never causes an older state to be restored.
  */
 final class HistoryCopy {
   private static final int OBJECTS_PER_LINE = 500;
@@ -122,8 +122,8 @@ final class HistoryCopy {
   }
 
   /**
-   * Writes a backup's description. It is rewritten because it contains the object's name. A
-   * description that cannot be parsed is copied unchanged.
+   * Writes a backup's description to the target. The description is regenerated, because it
+   * contains the name of the backup's object. One that cannot be parsed is copied unchanged.
    */
   private void describe(Entry backup) throws E2dException {
     if (backup.isDescribed()) {
@@ -146,7 +146,7 @@ final class HistoryCopy {
     }
   }
 
-  /** Returns the error if only this object cannot be read, and throws any other. */
+  /** Copies an object. Returns the error if just this object is unreadable; throws any other. */
   private Optional<E2dException> transfer(StoredObject object) throws E2dException {
     String url = from.url(object.name());
     InputStream content;
@@ -168,7 +168,7 @@ final class HistoryCopy {
     }
   }
 
-  /** Reads the copy of a backup, and the changes after it. */
+  /** Verifies the copy of a backup, and the incremental backups after it, by reading them. */
   private Entry verify(Entry backup) throws E2dException {
     progress.accept("verifying backup " + backup.id() + " and the changes after it");
     try {
@@ -181,8 +181,8 @@ final class HistoryCopy {
   }
 
   /**
-   * Verifies the changes after a backup, and records where they are damaged, because a node's
-   * status relies only on chunk names.
+   * Verifies the incremental backups after a backup, and records any damage in the returned entry.
+   * A node's status would not show the damage otherwise, because it relies only on object names.
    */
   private Entry verifyChanges(Entry backup) throws E2dException {
     try {
@@ -194,8 +194,9 @@ final class HistoryCopy {
   }
 
   /**
-   * Records that a backup is unusable, and continues. An older backup may need the key of a
-   * previous CA, which must not stop the other backups from being copied.
+   * Records that a backup could not be verified, and rethrows only errors that are not specific to
+   * that backup. For example, an older backup may need the key of a previous CA, which must not
+   * stop the other backups from being copied.
    */
   private void noteUnusable(Entry backup, E2dException e) throws E2dException {
     if (!Failures.isDamage(e) && !Failures.isAboutKey(e) && e.code() != ErrorCode.FAILED) {
@@ -207,8 +208,8 @@ final class HistoryCopy {
 
   private RescueView view(String url, Instant asOf) throws E2dException {
     Listing all = there.confirmedListing();
-    // Filter out placeholders for unreadable objects. One whose description is missing too is
-    // listed as a backup.
+    // Filter out the placeholders that stand in for unreadable objects. A placeholder is listed as
+    // a backup if the backup's description is missing too.
     Listing listing =
         all.with(
             all.entries().stream()

@@ -18,9 +18,10 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A view of a store as it was just before a given time. A crash at that time would have left the
- * same content, and e2d orders all writes to tolerate a crash. The view holds one entry for each
- * object that existed then, however many versions there are.
+ * A read-only view of a versioned store as it was just before a given time. The view is consistent,
+ * because a crash at that time would have left the same content, and e2d orders its writes to
+ * tolerate a crash. The view holds one entry for each object that existed then, however many
+ * versions there are.
  */
 final class PastStore implements ReadingStore {
   private final Store store;
@@ -28,14 +29,15 @@ final class PastStore implements ReadingStore {
   private final Instant time;
   private final NavigableMap<String, Version> objects = new TreeMap<>();
 
-  /** Failures are remembered for this run, so that the listing and the copy agree. */
+  /** The read errors by object name, kept so that listing and copying get the same result. */
   private final Map<String, E2dException> failed = new ConcurrentHashMap<>();
 
   private Optional<Instant> oldest = Optional.empty();
   private Optional<Version> candidate = Optional.empty();
 
   /**
-   * @param time a whole second, because Amazon truncates the timestamps of versions to seconds
+   * @param time the time of the view; must be a whole second, because Amazon S3 truncates the
+   *     timestamps of versions to seconds
    */
   PastStore(Store store, OldVersions versions, Instant time) {
     this.store = store;
@@ -43,7 +45,7 @@ final class PastStore implements ReadingStore {
     this.time = time;
   }
 
-  /** Adds the objects with a prefix to the view. The view contains only added objects. */
+  /** Adds the objects whose names have this prefix to the view, which is initially empty. */
   void add(String prefix) throws E2dException {
     versions.list(prefix, this::consider);
     settle();
@@ -70,8 +72,8 @@ final class PastStore implements ReadingStore {
   }
 
   /**
-   * Whether one version follows another. Within the same second a write wins over a deletion,
-   * because keeping an object too long does no harm.
+   * Whether {@code one} is later than {@code other}. Within the same second, a write counts as
+   * later than a deletion, because keeping an object too long does no harm.
    */
   private static boolean follows(Version one, Version other) {
     return one.time().isAfter(other.time())

@@ -22,12 +22,13 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * The destination of a rescue, which copies a store as it was at a given time. A marker is written
- * first and deleted last. The marker keeps nodes from treating the store as empty or complete, and
- * lets the same rescue resume.
+ * The destination of a rescue, which copies a store as it was at a given time. A marker object is
+ * written before the copy and deleted after it. The marker keeps nodes from treating the store as
+ * empty or complete, and lets the same rescue resume.
  *
- * <p>Each object that could not be read is replaced by a placeholder. Readers report a placeholder
- * as damage. A missing object, such as the last incremental backup, could go unnoticed.
+ * <p>Each object that could not be read is replaced by a placeholder, which readers report as
+ * damage. If the object were simply left out, its loss could go unnoticed, as with the last
+ * incremental backup.
  */
 final class RescueTarget {
   /**
@@ -51,7 +52,7 @@ final class RescueTarget {
     this.arguments = "--url " + place(source) + " --at " + HumanText.time(time);
   }
 
-  /** Refuses a store unless it is empty or has an incomplete rescue of the same source and time. */
+  /** Opens the target, which must be empty or hold an incomplete rescue of this source and time. */
   static RescueTarget open(Catalog catalog, Store source, Instant time) throws E2dException {
     RescueTarget target = new RescueTarget(catalog, source, time);
     target.inspect();
@@ -83,10 +84,7 @@ final class RescueTarget {
     }
   }
 
-  /**
-   * Whether an object is the one at the URL, or is in a folder named after it, such as
-   * NAME.history.
-   */
+  /** Whether an object has the name in the store's URL, or is in a folder such as NAME.history. */
   private boolean belongsToBackups(String name) {
     String newest = store.newest();
     return name.equals(newest)
@@ -106,8 +104,8 @@ final class RescueTarget {
   }
 
   /**
-   * Whether the store has old versions. This detects a source that looks empty because everything
-   * in it was deleted.
+   * Whether the target has old object versions. This detects a target that is really the source,
+   * and looks empty only because everything in it was deleted.
    */
   private boolean hasOldVersions() throws E2dException {
     AtomicBoolean found = new AtomicBoolean();
@@ -121,14 +119,14 @@ final class RescueTarget {
     return catalog;
   }
 
-  /** Returns the name that an object of the source has here. */
+  /** Returns the name in the target for an object of the source. */
   String renamed(String name) {
     return store.newest() + name.substring(source.newest().length());
   }
 
   /**
-   * Writes the marker. Refuses to resume if a cluster has written to the store, because its history
-   * would be mixed with the copy.
+   * Writes the marker. Refuses to resume a rescue if a cluster has written to the target meanwhile,
+   * because that cluster's backups would be mixed with the copy.
    */
   void begin(List<StoredObject> originals) throws E2dException {
     Map<String, Long> sizes =

@@ -32,12 +32,12 @@ import sh.crit.e2d.spi.storage.OldVersions.Retention;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Copies a store as it was at a given time. Only the store's own timestamps decide what is
- * included, because anybody who has the key can forge the times in names and descriptions. All
- * checks that can refuse the copy run before anything is written. Safe for several threads.
+ * Copies a versioned backup store as it was at a given time. Only the store's own timestamps decide
+ * what is included, because anybody who has the encryption key can forge the times in the backups'
+ * names and metadata. All checks that can refuse the copy run before anything is written.
+ * Thread-safe.
  *
- * @param stores the unwrapped plugins, because a wrapper would hide the old versions of their
- *     stores
+ * @param stores the storage plugins without any wrapper, which would hide old object versions
  */
 public record Rescuer(
     String url, Stores stores, BackupReader reader, ChunkStore chunks, InstantSource clock) {
@@ -90,8 +90,8 @@ public record Rescuer(
   }
 
   /**
-   * Returns how long old versions are kept, if known. Versions can be read even without permission
-   * to read the store's settings.
+   * Returns how long old versions are kept, if known. Missing permission to read the store's
+   * settings is only added to the doubts, because the versions may still be readable.
    */
   private static Optional<Duration> keptFor(
       Store source, OldVersions versions, Consumer<String> doubts) throws E2dException {
@@ -112,9 +112,9 @@ public record Rescuer(
   }
 
   /**
-   * Builds the past view of the store without the heartbeats for standbys, which account for most
-   * versions. The failover record is included, because it keeps a previous primary from accepting
-   * writes.
+   * Builds the view of the store at the given time. It omits the heartbeats for standby clusters,
+   * which account for most versions. It includes the failover record (succession.json), which keeps
+   * a previous primary from accepting writes.
    */
   private static PastStore past(Store source, OldVersions versions, Instant time)
       throws E2dException {
@@ -133,8 +133,8 @@ public record Rescuer(
   }
 
   /**
-   * Requires at least one readable backup, and checks the key. This reports a missing permission
-   * once, and not for each object.
+   * Requires at least one readable backup, and checks the encryption key. A missing permission is
+   * thus reported once, instead of for each object.
    */
   private void requireReadableBackup(PastStore past, Listing listing) throws E2dException {
     List<E2dException> failures = new ArrayList<>();

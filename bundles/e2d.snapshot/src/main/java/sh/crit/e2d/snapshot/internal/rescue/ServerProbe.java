@@ -14,7 +14,10 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Tests writes, conditions and paging with three small objects, which {@link #close} deletes. */
+/**
+ * Tests an object store's writes, conditional writes and paged listings. It uses three small
+ * objects, which {@link #close} deletes.
+ */
 final class ServerProbe implements AutoCloseable {
   private static final String OPERATION = "snapshot.check";
   private static final String CONDITIONS = "conditions";
@@ -105,7 +108,7 @@ final class ServerProbe implements AutoCloseable {
     }
   }
 
-  /** Tries to delete the only version of the last object. */
+  /** Tests whether this node may delete object versions, by trying it on the last test object. */
   OldVersions.Erasure erase(OldVersions versions) throws E2dException {
     StoredObject last = objects.get(PAGE_SIZE);
     OldVersions.Erasure erasure = versions.erase(last.name());

@@ -30,18 +30,16 @@ import sh.crit.e2d.spi.storage.StoreDiagnostics.Warning;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Tests a store's server, reviews the settings of its bucket, and checks whether backups there
- * would survive an attacker who has this node's credentials. Safe for several threads.
+ * Tests a backup store's server, reviews the settings of its bucket, and checks whether backups
+ * there would survive an attacker who has this node's credentials. Thread-safe.
  *
- * @param stores as for the {@link Rescuer}
+ * @param stores the storage plugins without any wrapper, as for {@link Rescuer}
  */
 public record StoreCheck(
     BackupSettings settings, Stores stores, InstantSource clock, IntSupplier random) {
   static final String LACKING = "e2d cannot read old versions in this kind of store";
 
-  /**
-   * The time limit of the check. It is below the 25 seconds that e2d doctor on another node waits.
-   */
+  /** The time limit of the check. An e2d doctor on another node waits 25 seconds for the result. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String STORE = "store";
@@ -79,15 +77,16 @@ public record StoreCheck(
               .toList();
       BackupCost cost =
           BackupCost.of(settings.auto(), settings.interval(), backups, clock.instant());
-      // A directory is not probed: a write would mark it as used, and files owned by root would
-      // lock the service out.
+      // Skip the write test for a directory. A write would mark it as a used store, and files
+      // created as root would lock the e2d service out.
       if (settings.isFolder()) {
         findings.pass(STORE, settings.url() + " can be read; " + LACKING);
       } else {
         probe(node, store, findings);
         reviewBucket(store, cost, findings);
       }
-      // The Go version of e2d restores only full backups, so its format needs frequent ones.
+      // Do not suggest fewer full backups for the format of e2d's Go version, which cannot restore
+      // incremental backups.
       if (settings.form().family() != BackupFormat.Family.E2D) {
         cost.checkUploads(findings);
       }

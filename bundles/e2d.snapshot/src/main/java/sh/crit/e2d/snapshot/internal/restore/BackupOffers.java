@@ -38,8 +38,9 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
 /**
- * Offers the core bundle the state that {@link StateChooser} has chosen for a restore, and fetches
- * it. It ensures that no failure repeats forever without a remedy.
+ * Offers e2d's core module the state (a backup plus its later changes) that {@link StateChooser}
+ * has chosen for a restore, and fetches that state. It ensures that no failure repeats forever
+ * without a remedy.
  */
 public final class BackupOffers implements Backups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupOffers.class);
@@ -51,7 +52,7 @@ public final class BackupOffers implements Backups {
   private final Points points;
   private final PendingMarks marks;
 
-  /** Counts the responses of all stores, including those that a standby follows. */
+  /** Counts the responses of all stores, including the primary's store if this is a standby. */
   private final AtomicLong answers;
 
   private final StateChooser chooser;
@@ -88,13 +89,13 @@ public final class BackupOffers implements Backups {
     this.reader = new StateReader(fetcher, plain);
   }
 
-  /** The offers of the store that a standby follows, in which nothing is deleted. */
+  /** Returns the offers for a standby from its primary's store, in which nothing is deleted. */
   public BackupOffers at(KnownStore other, ChunkStore chunks) {
     return at(other, chunks, true);
   }
 
   /**
-   * Returns offers that use this store, or the store that the cluster is copied from while this
+   * Returns offers from this store that fall back to the store of snapshot.restoreFrom while this
    * store has no backup.
    */
   public Backups orThoseOf(RestoreSource stores) {
@@ -138,8 +139,8 @@ public final class BackupOffers implements Backups {
 
   private Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
     known.used().requireNotLost(catalog.store(), listing);
-    // Remember the store as used even if this node cannot use the backup, for example without its
-    // key, so that its loss is noticed.
+    // Mark the store as used even if this node cannot use the backup in it, for example without the
+    // encryption key. A later loss of the backup is then noticed.
     if (listing.entries().isEmpty()
         && listing.published().isPresent()
         && fetcher.mayBeBackup(catalog.store(), listing.published().get())) {
@@ -259,8 +260,8 @@ public final class BackupOffers implements Backups {
         LOG.error("backup {} is no longer used: {}", id, e.getMessage());
         chooser.reject(id, e.getMessage());
       } else if (e.code() == ErrorCode.NOT_FOUND) {
-        // Clear the caches. Another program's backup is identified by its bytes, which may have
-        // been read wrongly.
+        // Clear the caches. Another tool's backup gets its ID from a hash of its bytes, so the
+        // cached ID may stem from a faulty read.
         known.cache().forgetPublished();
         points.forget();
       }
@@ -275,8 +276,8 @@ public final class BackupOffers implements Backups {
     Entry base = catalog.find(listing, wanted.id());
     try (BackupsInUse.Hold hold = pruner.inUse().hold(catalog, listing, base.id())) {
       Point named = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
-      // Nobody has asked for the exact revision of an offer, so accept a backup that is already
-      // past it.
+      // If e2d chose this state itself, nobody asked for its exact revision, so accept a backup
+      // that is already past that revision.
       Point point = chooser.hasOffered(wanted) ? named.orLater() : named;
       hold.keepOnly(BackupsInUse.ids(point));
       chooser.requireBest(catalog, listing, point);
@@ -293,8 +294,9 @@ public final class BackupOffers implements Backups {
         point.id(),
         catalog.url(),
         Views.of(catalog.store(), base).whose());
-    // Check the users only if the operator was asked here. Otherwise they are current, or the plan
-    // of the operator's command has already warned about them.
+    // Check for outdated users and roles only if the operator was asked to choose a state.
+    // Otherwise they are current, or the plan of the operator's restore command has already warned
+    // about them.
     Doubts doubts =
         chooser.choice().isPresent()
             ? Doubts.about(point, catalog, listing, Optional.empty())
@@ -313,8 +315,8 @@ public final class BackupOffers implements Backups {
   }
 
   /**
-   * Whether a failure may persist: it is caused by the store or the state, and not by damage or the
-   * key.
+   * Whether a failure may recur on every retry. That applies to errors of the store or the state,
+   * but not to errors of a local file, damage or a wrong encryption key.
    */
   private static boolean mayLast(E2dException e, StateReader.Target to) {
     boolean local = e.subject().startsWith(String.valueOf(to.file().toAbsolutePath().getParent()));

@@ -11,12 +11,12 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 
 /**
- * The disk space that a database and the files made from it need in addition to the {@link
- * DiskReserve}.
+ * The disk space that unpacking a backup needs in addition to the {@link DiskReserve}: for the
+ * database, and for the files that are made from it.
  *
  * @param bytes the size of the database, empty if unknown in advance
  * @param to the target file
- * @param copies how many copies are made from it
+ * @param copies the number of further copies that are made of the database
  */
 record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskReserve reserve) {
   static BackupSpace of(Entry backup, Path to, int copies, DiskReserve reserve) {
@@ -24,10 +24,10 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
   }
 
   /**
-   * Checks the free space, as far as the size is known in advance.
+   * Fails if there is too little free space, as far as the size is known in advance.
    *
-   * @param least the minimum size
-   * @param changes the space that the changes after the backup take while they are applied
+   * @param least the size to assume if the size of the database is unknown
+   * @param changes the space that the incremental backups take while they are applied
    */
   void demand(long least, long changes) throws E2dException {
     require(all(least, changes), 0);
@@ -39,8 +39,8 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
   }
 
   /**
-   * Checks the additional space needed once the database is written, since changes may have made it
-   * larger.
+   * Checks the space for the copies and the WAL again once the database is written, because
+   * applying incremental backups may have made the database larger.
    */
   void demandBeside(long size) throws E2dException {
     require(beside(size), size);
@@ -52,8 +52,8 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
   }
 
   /**
-   * Returns the additional space for the copies and a new log. The reserve of a repair already
-   * covers the log of the directory that the repair creates.
+   * Returns the additional space for the copies and a new WAL. During a recovery (a repair), the
+   * disk reserve already covers the WAL of the data directory that is being created.
    */
   private long beside(long size) {
     return size * copies + DiskReserve.NEW_LOG * (reserve.repair() ? copies - 1 : 1);

@@ -14,21 +14,23 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
 /**
- * Offers the states to restore for a cluster that starts as a copy of another: its own backups, or
- * those of the {@link RestoreSource} until it has one. It never reports an empty store. Safe for
- * several threads.
+ * Offers the states to restore for a cluster that starts from another cluster's backups
+ * (snapshot.restoreFrom). They come from the {@link RestoreSource} until the cluster has a backup
+ * of its own. If neither store has a backup, this class throws instead of reporting an empty store.
+ * Thread-safe.
  */
 final class CopyOffers implements Backups {
   private final RestoreSource stores;
   private final Backups own;
   private final Backups source;
 
-  /** The offers that were queried last. Their questions are the ones shown to the operator. */
+  /** The store that was queried last. Only its pending questions are shown to the operator. */
   private volatile Backups asked;
 
   /**
-   * The source's state, which stays on offer until it fails. The original cluster keeps writing,
-   * and initial members that kept finding a newer state would restart the restore indefinitely.
+   * The state that was offered from the source, which stays on offer until restoring it fails. The
+   * original cluster keeps writing, so the initial members would otherwise keep finding a newer
+   * state and restart the restore indefinitely.
    */
   private volatile Optional<Offer> kept = Optional.empty();
 
@@ -65,8 +67,8 @@ final class CopyOffers implements Backups {
   }
 
   /**
-   * Gives the source's offer the lowest rank. If each node has its own store, any backup in another
-   * node's store must win, however old it is.
+   * Gives the source's offer the lowest rank among the nodes' offers. If each node has its own
+   * store, any backup in another node's store must be preferred, however old it is.
    */
   private static Offer rankedLast(Offer offer) {
     return new Offer(
@@ -104,8 +106,8 @@ final class CopyOffers implements Backups {
   }
 
   /**
-   * Writes nothing to an empty store, because a directory that was written to but has no backup
-   * would count as having lost its backups.
+   * Records the revision, unless the cluster's own store is empty. A directory that was written to
+   * but has no backup would count as having lost its backups.
    */
   @Override
   public void noteRevision(long revision) throws E2dException {

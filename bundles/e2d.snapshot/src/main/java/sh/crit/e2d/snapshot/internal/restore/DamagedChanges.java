@@ -11,10 +11,10 @@ import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
-/** Handles a command's finding that stored changes cannot be restored. */
+/** Responds when a command finds that incremental backups (changes) cannot be restored. */
 public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup) {
 
-  /** Makes a backup of the current state, and deletes none. */
+  /** Makes a full backup of the current state, without deleting old backups. */
   public interface FullBackup {
     BackupView make(Consumer<String> progress) throws E2dException;
   }
@@ -41,8 +41,8 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
   }
 
   /**
-   * Reads the newest chain again after a failure. The recorder relies on cached reads, and must
-   * learn of damage that any reader finds.
+   * Reads the changes after the newest backup again if the failure indicates damage. The recorder
+   * of changes relies on cached reads, so it would not otherwise learn of the damage.
    */
   public void rereadAfter(E2dException failure) {
     if (!Failures.isDamage(failure)) {
@@ -62,7 +62,7 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     }
   }
 
-  /** Writes the result of the last read to the backup's description, where every node sees it. */
+  /** Records in the backup's metadata where its changes are damaged, so that every node sees it. */
   private void note(Catalog catalog, Entry base) {
     Optional<Entry.LastGood> end = chains.beforeDamage(base);
     if (base.isDescribed() && !end.equals(base.damagedAfter())) {
@@ -71,17 +71,17 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
   }
 
   /**
-   * Makes a full backup, because the newest changes cannot be restored. The next test will pass, so
-   * the failure is reported as an incident too.
+   * Makes a full backup, because the newest changes cannot be restored. The next test will then
+   * pass, so the failure is also reported as an incident in the node's status.
    *
-   * @return the failure, with what was done about it
+   * @return the failure, with the outcome of the backup added to its message
    */
   private E2dException replaced(String test, E2dException failure, Consumer<String> progress) {
     String remedy;
     try {
       remedy = "backup " + backup.make(progress).id() + " has the current state";
-      // Pass the cause, because the backup has already reported the same damaged chunk in other
-      // words than a replay uses.
+      // Pass the cause, so that this incident replaces the one that the backup has just reported in
+      // other words for the same damaged changes.
       String cause =
           (failure.getCause() instanceof E2dException inner ? inner : failure).getMessage();
       known

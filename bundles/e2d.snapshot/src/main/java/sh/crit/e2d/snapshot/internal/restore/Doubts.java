@@ -15,12 +15,12 @@ import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
- * The reasons to distrust a restorable state. A state with any doubts is restored only if the
- * operator chooses it.
+ * The reasons to distrust a restorable state (a backup plus its later changes). A state with any
+ * doubts is restored only if the operator chooses it.
  *
- * @param users the change of users or roles that the state lacks
- * @param suspect the first backup after which the state has changes from a member whose data
- *     differed
+ * @param users the change of etcd's users or roles that the state lacks
+ * @param suspect the first backup whose later changes are part of the state and may come from a
+ *     member whose data differed from the majority's
  */
 public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<Entry> suspect) {
 
@@ -49,9 +49,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
             : SuspectChanges.firstUsed(listing, base, state.revision()));
   }
 
-  /**
-   * Returns the doubts as a phrase that follows the name of the backup; empty if there are none.
-   */
+  /** Returns the doubts as a phrase to append to the backup's name; empty if there are none. */
   public Optional<String> warning() {
     return Optional.of(
             Stream.concat(
@@ -77,7 +75,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
         + when;
   }
 
-  /** Returns the line that offers the operator the choices; empty if there are no doubts. */
+  /** Returns the warning with the commands to choose from; empty if there are no doubts. */
   Optional<String> question() {
     return warning().map(why -> "backup %s %s; %s".formatted(state.id(), why, choices()));
   }

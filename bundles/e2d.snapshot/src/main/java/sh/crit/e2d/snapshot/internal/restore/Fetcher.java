@@ -51,9 +51,10 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Writes a state to a file. If changes follow the backup, a new database is written from both. If
- * the writer does not know the database's format, the changes are instead replayed in a temporary
- * etcd, whose snapshot then becomes the file. Safe for several threads.
+ * Writes a state (a backup plus its later changes) to a database file. If there are changes, e2d
+ * writes a new database directly from the backup and the changes. If e2d cannot write the
+ * database's format, the changes are instead replayed in a temporary etcd, whose snapshot then
+ * becomes the file. Thread-safe.
  */
 public record Fetcher(
     BackupReader reader, NodeParts parts, Replayer replayer, LocalDisks disks, BackupsInUse inUse) {
@@ -74,20 +75,16 @@ public record Fetcher(
     CLUSTER(2, OldRevisions.DROP),
     /** Like CLUSTER, but a lease whose ID was reused keeps its first TTL. */
     FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
-    /** Like CLUSTER, for a snapshot file that the cluster's administrator restores. */
+    /** Like CLUSTER, but for a snapshot file that an administrator restores. */
     EXPORT(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
     DIRECTORY(1, OldRevisions.KEEP_IF_SPACE),
     /**
-     * A restore test, which checks every stored byte and limits its load on the serving etcd's
-     * disk.
+     * A restore test, which checks every stored byte and throttles its writes to spare etcd's disk.
      */
     TEST(2, OldRevisions.DROP);
 
-    /**
-     * The additional free space for the files that are made from the fetched file, in multiples of
-     * its size.
-     */
+    /** The space for the files that are made from the fetched file, in multiples of its size. */
     private final int spare;
 
     private final OldRevisions old;
@@ -119,8 +116,8 @@ public record Fetcher(
     }
 
     /**
-     * Returns the replay job for the changes. The replay reports the last good revision, and the
-     * fraction of all revisions that is done.
+     * Returns the job that replays the changes. It reports the last applied revision to {@code
+     * reached}, and the completed fraction to {@code share}.
      */
     Replayer.Job changes(AtomicLong reached, DoubleConsumer share) {
       long begin = backup().origin().revision();
@@ -136,18 +133,18 @@ public record Fetcher(
           });
     }
 
-    /** Reports the progress of a step that is a part of the current phase. */
+    /** Returns a consumer that reports a step's completed fraction as progress of the phase. */
     DoubleConsumer step(long before, long work) {
       return share -> progress.reached(before + (long) (share * work));
     }
   }
 
   /**
-   * Creates a file with a state, and deletes it after a failure. The file is not synced: it is only
-   * used to create a data directory, which is synced. The caller must protect the state from
-   * deletion, see {@link #inUse}.
+   * Writes a state to a new file, which is deleted if this fails. The file is not synced, because
+   * it is only used to create a data directory, which is synced. The caller must protect the
+   * state's backups from deletion, see {@link #inUse}.
    *
-   * @return the backup as it was read, with the database of that file
+   * @return the report on the backup, with the size and hash of the written database
    * @throws E2dException a {@link ReplayFailure} if the changes cannot all be applied
    */
   public Report fetch(Store store, Point point, Path to, Purpose purpose, RestoreMeter progress)
@@ -189,8 +186,9 @@ public record Fetcher(
   }
 
   /**
-   * Chooses the disk reserve. A test never uses the space reserved for etcd. An export or an
-   * unpacked directory uses it only if etcd is down and the space is needed.
+   * Chooses how much disk space must stay free. A restore test never uses the space reserved for
+   * etcd. An export or a single data directory uses it only if etcd is down and the space is
+   * needed.
    */
   private BackupSpace space(Job job, long least, long changes) {
     Path directory = job.to().toAbsolutePath().getParent();
@@ -208,7 +206,7 @@ public record Fetcher(
         .orElse(repair);
   }
 
-  /** Whether an object may be a backup. Its first bytes show that even without the key. */
+  /** Whether an object may be a backup, judged by its first bytes. Needs no encryption key. */
   boolean mayBeBackup(Store store, StoredObject object) throws E2dException {
     return reader
         .peek(store, object.name())
@@ -240,8 +238,9 @@ public record Fetcher(
   }
 
   private Report unpack(Job job, BackupSpace space, Path to) throws E2dException {
-    // Use a quick read only without changes, because it does not check the object's hash, by which
-    // changes identify their backup. A backup counts as damaged only after a thorough second read.
+    // A quick read does not check the object's hash. Changes identify their backup by that hash, so
+    // read quickly only if there are none. A backup counts as damaged only after a second, thorough
+    // read.
     AtomicBoolean quick = new AtomicBoolean(!job.isTest() && !job.point().replays());
     Source source =
         sink -> {
@@ -300,8 +299,8 @@ public record Fetcher(
   }
 
   /**
-   * Replays the changes in a temporary etcd. A first failure may be caused by the machine, so the
-   * replay is retried, unless the same revision was refused twice.
+   * Replays the changes in a temporary etcd. A failure may be caused by this machine, so the replay
+   * is retried, but not after the same revision has been refused twice.
    */
   private DbDigest replayed(Job job, Path base, boolean hashed) throws E2dException {
     long before = 0;
@@ -329,7 +328,9 @@ public record Fetcher(
     }
   }
 
-  /** Whether the changes or the temporary etcd have failed, and not the store or the caller. */
+  /**
+   * Whether the error comes from the changes or the temporary etcd, not the store or the caller.
+   */
   private static boolean isOfReplay(E2dException e) {
     return Failures.isDamage(e)
         || e.code() == ErrorCode.REFUSED_FOR_NOW
@@ -412,8 +413,8 @@ public record Fetcher(
   }
 
   /**
-   * Deletes a fetched file. Except in a test, it is deleted in one step, because deleting it
-   * gradually would first write all of it to the disk.
+   * Deletes a fetched file. Only a restore test deletes it gradually. Otherwise it is deleted in
+   * one step, because a gradual deletion would first flush the whole file to disk.
    */
   public static void discard(Path file, Purpose purpose) {
     if (purpose == Purpose.TEST || !file.toFile().delete()) {

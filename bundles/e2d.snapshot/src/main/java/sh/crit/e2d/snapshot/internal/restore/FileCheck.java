@@ -11,8 +11,8 @@ import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
- * The part of one restore test that checks the control plane files. Its failure is reported last,
- * so that it neither hides damage to the backup nor counts as damage.
+ * The part of a restore test that checks the backed-up Kubernetes control plane files. A failure is
+ * reported last, so that it neither hides damage to the etcd backup nor counts as such damage.
  */
 final class FileCheck {
   private final ControlPlaneBackups controlPlane;
@@ -25,8 +25,8 @@ final class FileCheck {
   }
 
   /**
-   * Tests the control plane files against a database, unless the database still lacks the changes
-   * of the tested state.
+   * Tests the control plane files against a fetched database. Does nothing if the database holds
+   * only the full backup, while the tested state also includes incremental backups.
    */
   void inspect(Catalog catalog, Point fetched, Path database) throws E2dException {
     if (fetched.replays() || !tested.replays()) {

@@ -22,8 +22,8 @@ final class OperatorChoice {
   /**
    * Asks which state to restore.
    *
-   * @param required whether restoring the newest state waits for the answer; otherwise it is tried
-   *     meanwhile
+   * @param required whether the restore waits for the answer; otherwise it keeps trying the newest
+   *     state meanwhile
    */
   synchronized void ask(Offer newest, String why, boolean required) {
     answer = chosenOver(newest);
@@ -38,14 +38,16 @@ final class OperatorChoice {
     answer = Optional.empty();
   }
 
-  /** Returns the state that the question is about, and the chosen one. */
+  /** Returns the state that the question is about and the chosen state, if they exist. */
   synchronized List<PointId> subjects() {
     return Stream.concat(
             question.map(asked -> PointId.parse(asked.newest().id())).stream(), answer.stream())
         .toList();
   }
 
-  /** Returns what the operator has chosen in place of the newest state. */
+  /**
+   * Returns the state that the operator chose, unless a newer one has appeared since the question.
+   */
   synchronized Optional<PointId> chosenOver(Offer newest) {
     return answer.filter(chosen ->
         question
@@ -55,7 +57,7 @@ final class OperatorChoice {
             .isPresent());
   }
 
-  /** Withdraws the question, unless it is about a failure to read this very state. */
+  /** Withdraws the question, unless it was asked because the given state could not be read. */
   synchronized void withdrawUnlessFailing(String newest) {
     if (question.filter(q -> !q.required() && q.newest().id().equals(newest)).isEmpty()) {
       question = Optional.empty();

@@ -28,7 +28,8 @@ final class PlainBackups {
 
   /** Checks a backup that is about to be offered. */
   void beforeOffer(Store store, Entry entry) throws E2dException {
-    // Turning encryption on restarts this service, which should happen before the restore begins.
+    // An encrypted backup may turn encryption on, which restarts this service. Trigger that here,
+    // before the restore begins.
     if (entry.seal().isPresent()) {
       inheritance.inherit();
     }
@@ -40,7 +41,7 @@ final class PlainBackups {
   }
 
   /**
-   * Checks an inspected backup that is requested by its ID. Its object may have been replaced since
+   * Checks a backup again just before it is read, because its object may have been replaced since
    * it was offered.
    */
   void beforeReading(Store store, Entry inspected) throws E2dException {
@@ -57,12 +58,12 @@ final class PlainBackups {
     return encrypted && !entry.id().equals(released);
   }
 
-  /** Returns the newest backup, if it is withheld because it is not encrypted. */
+  /** Returns the ID of the newest backup, if it is withheld because it is not encrypted. */
   Optional<String> withheld() {
     return withheld;
   }
 
-  /** Returns the last backup that was requested and refused. */
+  /** Returns the ID of the last backup that was refused when it was about to be read. */
   Optional<String> refused() {
     return refused;
   }

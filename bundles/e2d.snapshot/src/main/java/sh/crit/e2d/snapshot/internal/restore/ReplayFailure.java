@@ -8,7 +8,10 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
-/** The error for changes that cannot be applied. It specifies the last state that works. */
+/**
+ * Creates and inspects the error for incremental backups that cannot be applied. The error
+ * specifies the last state that can be restored, as ID@REVISION.
+ */
 public final class ReplayFailure {
   private static final String OPERATION = "snapshot.apply";
 
@@ -34,7 +37,7 @@ public final class ReplayFailure {
         cause);
   }
 
-  /** Returns the last state that works; empty for every other error. */
+  /** Returns the last working state of a replay failure; empty for any other error. */
   static Optional<PointId> lastWorking(E2dException e) {
     return e.operation().equals(OPERATION)
         ? Optional.of(PointId.parse(e.subject()))
@@ -42,7 +45,8 @@ public final class ReplayFailure {
   }
 
   /**
-   * Adds the command that restores the last working state. Any other error is returned unchanged.
+   * Appends the command that restores the last working state to the message of a replay failure.
+   * Any other error is returned unchanged.
    */
   public static E2dException offering(String command, E2dException e) {
     if (lastWorking(e).isEmpty()) {

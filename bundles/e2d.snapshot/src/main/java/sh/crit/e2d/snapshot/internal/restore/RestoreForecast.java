@@ -17,16 +17,16 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Reports the progress of checking the changes for one restore, and estimates how long its phases
- * will take. Used by one thread.
+ * Reports the progress of checking the incremental backups for one restore, and estimates how long
+ * the restore's phases will take. Not thread-safe.
  *
- * <p>The remaining time comes from the pace of the current phase, and from the last restore test or
- * fixed rates for the later phases. It counts up to the point where etcd can start. etcd's tool
- * reports nothing while it creates the data directory, so the remaining time is unknown once that
- * step exceeds the forecast.
+ * <p>The estimate is the time until etcd can start. It uses the measured speed for the current
+ * phase, and the last restore test or fixed rates for the later phases. etcd's restore tool reports
+ * no progress while it creates the data directory, so the remaining time is unknown once that step
+ * takes longer than estimated.
  */
 public final class RestoreForecast implements Catalog.CheckListener {
-  /** A request takes about as long as transferring this many bytes. */
+  /** A request to the store takes about as long as transferring this many bytes. */
   private static final long REQUEST_BYTES = 200_000;
 
   private final Catalog catalog;

@@ -33,16 +33,16 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 
 /**
- * Tests a backup by restoring it into a temporary etcd, which must reach the backup's revision. Its
- * keys must have the same count and hash as the member's at that revision, unless either was
- * compacted since. Then the changes after the backup are replayed, as in a restore. All files are
- * deleted afterwards.
+ * Tests a backup by restoring it into a temporary etcd, which must reach the backup's revision. The
+ * restored keys must have the same count and hash as the backed-up member had at that revision,
+ * unless either database was compacted since. Then the incremental backups (changes) are replayed,
+ * as in a restore. All files are deleted afterwards.
  *
- * <p>Only the revision is compared after changes were replayed. For a member with more than 32 MiB,
- * only the revision and the SHA-256 of the database are compared, because etcd applies no writes
- * while it computes its hash.
+ * <p>After the replay, only the revision is compared. If the member's database exceeds 32 MiB, only
+ * the revision and the SHA-256 of the database are compared, because etcd applies no writes while
+ * it hashes its keys.
  *
- * @param directory holds only the temporary files of this object; created when needed
+ * @param directory a directory used only for this tester's temporary files; created when needed
  */
 public record RestoreTester(
     Fetcher fetcher,
@@ -53,10 +53,11 @@ public record RestoreTester(
     Timing clock) {
 
   /**
-   * Tests a backup. Only one test may run at a time, so that the files of a killed test can be
-   * recognised.
+   * Tests a backup. Only one test runs at a time, so any existing temporary files must be left over
+   * from a killed test.
    *
-   * @param id a backup alone, or ID@REVISION; empty for the newest and all changes after it
+   * @param id a backup's ID, or ID@REVISION to include changes; empty for the newest backup and all
+   *     changes after it
    */
   public synchronized Snapshots.TestRestore testRestore(
       Catalog catalog, String id, Consumer<String> lines) throws E2dException {
@@ -116,9 +117,9 @@ public record RestoreTester(
   }
 
   /**
-   * Fails the test if the state is marked as doubtful, because no test can distinguish wrong values
-   * from right ones. The store is listed again, because the mark may have been added during the
-   * test.
+   * Fails the test if the state may contain data from a member that differed from the majority,
+   * because no test can detect wrong values. The store is listed again, because the backup may have
+   * been marked as such during the test.
    */
   private static void requireUndoubted(Point point, Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
@@ -139,8 +140,8 @@ public record RestoreTester(
   }
 
   /**
-   * Records the pace of the test. The check of the changes is not counted, because a test downloads
-   * them again while it applies them.
+   * Stores the durations of the test's phases, from which restore times are estimated. Checking the
+   * changes is not counted, because a test downloads them again while it applies them.
    */
   private void recordPace(Catalog catalog, Entry backup, RestoreSize size, RestoreMeter progress) {
     if (!backup.isForeign()) {

@@ -25,14 +25,15 @@ import sh.crit.e2d.snapshot.internal.restore.UnappliedChanges.Stuck;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
- * Chooses the state that is offered for a restore: the newest of the history, or an earlier one if
- * that is damaged. Without a history, it offers another program's object at the published name.
+ * Chooses the state (a backup plus its later changes) that is offered for a restore: the newest
+ * state, or an earlier one if the newest is damaged. If the store has no e2d backups, another
+ * tool's backup at the store's URL is offered.
  *
  * <p>A damaged backup is not offered again until this process restarts. A backup that needs another
- * encryption key, or that the store does not serve, is offered again, because that can be fixed:
- * restoring an older backup instead would lose data without an operator's command. For the same
- * reason nothing is offered after changes could not be applied, or if there are {@link Doubts}
- * about the newest state, until the operator chooses a state. Safe for several threads.
+ * encryption key, or that the store fails to serve, is offered again, because that can be fixed.
+ * Restoring an older backup instead would lose data without the operator's consent. For the same
+ * reason, nothing is offered until the operator chooses a state if changes could not be applied, or
+ * if there are {@link Doubts} about the newest state. Thread-safe.
  */
 final class StateChooser {
   private static final Logger LOG = LoggerFactory.getLogger(StateChooser.class);
@@ -49,8 +50,8 @@ final class StateChooser {
   private volatile Optional<Offer> offered = Optional.empty();
 
   /**
-   * @param followed whether this is the store of a standby's primary, for which the operator is
-   *     never asked to choose
+   * @param followed whether a standby reads this store from its primary, in which case the operator
+   *     is never asked to choose a state
    */
   StateChooser(KnownStore known, Points points, PlainBackups plain, boolean followed) {
     this.known = known;
@@ -64,7 +65,7 @@ final class StateChooser {
   /** See {@link Backups#newest}. */
   Optional<Offer> newest(Catalog catalog, Listing listing) throws E2dException {
     List<Entry> entries = inOrder(catalog, listing);
-    // An object that was replaced or deleted needs no warning.
+    // Forget the problems of backups that were replaced or deleted, which need no warning.
     Set<String> there = entries.stream().map(Entry::id).collect(Collectors.toSet());
     unusable.keySet().removeIf(id -> !there.contains(PointId.parse(id).id()));
     if (listing.nothing()) {
@@ -98,9 +99,9 @@ final class StateChooser {
   }
 
   /**
-   * Returns the last state after a backup, or the state that is restored instead.
+   * Returns the last state that a backup and its changes reach, or the state chosen instead.
    *
-   * @throws E2dException if the operator must choose a state; the message has the commands for that
+   * @throws E2dException if the operator must choose a state; the message lists the commands
    */
   private Point restorable(Catalog catalog, Listing listing, Entry entry) throws E2dException {
     plain.beforeOffer(catalog.store(), entry);
@@ -120,27 +121,28 @@ final class StateChooser {
     }
     PointId less = stuck.get().chosen().orElseThrow(stuck.get()::why);
     Point lastUsable = usable(points.at(catalog, listing, furthest.chain().base(), less));
-    // The plan of the operator's command has already listed the doubts.
+    // Only a standby checks for doubts here. If the operator chose the state, the plan of the
+    // restore command has already listed them.
     return followed ? decided(catalog, listing, lastUsable) : lastUsable;
   }
 
   /**
-   * If the state is damaged, returns its backup without changes, so that all nodes learn whether
-   * the backup itself is damaged.
+   * Returns the state, or only its backup without the changes if the state is damaged. All nodes
+   * then learn whether the backup itself is damaged.
    */
   private Point usable(Point state) {
     return unusable.containsKey(state.id()) ? Point.of(state.chain().base()) : state;
   }
 
-  /** Returns the newest state if there are no doubts about it, and otherwise the chosen one. */
+  /** Returns the operator's choice, or else the newest state. Throws if doubts require a choice. */
   private Point decided(Catalog catalog, Listing listing, Point newest) throws E2dException {
     Optional<Point> chosen = chosen(catalog, listing, newest);
     if (chosen.isPresent()) {
       return chosen.get();
     }
     Doubts doubts = Doubts.about(newest, catalog, listing, Optional.empty());
-    // A standby may restore outdated users, because it refuses clients, and is still needed for a
-    // failover.
+    // A standby may restore outdated users and roles, because it does not serve clients, and it
+    // still has to be ready for a failover.
     if (doubts.warning().isEmpty() || (followed && doubts.suspect().isEmpty())) {
       choice.withdrawUnlessFailing(newest.id());
       return newest;
@@ -177,7 +179,9 @@ final class StateChooser {
     }
   }
 
-  /** Reports that a later backup has been deleted, which nothing else would show. */
+  /**
+   * Reports if a backup newer than the offered one was deleted, which would go unnoticed otherwise.
+   */
   private void reportLoss(Catalog catalog, Listing listing, Entry offered) throws E2dException {
     Optional<String> gone =
         catalog
@@ -206,8 +210,8 @@ final class StateChooser {
 
   private static Offer offer(Point point) {
     Entry base = point.chain().base();
-    // A backup whose data differs from the majority's is offered with term 1, so that it ranks
-    // below every backup of its cluster in another node's store.
+    // A backup whose data differs from the majority's is offered with Raft term 1, so that it ranks
+    // below every backup of the same cluster that another node offers from its own store.
     OwnMember.Position position =
         base.isContradicted() ? new OwnMember.Position(1, 0, point.revision()) : point.position();
     return new Offer(
@@ -236,8 +240,9 @@ final class StateChooser {
   }
 
   /**
-   * Returns the open question to the operator. It is hidden until the operator has decided about an
-   * unencrypted backup, or about changes that cannot be applied.
+   * Returns the open question about which state to restore. The question is hidden while the
+   * operator still has to decide about an unencrypted backup, or about changes that cannot be
+   * applied.
    */
   Optional<Choice> choice() {
     return choice
@@ -263,13 +268,13 @@ final class StateChooser {
     } else if (asked
         .filter(q -> PointId.parse(q.newest().id()).id().equals(state.id()))
         .isEmpty()) {
-      // Approve only another backup for an unencrypted restore. The backup that the question is
-      // about is already encrypted if that is required.
+      // Allow the chosen backup to be unencrypted, unless it is the backup that the question is
+      // about. That backup has already passed the encryption check.
       plain.release(state.id());
     }
   }
 
-  /** Refuses a state that is known to fail. */
+  /** Refuses a state whose changes have already failed to apply. */
   void requireUntried(PointId state) throws E2dException {
     Optional<Stuck> stuck = unapplied.preventing(state);
     if (stuck.isPresent()) {
@@ -278,9 +283,9 @@ final class StateChooser {
   }
 
   /**
-   * If a backup has failed together with its changes, refuses the backup alone when an earlier
-   * backup reaches a later revision. The backup's database may be intact even though its object is
-   * not the one that the changes refer to.
+   * After a backup with its changes has failed, refuses to restore that backup alone if an earlier
+   * backup and its changes reach a later revision. The backup alone might succeed, because its
+   * database can be intact even if its object is not the one that the changes refer to.
    */
   void requireBest(Catalog catalog, Listing listing, Point state) throws E2dException {
     Optional<String> failed =
@@ -312,8 +317,8 @@ final class StateChooser {
   }
 
   /**
-   * Extends the message of a possibly permanent failure by the command with which the operator can
-   * skip the offered state.
+   * Adds a command for restoring an earlier state to the message of a failure that may be
+   * permanent.
    *
    * @param ofChanges whether the failure concerns the changes, and the backup itself was read
    */
@@ -340,7 +345,7 @@ final class StateChooser {
     return Failures.reworded(why, line);
   }
 
-  /** Returns the last state of the backup that is tried after this one. */
+  /** Returns the last state that the next backup in restore order reaches with its changes. */
   private Optional<Point> earlier(Catalog catalog, Listing listing, Entry backup) {
     Optional<Entry> next =
         listing.bestFirst().stream()

@@ -24,14 +24,15 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Reads a state for the restore of a cluster. Falls back to the published copy if the backup's own
- * object is unusable. Safe for several threads.
+ * Reads a state (a backup plus its later changes) for the restore of a cluster. If the backup's own
+ * object is unusable, it falls back to the published copy, which is the copy of the newest backup
+ * at the store's URL. Thread-safe.
  */
 record StateReader(Fetcher fetcher, PlainBackups plain) {
   private static final Logger LOG = LoggerFactory.getLogger(StateReader.class);
   private static final String DELETED = "snapshot.deleted";
 
-  /** Where a state is written, and for what. */
+  /** The file to which a state is written, and the purpose for which it is fetched. */
   record Target(Path file, Fetcher.Purpose purpose, RestoreMeter progress) {}
 
   Fetched fetch(Catalog catalog, Listing listing, Point point, Target to) throws E2dException {
@@ -96,7 +97,9 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
     return read(catalog.store(), point.withBaseAt(catalog.names().newest()), to);
   }
 
-  /** Whether there may be a published copy. Its SHA-256 is checked when it is read. */
+  /**
+   * Whether the published copy may be of this backup, judged by size. Reading checks the SHA-256.
+   */
   private static boolean hasCopy(Listing listing, Entry entry) {
     return entry.isDescribed()
         && listing.published().filter(o -> o.size() == entry.stored().bytes()).isPresent();
@@ -104,7 +107,8 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
 
   private Fetched read(Store store, Point point, Target to) throws E2dException {
     Entry base = point.chain().base();
-    // The reader refuses plain bytes in place of a backup that is known to be encrypted.
+    // Only another tool's backup is inspected here. For an e2d backup that is known to be
+    // encrypted, the reader itself refuses unencrypted content.
     Entry seen = BackupReader.inspect(store, base);
     plain.beforeReading(store, seen);
     Point state = base.isForeign() ? Point.of(seen) : point;
@@ -114,11 +118,12 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
     return new Fetched(database.proven(), database.restoredBytes(), asOf);
   }
 
-  /** Checks that a state could be fetched, without reading more than its beginning. */
+  /** Checks that a state could be fetched, reading only the beginning of its backup. */
   void probe(Catalog catalog, String id, Path to) throws E2dException {
     PointId wanted = PointId.parse(id);
     Listing listing = catalog.confirmedListing();
-    // Do not check the hash in the ID of another program's backup, because that needs a full read.
+    // The ID of another tool's backup contains its hash. Do not check that hash, because that would
+    // need a full read.
     boolean foreign =
         BackupObjectNames.isForeign(id)
             && listing.entries().isEmpty()
@@ -130,7 +135,7 @@ record StateReader(Fetcher fetcher, PlainBackups plain) {
     fetcher.probe(catalog.store(), base, storedChanges(catalog, wanted), to);
   }
 
-  /** Returns about how many bytes of changes a state needs, without reading any. */
+  /** Estimates the stored size of the changes that a state needs, without reading them. */
   private static OptionalLong storedChanges(Catalog catalog, PointId state) throws E2dException {
     if (state.revision().isEmpty()) {
       return OptionalLong.empty();

@@ -9,10 +9,11 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Remembers changes that cannot be applied, and what is restored instead. Safe for several threads.
+ * Remembers which incremental backups (changes) cannot be applied, and which state is restored
+ * instead. Thread-safe.
  */
 final class UnappliedChanges {
-  /** After this time a failed replay is retried, if the machine may have caused the failure. */
+  /** A failed replay is retried after this time, unless it failed because of damaged data. */
   private static final Duration PAUSE = Duration.ofMinutes(2);
 
   private final InstantSource clock;
@@ -25,7 +26,7 @@ final class UnappliedChanges {
    * @param chosen the state that is restored instead; empty until the operator has chosen one
    */
   record Stuck(PointId lastUsable, E2dException why, Optional<PointId> chosen, Instant since) {
-    /** Whether there is no point in another attempt now. */
+    /** Whether the failure still applies, so that a retry would be pointless. */
     private boolean lasts(Instant now) {
       boolean refused = why.getCause() instanceof E2dException cause && Failures.isDamage(cause);
       return refused
@@ -55,8 +56,8 @@ final class UnappliedChanges {
   /**
    * Records a {@link ReplayFailure}, and returns it in the form shown to the operator.
    *
-   * @param followed whether a standby restores. A standby needs no command to start from an earlier
-   *     state, because its primary has the later writes
+   * @param followed whether a standby is restoring. A standby falls back to an earlier state
+   *     automatically, because its primary still has the later writes
    */
   synchronized E2dException failed(E2dException failure, boolean followed) {
     PointId lastUsable = ReplayFailure.lastWorking(failure).orElseThrow();
@@ -74,7 +75,9 @@ final class UnappliedChanges {
     stuck = stuck.filter(s -> !s.prevents(state));
   }
 
-  /** Records the operator's choice, and returns whether it is a state that works. */
+  /**
+   * Accepts the operator's choice if it is a state before the failure, and returns whether it is.
+   */
   synchronized boolean choose(PointId state) {
     Optional<Stuck> found =
         stuck.filter(s -> s.lastUsable().id().equals(state.id()) && !s.prevents(state));

@@ -24,43 +24,47 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * The backups that must not be deleted, because some process is reading them or is about to restore
- * them. Other processes learn of this through a {@link HoldMark} in the store. If the store does
- * not accept the mark, the work continues, and only this process knows. Any thread.
+ * Tracks the backups that must not be deleted, because some process is reading them or is about to
+ * restore them. Other processes learn of this through a {@link HoldMark}, a marker object in the
+ * store. If the marker cannot be written, the work continues, and only this process protects the
+ * backups. Thread-safe.
  *
- * <p>So a node can delete a backup that another process is reading if that process cannot write to
- * the store, or if their clocks differ by more than 25 minutes. The read then fails.
+ * <p>A node can therefore still delete a backup that another process is reading, if that process
+ * cannot write to the store, or if their clocks differ by more than 25 minutes. The read then
+ * fails.
  */
 public final class BackupsInUse {
   private static final Logger LOG = LoggerFactory.getLogger(BackupsInUse.class);
 
   /**
-   * How long a mark is valid: enough for the operator to confirm a restore plan, or for the backup
-   * that is made before a restore.
+   * How long a marker is valid. This is long enough for the operator to confirm a restore plan, or
+   * for the backup that is made before a restore.
    */
   private static final Duration TERM = Duration.ofMinutes(30);
 
-  /** How often a mark is renewed. The rest of its validity allows for clock skew. */
+  /** How often a marker is renewed. The rest of its validity allows for clock skew. */
   private static final Duration RENEWAL = Duration.ofMinutes(5);
 
-  /** How long the mark of a plan is reused for the next steps of the same restore. */
+  /** How long the later steps of a restore reuse the marker that was written for its plan. */
   private static final Duration FRESH = Duration.ofMinutes(1);
 
-  /** A mark that expires further in the future than this comes from a wrong clock. */
+  /**
+   * A marker that expires further in the future is ignored, because its writer's clock was wrong.
+   */
   private static final Duration IMPLAUSIBLE = Duration.ofDays(1);
 
   private final Timing timing;
   private final List<Hold> holds = new CopyOnWriteArrayList<>();
   private final Map<String, Duration> planned = new ConcurrentHashMap<>();
 
-  /** When the marks of plans were written, by the store's URL and the backup. */
+  /** When each marker for a planned restore was written, keyed by store URL and backup ID. */
   private final Map<List<String>, Duration> marked = new ConcurrentHashMap<>();
 
   BackupsInUse(Timing timing) {
     this.timing = timing;
   }
 
-  /** Returns the backups that a state is made of. */
+  /** Returns the IDs of the backups that are needed to restore a state. */
   public static Set<String> ids(Point state) {
     Set<String> ids = new HashSet<>(state.chain().bases());
     ids.add(state.chain().base().id());
@@ -83,7 +87,7 @@ public final class BackupsInUse {
   /** Returns a hold that initially protects only one backup. */
   public Hold hold(Catalog catalog, Listing listing, String id) {
     Hold hold = new Hold(catalog);
-    // Write no mark to an empty store, because a store that was written to does not count as new.
+    // Write no marker to an empty store, because the store would then not count as new.
     if (!listing.entries().isEmpty()) {
       holds.add(hold);
       hold.keepOnly(Set.of(id));
@@ -92,7 +96,7 @@ public final class BackupsInUse {
     return hold;
   }
 
-  /** Asks the store which backups are in use at this time. */
+  /** Returns a test for whether this or another process is using a backup at the given time. */
   Predicate<Entry> read(Catalog catalog, Instant now) throws E2dException {
     Duration ended = timing.elapsed().minus(TERM);
     planned.values().removeIf(since -> since.compareTo(ended) < 0);
@@ -104,7 +108,7 @@ public final class BackupsInUse {
     return backup -> ids.contains(HoldMark.ALL) || ids.contains(backup.id());
   }
 
-  /** Deletes the marks that plans and killed processes have left. */
+  /** Deletes the expired markers that restore plans and killed processes have left behind. */
   void tidy(Catalog catalog, Instant now) throws E2dException {
     unmark(catalog, HoldMark.list(catalog).stream().filter(m -> !counts(m, now)).toList());
   }
@@ -113,7 +117,7 @@ public final class BackupsInUse {
     return mark.until().isAfter(now) && mark.until().isBefore(timing.instant().plus(IMPLAUSIBLE));
   }
 
-  /** Writes marks, and returns those that the store has accepted. */
+  /** Writes markers for the backups, and returns the markers that the store has accepted. */
   private List<HoldMark> mark(Catalog catalog, Set<String> ids) {
     String holder = Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
     List<HoldMark> written = new ArrayList<>();
@@ -135,7 +139,7 @@ public final class BackupsInUse {
     return !BackupObjectNames.isForeign(id) && !marked.containsKey(List.of(catalog.url(), id));
   }
 
-  /** Deletes marks, even if the thread has been interrupted. */
+  /** Deletes markers, even if the thread has been interrupted. */
   private static void unmark(Catalog catalog, List<HoldMark> marks) {
     boolean interrupted = Thread.interrupted();
     try {
@@ -152,8 +156,8 @@ public final class BackupsInUse {
   }
 
   /**
-   * A hold on backups. A renewal keeps the previous marks, so that a listing cannot miss both the
-   * old and the new mark.
+   * Protects backups from deletion until it is closed. A renewal does not delete the previous
+   * markers, because a concurrent listing could then miss both the old and the new marker.
    */
   public final class Hold implements AutoCloseable {
     private final Catalog catalog;

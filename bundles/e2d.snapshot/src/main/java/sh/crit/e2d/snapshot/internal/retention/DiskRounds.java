@@ -17,9 +17,10 @@ import sh.crit.e2d.snapshot.internal.store.LocalDisks;
 import sh.crit.e2d.snapshot.internal.store.StoreFolder;
 
 /**
- * Watches a store on a disk that etcd or a kubelet needs. It warns first, then shortens the history
- * so that the next backup fits. After a refused backup, it requests a new one as soon as there is
- * space. Every node does this, because each may have its own directory, and its etcd grows.
+ * Monitors a backup directory on a disk that etcd or a kubelet also needs. When space runs low, it
+ * first warns, and then deletes old backups so that the next backup fits. If a backup was refused
+ * for lack of space, it requests a new one as soon as there is space. Every node does this, because
+ * each may have its own directory and a growing etcd database.
  */
 public final class DiskRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRounds.class);
@@ -33,7 +34,7 @@ public final class DiskRounds implements AutoCloseable {
    */
   private static final long FASTEST = 100 << 20;
 
-  /** How long the warning stays after space was freed by shortening the history. */
+  /** How long the warning stays after old backups were deleted to free space. */
   private static final Duration REMEMBERED = Duration.ofDays(1);
 
   private final LocalDisks disks;
@@ -45,7 +46,7 @@ public final class DiskRounds implements AutoCloseable {
   private volatile Shortened last = new Shortened(0, Duration.ZERO);
   private String warning = "";
 
-  /** The size of the store before it was shortened, and when that was. */
+  /** The size of the store before old backups were last deleted for space, and when that was. */
   private record Shortened(long held, Duration time) {}
 
   public DiskRounds(LocalDisks disks, Pruner pruner, BackupStatus status, Timing timing) {
@@ -56,9 +57,9 @@ public final class DiskRounds implements AutoCloseable {
   }
 
   /**
-   * Starts the rounds.
+   * Starts the periodic checks.
    *
-   * @param shorten calls {@link #shorten} when no backup is under way
+   * @param shorten calls {@link #shorten} when no backup is in progress
    * @param backUp requests a full backup
    */
   public void start(Schedule.Work shorten, Runnable backUp) {
@@ -69,15 +70,15 @@ public final class DiskRounds implements AutoCloseable {
     Optional<StoreFolder> folder = disks.own();
     if (folder.flatMap(StoreFolder::space).isEmpty()) {
       warn("");
-      // Retry a backup that was refused to keep disk space for a kubelet, because the kubelet may
-      // have stopped.
+      // No space is reserved on this disk. If a backup was refused to keep space for a kubelet,
+      // retry it, because the kubelet may have stopped.
       if (folder.isPresent() && folder.get().takeRefusal()) {
         backUp.run();
       }
       return folder.isEmpty() ? SOONEST : LATEST;
     }
-    // Delete backups only while etcd serves. While the cluster is down, somebody may be about to
-    // restore any of them.
+    // Delete backups only while etcd is serving. While the cluster is down, somebody may be about
+    // to restore any of them.
     boolean serves = disks.askMember();
     Optional<StoreBudget> budget = folder.flatMap(this::budget);
     if (budget.isEmpty()) {
@@ -120,8 +121,8 @@ public final class DiskRounds implements AutoCloseable {
     if (newest != null && newest.size() > 0) {
       folder.expect((long) ((double) disks.snapshot() * newest.storedSize() / newest.size()));
     } else {
-      // Use the size of the published backup. The size of the database would overestimate a
-      // compressed backup, and too much history would be deleted.
+      // Estimate the next backup by the stored size of the newest one. The size of the database
+      // would overestimate a compressed backup, and too many backups would be deleted.
       folder.expect(folder.published());
     }
     return folder.space().map(disk -> new StoreBudget(disk, folder.held(), folder.nextBackup()));

@@ -13,8 +13,8 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
- * The scheduled merging of chunks. It makes no requests to the store while the cluster is idle. One
- * thread at a time.
+ * The scheduled job that merges small incremental backups (chunks) into larger ones. It makes no
+ * requests to the store while the cluster is idle. Not thread-safe.
  */
 public final class MergeRounds implements Schedule.Work {
 
@@ -26,7 +26,7 @@ public final class MergeRounds implements Schedule.Work {
   private long settledAt = -1;
 
   /**
-   * @param recorded the last revision that this node has stored
+   * @param recorded supplies the last etcd revision that this node has written to the store
    */
   public MergeRounds(
       KnownStore known,
@@ -52,8 +52,8 @@ public final class MergeRounds implements Schedule.Work {
   }
 
   /**
-   * Clears the merging problem when this node stops merging, because it could not notice when the
-   * problem ends.
+   * Clears any reported merge problem when this node stops merging, because the node would not
+   * notice when the problem is resolved.
    */
   private void planned(Optional<Instant> next) {
     if (next.isEmpty()) {

@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Deletes backups that retention does not keep, and incomplete ones. Safe for several threads. */
+/** Deletes incomplete backups, and those that the retention policy does not keep. Thread-safe. */
 public final class Pruner {
   private static final Logger LOG = LoggerFactory.getLogger(Pruner.class);
   private static final String NOT_KEPT = "backup {} is deleted: retention does not keep it";
@@ -50,7 +50,8 @@ public final class Pruner {
     this.points = points;
     this.timing = timing;
     this.inUse = new BackupsInUse(timing);
-    // With automatic backups, allow two days, because the last backup is often nearly a day old.
+    // With snapshot.interval auto, the last backup is often nearly a day old, so trust the clock
+    // even if that backup is up to two days old.
     this.ages = new AgeClock(timing, Duration.ofDays(settings.auto() ? 2 : 1));
   }
 
@@ -59,14 +60,17 @@ public final class Pruner {
   }
 
   /**
-   * Keeps a backup for a day, however old it is. It is part of a restore, and the slowest node may
-   * still need it when the others already make new backups.
+   * Protects a backup that is being restored for a day, however old it is. The slowest node may
+   * still need it when the other nodes are already making new backups.
    */
   public void reserve(String id) {
     reserved.put(id, timing.elapsed());
   }
 
-  /** Whether a restore has reserved the backup, perhaps before it was added to the history. */
+  /**
+   * Whether a restore has reserved the backup. Another tool's backup may have been reserved under
+   * its hash-based ID, before e2d added it to its own backups.
+   */
   private boolean isReserved(Entry entry) {
     Duration ended = timing.elapsed().minus(RESERVED);
     reserved.values().removeIf(since -> since.compareTo(ended) < 0);
@@ -75,9 +79,9 @@ public final class Pruner {
   }
 
   /**
-   * Deletes backups, the latest first.
+   * Deletes the backups that retention does not keep, newest first.
    *
-   * @param dryRun whether nothing is deleted
+   * @param dryRun whether to only list the backups instead of deleting them
    * @return the deleted backups, or those that would be deleted
    */
   public List<Entry> run(Catalog catalog, boolean dryRun) throws E2dException {
@@ -151,9 +155,10 @@ public final class Pruner {
   }
 
   /**
-   * Deletes backups with their changes, regardless of retention, because etcd needs their space.
+   * Deletes full backups and their incremental backups, regardless of retention, because etcd needs
+   * the disk space.
    *
-   * @param least nothing is deleted unless this many bytes can be freed
+   * @param least the minimum number of bytes to free; nothing is deleted if fewer can be freed
    * @return whether any backup was deleted
    */
   boolean deleteForEtcdSpace(Catalog catalog, long wanted, long least) throws E2dException {
@@ -184,8 +189,8 @@ public final class Pruner {
   }
 
   /**
-   * Returns all backups that a restore of the newest state does not need, oldest first, with the
-   * hourly and daily ones last.
+   * Returns all backups that a restore of the newest state does not need, oldest first. Those that
+   * are retained as hourly or daily backups come last.
    */
   private List<Entry> expendable(Catalog catalog, Listing listing) throws E2dException {
     Set<Entry> thin = Set.copyOf(policy.thinned().superfluous(listing, ages.now(listing)));
@@ -217,8 +222,8 @@ public final class Pruner {
   }
 
   /**
-   * Deletes a backup unless it is in use. That is checked again for each backup, because deleting
-   * takes a long time.
+   * Deletes a backup unless it is in use. The store is checked again for each backup, because
+   * deleting can take a long time.
    */
   private boolean remove(Catalog catalog, Entry entry, Instant now) throws E2dException {
     if (inUse.read(catalog, now).test(entry)) {
@@ -230,12 +235,12 @@ public final class Pruner {
   }
 
   /**
-   * Provides the time for calculating ages. If the clock is ahead, all backups look old and would
-   * be deleted. So a time that is later than expected is trusted only after a day. Safe for several
-   * threads.
+   * Provides the current time for calculating the ages of backups. If the system clock is ahead,
+   * all backups look old and would be deleted. So a time that is later than expected is trusted
+   * only after a day. Thread-safe.
    */
   private static final class AgeClock {
-    /** The tolerated clock jump, which is larger than any that time synchronisation makes. */
+    /** The tolerated clock jump, which is larger than any correction by time synchronisation. */
     private static final Duration STEP = Duration.ofMinutes(10);
 
     private static final Duration BELIEVED = Duration.ofDays(1);
@@ -248,7 +253,7 @@ public final class Pruner {
     private boolean compared;
 
     /**
-     * @param usual the clock is trusted at startup if the last backup is at most this old
+     * @param usual the maximum age of the last backup at which the clock is trusted at startup
      */
     AgeClock(Timing timing, Duration usual) {
       this.usual = usual;

@@ -11,15 +11,14 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 
 /**
- * The backups that a cluster may delete. Its retention sees only its own history, so the backups of
- * another cluster displace none of them.
+ * Selects the backups that a cluster may delete. Its retention policy applies only to its own
+ * backups, so another cluster's backups never displace them. One cluster owns the store, and its
+ * backups form the main history. Backups outside that history are called diverged.
  *
- * @param all the whole store
+ * @param all the listing of the whole store
  */
 record RetentionScope(Listing all) {
-  /**
-   * For this long, the store's owner leaves diverged backups to the retention of their own cluster.
-   */
+  /** The store's owner leaves diverged backups at least this long to the cluster that made them. */
   private static final Duration ABANDONED = Duration.ofDays(30);
 
   boolean ownsStore() {
@@ -27,8 +26,8 @@ record RetentionScope(Listing all) {
   }
 
   /**
-   * Returns the backups that this cluster's retention covers: the history if it owns the store, and
-   * otherwise its own diverged backups.
+   * Returns the backups that this cluster's retention policy covers: the main history if the
+   * cluster owns the store, and otherwise its own diverged backups.
    */
   Listing own() {
     Stream<Entry> entries =
@@ -38,10 +37,7 @@ record RetentionScope(Listing all) {
     return all.with(entries.toList());
   }
 
-  /**
-   * Returns the diverged backups that are older than every period for which the owner keeps
-   * backups.
-   */
+  /** Returns the diverged backups that are older than all of the owner's retention periods. */
   Stream<Entry> abandoned(RetentionPolicy policy, Instant now) {
     Instant before =
         now.minus(
@@ -50,8 +46,8 @@ record RetentionScope(Listing all) {
   }
 
   /**
-   * Returns the diverged backups that the owner deletes before its own if space is short, the
-   * oldest first.
+   * Returns the diverged backups that a later verified backup supersedes, oldest first. If space is
+   * short, the owner deletes them before its own backups.
    */
   Stream<Entry> spare() {
     return others()

@@ -5,8 +5,8 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
 
 /**
- * Decides how much a store may hold on a disk that etcd or a kubelet needs, and when old backups
- * are deleted early. All methods are pure functions.
+ * Decides how much a backup directory (the store) may hold on a disk that etcd or a kubelet also
+ * needs, and when old backups are deleted early. All methods are pure functions.
  *
  * @param held the bytes in the store
  * @param next the expected size of the next backup
@@ -18,25 +18,28 @@ record StoreBudget(DiskSpace disk, long held, long next) {
    */
   record Deletion(long wanted, long least) {}
 
-  /** The most that the store may hold. It never grows as other files fill the disk. */
+  /** The maximum size of the store in bytes. It never increases when other files fill the disk. */
   long limit() {
     return Math.max(0, held + disk.balance());
   }
 
-  /** The bytes missing for the next backup, its published copy, and the changes until then. */
+  /**
+   * Returns how many more bytes are needed for the next backup, its copy at snapshot.file, and the
+   * incremental backups until then. Negative if there is space to spare.
+   */
   long missing() {
     long changes = Math.min(DiskReserve.LOG_FILE, limit() / 8);
     return 2 * next + changes - disk.balance();
   }
 
-  /** Whether the disk lacks the space for a history of this size to grow by a third. */
+  /** Whether the disk lacks the space for backups of this total size to grow by a third. */
   boolean isTightFor(long history) {
     return history + history / 3 > held - missing();
   }
 
   /**
-   * Returns the deletion that is due, if any. It must either give etcd or the kubelet the space
-   * that they lack, or let backups continue without using the reserve.
+   * Returns the deletion that is due, if any. A deletion must either give etcd or the kubelet the
+   * space that they lack, or let backups continue without using the space reserved for them.
    */
   Optional<Deletion> deletion() {
     long shortfall = disk.shortfall();

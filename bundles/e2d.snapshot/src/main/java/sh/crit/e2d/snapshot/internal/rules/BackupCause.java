@@ -1,6 +1,6 @@
 package sh.crit.e2d.snapshot.internal.rules;
 
-/** Every reason for a full backup, and how soon the leader's node acts on it. */
+/** The reasons for a full backup, and how soon the leader's node acts on each. */
 public enum BackupCause {
   COMMAND(Urgency.AT_ONCE, "a command needs it"),
   REPLACE_NEWER(Urgency.AT_ONCE, "the operator wants restores to use this cluster"),

@@ -5,7 +5,9 @@ import java.util.Optional;
 
 /** Decides which node acts on a {@link BackupCause}, and whether a full backup is then due. */
 public final class BackupPolicy {
-  /** Changes below this size are restored quickly, so they never cause a backup. */
+  /**
+   * Incremental backups smaller than this in total restore quickly, so they need no full backup.
+   */
   private static final long MIN_BYTES = 16 << 20;
 
   private BackupPolicy() {}
@@ -19,17 +21,18 @@ public final class BackupPolicy {
   }
 
   /**
-   * The cluster's last usable backup in its own timeline, which may be a diverged one.
+   * The cluster's last usable backup in its own timeline, even if that timeline has diverged from
+   * the store's main history.
    *
-   * @param sameKeys whether the backup has the cluster's revision and keys
-   * @param sameLog whether nothing else has changed either, such as a lease
-   * @param changes the changes that follow the backup; empty if some are missing
+   * @param sameKeys whether the backup has the cluster's current revision and keys
+   * @param sameLog whether nothing besides the keys has changed either, such as a lease
+   * @param changes the incremental backups that follow the backup; empty if some are missing
    * @param defect why the backup has to be replaced even if nothing has changed
    */
   public record LastBackup(
       boolean sameKeys, boolean sameLog, Optional<Changes> changes, Optional<BackupCause> defect) {}
 
-  /** The recorded changes and their backup. Sizes are those before compression. */
+  /** A summary of the incremental backups and their full backup. Sizes are before compression. */
   public record Changes(long bytes, long backupBytes, boolean dayOld, boolean memberLeft) {}
 
   public static Action ofLeader(BackupCause cause, boolean backupRuns) {
@@ -60,7 +63,7 @@ public final class BackupPolicy {
     };
   }
 
-  /** Returns why a backup is due; empty if the last one, with its changes, is still enough. */
+  /** Returns why a backup is due; empty if the last one and its incremental backups suffice. */
   public static Optional<BackupCause> due(BackupCause cause, Optional<LastBackup> found) {
     if (found.isEmpty()) {
       return Optional.of(cause == BackupCause.CHECK ? BackupCause.FIRST_BACKUP : cause);
@@ -89,7 +92,10 @@ public final class BackupPolicy {
     return applies ? Optional.of(cause) : Optional.empty();
   }
 
-  /** Returns the age at which a new backup is due. It allows for the time until the next check. */
+  /**
+   * Returns the age of the last backup at which a new one is due: a day, minus a margin for the
+   * wait until the next check.
+   */
   public static Duration lifetime(Duration interval) {
     return Duration.ofDays(1).minus(interval.multipliedBy(2));
   }

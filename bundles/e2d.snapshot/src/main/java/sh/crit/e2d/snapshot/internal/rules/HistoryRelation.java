@@ -1,14 +1,16 @@
 package sh.crit.e2d.snapshot.internal.rules;
 
-/** How this node's cluster is related to the history that restores use. */
+/** How this node's cluster relates to the history of backups that restores use from its store. */
 public sealed interface HistoryRelation {
   /** The cluster may add to the history, or begin one in an empty store. */
   record Continues() implements HistoryRelation {}
 
-  /** The cluster has the same ID as the store's owner, but does not continue its history. */
+  /**
+   * The cluster has the ID of the cluster that owns the store, but does not continue its history.
+   */
   record Diverged(Reason reason) implements HistoryRelation {}
 
-  /** The history is that of another cluster, or of this one before a recovery. */
+  /** The history belongs to another cluster, or to this cluster before a recovery. */
   record AnotherCluster() implements HistoryRelation {}
 
   /** The relation is not known yet, so the node leaves the history unchanged. */
@@ -16,11 +18,13 @@ public sealed interface HistoryRelation {
 
   /** Why a cluster has diverged. */
   enum Reason {
-    /** The cluster runs on a copy of the owner's disks, and the owner has answered. */
+    /**
+     * The cluster runs on a clone of the owner's disks, and the owner has said that it is alive.
+     */
     CLONE,
-    /** The cluster lacks writes that are stored. */
+    /** The cluster lacks writes that the store has. */
     ROLLED_BACK,
-    /** Other members have recovered the cluster without this cluster's members. */
+    /** A recovery has continued the cluster with other members, leaving these members out. */
     SUPERSEDED
   }
 

@@ -5,7 +5,10 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Diverged;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
 
-/** Decides whether a cluster continues the history in its store. */
+/**
+ * Decides whether a cluster continues the history of backups in its store. The store records which
+ * cluster owns it, and other clusters can ask that owner whether it is alive.
+ */
 public final class HistoryRule {
   private HistoryRule() {}
 
@@ -14,18 +17,18 @@ public final class HistoryRule {
     NONE,
     OTHER_ID,
     SAME_ID,
-    /** This cluster, which has since been recovered from a loss of quorum. */
+    /** This cluster made the backup, and has since been recovered from a loss of quorum. */
     BEFORE_OUR_RECOVERY,
-    /** A cluster with this ID that was recovered without this one's members. */
+    /** A cluster with the same ID made the backup, after a recovery that left our members out. */
     AFTER_THEIR_RECOVERY
   }
 
   /**
-   * Whether the cluster runs on the machines in the owner's record. The cluster ID does not show
-   * this, because a clone has the same ID.
+   * Whether the cluster runs on the machines that the store records for its owner. The cluster ID
+   * does not show this, because a clone of the disks has the same ID.
    */
   public enum Identity {
-    /** The record has not been read yet, or its owner still has time to answer. */
+    /** The ownership record has not been read yet, or the owner still has time to answer. */
     PENDING,
     /** The machines are not the recorded ones, and the owner has answered, now or earlier. */
     CLONE,
@@ -38,22 +41,22 @@ public final class HistoryRule {
 
   /** What a node has found out about its cluster's data. */
   public enum Evidence {
-    /** The cluster is behind what is stored, or has other data at a stored revision. */
+    /** The cluster is behind the store, or has different data at a stored revision. */
     CONTRADICTS_STORE,
     /**
-     * This node has found a contradiction before. Later writes can hide a rollback, but do not undo
-     * it.
+     * This node has found earlier that the cluster contradicts the store. That still counts,
+     * because later writes can hide a rollback but do not undo it.
      */
     CONTRADICTED_BEFORE,
     /** The data in which the node found the contradiction has since been replaced. */
     DATA_REPLACED,
     /** A member of this cluster has found a rollback, and has made a diverged backup. */
     OWN_DIVERGED_BACKUP,
-    /** The member has no quorum, so it may only lag behind. */
+    /** The member seems to contradict the store, but has no quorum, so it may just be lagging. */
     MAY_LAG
   }
 
-  /** Returns the relation. The first condition that holds decides. */
+  /** Returns the cluster's relation to the history. The first condition that holds decides. */
   public static HistoryRelation decide(Identity identity, Head head, Set<Evidence> evidence) {
     if (identity == Identity.CLONE) {
       return new Diverged(Reason.CLONE);
@@ -75,7 +78,7 @@ public final class HistoryRule {
         : new HistoryRelation.AnotherCluster();
   }
 
-  /** Whether the evidence shows that the cluster lacks stored writes. */
+  /** Whether the evidence shows that the cluster lacks writes that the store has. */
   public static boolean isRolledBack(Set<Evidence> evidence) {
     boolean stillHolds =
         evidence.contains(Evidence.CONTRADICTED_BEFORE)
@@ -86,9 +89,9 @@ public final class HistoryRule {
   }
 
   /**
-   * Returns the identity after the owner's record was read. A clone remains a clone even if its
-   * original stops answering or the store is emptied, until the operator makes it the store's
-   * owner.
+   * Returns the identity after the ownership record was read. A clone remains a clone until the
+   * operator makes it the store's owner, even if the original stops answering or the store is
+   * emptied.
    *
    * @param serves whether the cluster has a quorum, without which it does not ask the owner
    */

@@ -6,7 +6,7 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy.Action;
 
-/** Queues the backup requests for the leader's node. Any thread; a request never blocks. */
+/** Queues the backup requests for the leader's node. Thread-safe, and a request never blocks. */
 public final class BackupQueue {
   /** The last request, which stays pending until a backup that began after it has succeeded. */
   private final AtomicReference<Request> pending = new AtomicReference<>();
@@ -24,7 +24,7 @@ public final class BackupQueue {
     wake = schedule::soon;
   }
 
-  /** Returns whether the caller has to {@link #serve} the request now. */
+  /** Requests a backup, and returns whether the caller has to {@link #serve} the request now. */
   public boolean request(BackupCause cause) {
     Action action = BackupPolicy.ofLeader(cause, running);
     if (action == Action.BACK_UP_SOON || action == Action.BACK_UP_NOW) {

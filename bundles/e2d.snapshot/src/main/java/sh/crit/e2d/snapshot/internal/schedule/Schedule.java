@@ -14,9 +14,9 @@ import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.internal.runtime.Loop;
 
 /**
- * Does some work at regular intervals on the leader's node, and again soon after a failure. The
- * intervals vary a little, so that many clusters do not use a store at the same time. One run at a
- * time.
+ * Runs a job at regular intervals on the leader's node, and retries it soon after a failure. The
+ * intervals have some jitter, so that many clusters do not use a store at the same time. Runs never
+ * overlap.
  */
 public final class Schedule implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Schedule.class);
@@ -47,10 +47,10 @@ public final class Schedule implements AutoCloseable {
   /**
    * The work to do, and when to do it.
    *
-   * @param name the name for the log
+   * @param name the job's name in the log
    * @param begin the delay of the first run after this node's member has become the leader
    * @param leads whether this node's member is the leader; may block for seconds
-   * @param plan receives the time of the next run, empty on other nodes
+   * @param plan receives the time of the next run, or empty if this node's member is not the leader
    */
   public record Job(
       String name,
@@ -61,7 +61,7 @@ public final class Schedule implements AutoCloseable {
       Consumer<Optional<Instant>> plan) {}
 
   /**
-   * @param random random numbers from 0 to 1
+   * @param random supplies random numbers from 0 to 1, for the jitter
    */
   public Schedule(Job job, Timing timing, DoubleSupplier random) {
     this.job = job;
@@ -78,7 +78,10 @@ public final class Schedule implements AutoCloseable {
     loop.repeatOn(this::after, first, this::runIfDue, shorter(FIRST_RETRY, job.interval()));
   }
 
-  /** Runs the job now, or at the next check if it is running or has just run. Any thread. */
+  /**
+   * Runs the job now, or at the next check if the job is running or has just run. May be called
+   * from any thread.
+   */
   public void soon() {
     if (!wanted.getAndSet(true)
         && !running
@@ -88,7 +91,8 @@ public final class Schedule implements AutoCloseable {
   }
 
   /**
-   * Schedules a turn. A requested turn and a regular one may be due together, and must not overlap.
+   * Schedules a task under this object's lock, because a requested run and a regular run may be due
+   * together, and must not overlap.
    */
   private void after(Duration pause, Runnable turn) {
     timing.after(pause, () -> runAlone(turn));
@@ -103,7 +107,7 @@ public final class Schedule implements AutoCloseable {
     loop.close();
   }
 
-  /** Returns the time until the next check. */
+  /** Runs the job if it is due, and returns the time until the next check. */
   private Duration runIfDue() {
     if (!job.leads().getAsBoolean()) {
       failures = 0;
@@ -111,8 +115,8 @@ public final class Schedule implements AutoCloseable {
       return varied(shorter(CHECK, job.interval()));
     }
     Instant now = timing.instant();
-    // Reschedule if the clock was set back: a run that was due in an hour must not wait until the
-    // clock reaches that time again.
+    // Plan the first run, or reschedule if the clock was set back. Otherwise the run would wait
+    // until the clock reaches the planned time again.
     if (due.isEmpty() || due.get().isAfter(now.plus(wait))) {
       planIn(due.isEmpty() ? job.begin() : wait);
     }
@@ -153,7 +157,7 @@ public final class Schedule implements AutoCloseable {
     }
   }
 
-  /** Logs an error when its reason changes, and otherwise about once per interval. */
+  /** Logs a failure when its message changes, and otherwise about once per interval. */
   private void logOnce(E2dException e, Duration wait) {
     if (!e.getMessage().equals(lastFailure) || wait.compareTo(job.interval().dividedBy(2)) > 0) {
       LOG.error(

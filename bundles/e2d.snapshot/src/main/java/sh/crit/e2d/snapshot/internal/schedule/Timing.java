@@ -6,15 +6,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.runtime.Loop;
 
-/** Clock and threads, which tests replace. */
+/** Provides the clocks and runs delayed tasks, so that tests can replace both. */
 public interface Timing extends InstantSource {
   /** Returns monotonic time, which is not affected by changes of the wall clock. */
   Duration elapsed();
 
   /**
    * Runs a task on another thread after a delay, unless this object is closed first. Exceptions
-   * from the task are lost, so it should be the turn of a {@link
-   * sh.crit.e2d.internal.runtime.Loop}.
+   * from the task are lost, so the task should run through a {@link
+   * sh.crit.e2d.internal.runtime.Loop}, which logs them.
    */
   void after(Duration delay, Runnable task);
 

@@ -14,15 +14,15 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
- * Allows one backup at a time on this node, and none while old backups are deleted. Other callers
- * wait only while the running work makes progress, so that a hanging store does not block all later
- * backups and the operations that begin with one. Work that hangs is eventually aborted.
+ * Allows one backup at a time on this node, and none while old backups are being deleted. Other
+ * callers wait only while the lock's holder makes progress. A hanging store therefore does not
+ * block all later backups, or the operations that begin with a backup.
  *
- * <p>A backup is interrupted after 20 minutes without progress, but a wait for a file system cannot
- * be interrupted.
+ * <p>The holder is interrupted after 20 minutes without progress. That has no effect if it is
+ * blocked on a file system.
  */
 final class BackupLock {
-  /** The longest time without progress. */
+  /** Waiting callers give up when the lock's holder has made no progress for this long. */
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /**
@@ -46,7 +46,7 @@ final class BackupLock {
     this.watchdog = new StoreWatchdog(known, clock);
   }
 
-  /** From now on, interrupts work that has stopped making progress. */
+  /** Starts the periodic check that interrupts work which has stopped making progress. */
   void watch() {
     clock.after(
         WATCH,
@@ -56,7 +56,7 @@ final class BackupLock {
         });
   }
 
-  /** Work on the open store under the lock, which reports its progress. */
+  /** Work that runs under the lock, with the store open, and reports its progress. */
   interface Work<T> {
     T run(Catalog catalog, Consumer<String> progress) throws E2dException;
   }

@@ -20,8 +20,8 @@ import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Marks the backups of a member whose data differs, and ensures that a good backup follows. Safe
- * for several threads.
+ * Marks the backups of a member whose data differs from the majority's as having wrong data, and
+ * ensures that a good backup follows. Thread-safe.
  */
 public final class BackupRepair implements DataComparison.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepair.class);
@@ -29,8 +29,8 @@ public final class BackupRepair implements DataComparison.Listener {
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   /**
-   * The time in which the leadership moves away from a member whose data differs, unless healing is
-   * disabled.
+   * The time within which e2d moves the leadership away from a member whose data differs, unless
+   * automatic healing is disabled.
    */
   private static final Duration HANDOVER = Duration.ofSeconds(30);
 
@@ -43,8 +43,8 @@ public final class BackupRepair implements DataComparison.Listener {
   private final AtomicBoolean replacing = new AtomicBoolean();
 
   /**
-   * Whether a report has arrived since the last check, in which case a running backup may have
-   * started too early.
+   * Whether {@code reported()} was called since the last attempt to replace the backups began.
+   * Another attempt is then needed, because the running backup may have started too early.
    */
   private volatile boolean unanswered;
 
@@ -63,7 +63,7 @@ public final class BackupRepair implements DataComparison.Listener {
     this.timing = timing;
   }
 
-  /** Resumes the marking that an earlier process left unfinished. */
+  /** Resumes marking backups if an earlier e2d process did not finish. */
   public void start() {
     if (!majority.marks().all().isEmpty()) {
       after(LOOK, () -> mark(new CompletableFuture<>()));
@@ -83,8 +83,9 @@ public final class BackupRepair implements DataComparison.Listener {
   }
 
   /**
-   * Marks the backups. The first pass does not wait for a running backup, which may itself be
-   * waiting for the comparison of the members.
+   * Marks the backups, first immediately and then again once no backup is running. The first pass
+   * must not wait for a running backup, which may itself be waiting for the comparison of the
+   * members' data.
    */
   private void mark(CompletableFuture<Void> marked) {
     try (Catalog catalog = majority.store().open()) {
@@ -134,13 +135,13 @@ public final class BackupRepair implements DataComparison.Listener {
   }
 
   /**
-   * Whether this node's store has marked backups or doubtful changes, and no good backup has been
-   * made since the given time.
+   * Whether this node's store has marked backups or suspect incremental backups, and no good backup
+   * has been made since the given time.
    */
   private boolean lacksBackup(Instant since) throws E2dException {
     Listing listing = survey.refresh();
-    // With snapshot.interval auto, marks do not matter: restores rely on changes that the differing
-    // member may have recorded hours ago.
+    // With snapshot.interval auto, a new backup is needed even if none is marked. Restores then
+    // rely on incremental backups that the differing member may have recorded hours ago.
     return (settings.auto()
             || listing.entries().stream()
                 .anyMatch(e -> e.isContradicted() || e.hasSuspectChanges()))
