@@ -13,15 +13,15 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * One call of a command.
+ * One invocation of a command.
  *
- * @param name as in {@link CommandSpec#name}
- * @param flags the given flags by their long names, such as {@code --limit}, in the order of their
- *     declaration; the value is empty for a flag without one
- * @param progress takes lines that the user sees while the command works, and never blocks
- * @param download writes to a file through the command line, with the permissions of its user;
- *     empty in the shell
- * @param editor changes the configuration file through the command line; only for e2d's own
+ * @param name the command's name, as in {@link CommandSpec#name}
+ * @param flags the given flags by their long names, such as {@code --limit}, in declaration order;
+ *     a flag that takes no value maps to an empty string
+ * @param progress accepts lines that the user sees while the command runs, and never blocks
+ * @param download a stream that the command-line client writes to a file, with its user's
+ *     permissions; empty in e2d's shell
+ * @param editor has the command-line client change the configuration file; only for built-in
  *     commands
  */
 public record Call(
@@ -33,8 +33,8 @@ public record Call(
     Editor editor) {
 
   /**
-   * The prefix of an argument that holds a file's content in Base64, because the node cannot read
-   * the file. Only e2d's own commands receive such arguments.
+   * The prefix of an argument that holds a file's content in Base64 instead of its path. It is used
+   * when the node cannot read the file itself. Only built-in commands receive such arguments.
    */
   public static final String CONTENT = "data:;base64,";
 
@@ -43,10 +43,10 @@ public record Call(
     flags = Collections.unmodifiableMap(new LinkedHashMap<>(flags));
   }
 
-  /** Changes the configuration file with the rights of the user. Meant for e2d's own commands. */
+  /** Changes the configuration file with the calling user's permissions. For built-in commands. */
   @ProviderType
   public interface Editor {
-    /** For a caller that writes no files. */
+    /** The editor for a client that cannot write files. It always fails. */
     Editor NONE =
         request -> {
           throw new E2dException(
@@ -57,9 +57,9 @@ public record Call(
         };
 
     /**
-     * Returns when the file has the changes.
+     * Applies the requested changes, and returns once they are in the file.
      *
-     * @throws E2dException if the command line refuses them, or cannot write
+     * @throws E2dException if the command-line client refuses the changes, or cannot write the file
      */
     void apply(List<String> request) throws E2dException;
   }
@@ -99,9 +99,10 @@ public record Call(
   }
 
   /**
-   * The path in an argument or a value; empty for an empty text.
+   * Converts an argument or a flag's value to a path; empty for an empty string.
    *
-   * @throws E2dException if it is not absolute, because the node's directory is not the user's
+   * @throws E2dException if the path is not absolute, because the node's working directory is not
+   *     the user's
    */
   public Optional<Path> path(String typed) throws E2dException {
     if (!typed.isEmpty() && (!typed.startsWith("/") || typed.indexOf(0) >= 0)) {
@@ -110,13 +111,13 @@ public record Call(
     return typed.isEmpty() ? Optional.empty() : Optional.of(Path.of(typed).normalize());
   }
 
-  /** The error for arguments and flags that do not go together. */
+  /** Creates the error for invalid arguments or flags, or an invalid combination of them. */
   public E2dException wrong(String what) {
     return new E2dException(
         ErrorCode.BAD_USAGE, "command", name, name + ": " + what + "; see e2d help " + name);
   }
 
-  /** The error for something that this node cannot do at the moment. */
+  /** Creates the error for something that this node cannot do at the moment. */
   public E2dException refused(String why) {
     return new E2dException(ErrorCode.FAILED, "command", name, why);
   }

@@ -5,11 +5,11 @@ import org.osgi.annotation.versioning.ConsumerType;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Carries out a command in the running node. The class is a component of Declarative Services with
- * its default name, and declares the command with {@link CommandSpec}.
+ * Runs a command in the running node. An implementation is a Declarative Services component with
+ * the default component name, and declares its command with {@link CommandSpec}.
  *
- * <p>Lifecycle: the component is created for a call. While one of its references is missing, the
- * user gets {@link CommandSpec#unavailable}.
+ * <p>Lifecycle: the component is created for a call. While one of its service references is
+ * unsatisfied, the user gets the message in {@link CommandSpec#unavailable}.
  *
  * <p>Threading: calls may overlap, and may block.
  *
@@ -22,12 +22,12 @@ import sh.crit.e2d.api.error.E2dException;
 public interface Command {
 
   /**
-   * Returns the answer, and prints nothing. The call has already been validated against the
-   * command's declaration.
+   * Runs the command and returns its result, without printing anything. The call has already been
+   * validated against the command's declaration.
    */
   CommandResult<?> run(Call call) throws E2dException;
 
-  /** Returns the shell's Tab completions for the word after the call's arguments so far. */
+  /** Returns the shell's tab completions for the word that follows the arguments typed so far. */
   default List<String> complete(Call call) {
     return List.of();
   }

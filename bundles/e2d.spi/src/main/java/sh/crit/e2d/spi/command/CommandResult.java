@@ -6,21 +6,21 @@ import java.util.function.Predicate;
 /**
  * The result of a command.
  *
- * @param value what a script in the shell gets, and what {@code --output json} prints: a record, a
- *     list, a map or a plain value
- * @param format formats the value as human-readable text, without a line end after the last line.
- *     The shell also applies it to the records that a script has picked from a list
- * @param good whether the exit code is 0 instead of 1
+ * @param value the value that a script in e2d's shell receives, and that {@code --output json}
+ *     prints: a record, a list, a map or a plain value
+ * @param format formats the value as human-readable text, without a trailing newline. The shell
+ *     also applies it to the records that a script has picked from a list
+ * @param good tests the value for success: the exit code is 0 if it passes, and 1 otherwise
  */
 public record CommandResult<T>(
     T value, BiFunction<T, TextLayout, String> format, Predicate<T> good) {
 
-  /** An answer with the exit code 0. */
+  /** Creates a result with the exit code 0. */
   public CommandResult(T value, BiFunction<T, TextLayout, String> format) {
     this(value, format, any -> true);
   }
 
-  /** An answer that is one line of text. */
+  /** Creates a result that is one line of text. */
   public static CommandResult<String> of(String line) {
     return new CommandResult<>(line, (text, screen) -> TextLayout.clean(text));
   }

@@ -9,9 +9,9 @@ import org.osgi.annotation.bundle.Attribute;
 import org.osgi.annotation.bundle.Capability;
 
 /**
- * Declares a {@link Command}. bnd copies this into the bundle's manifest, from which the shell and
- * the command line know how to parse, explain and complete the command without loading its class. A
- * plugin cannot take the name of another command.
+ * Declares a {@link Command}. The bnd build tool copies the declaration into the bundle's manifest,
+ * so that e2d's shell and command line can parse, explain and complete the command without loading
+ * its class. A plugin cannot reuse the name of another command.
  */
 @Capability(namespace = "e2d.command", attribute = "class=${@class}")
 @Retention(RetentionPolicy.RUNTIME)
@@ -19,30 +19,32 @@ import org.osgi.annotation.bundle.Capability;
 @Repeatable(CommandSpec.List.class)
 public @interface CommandSpec {
 
-  /** One word in lower case, or two for a subcommand. */
+  /** The command's name: one word in lower case, or two for a subcommand. */
   @Attribute
   String name();
 
-  /** One line of help. Without it, help and completion leave the command out. */
+  /** One line of help. A command without a summary is hidden from help and tab completion. */
   @Attribute
   String summary() default "";
 
-  /** The heading under which the help lists it. */
+  /** The heading under which the help lists the command. */
   @Attribute
   Section section() default Section.PLUGINS;
 
   /**
-   * Its arguments, such as {@code NAME}, {@code [NAME]}, {@code KEY VALUE...} or {@code on|off}.
-   * The command line makes an argument named {@code FILE} or {@code DIR} absolute.
+   * The command's arguments, such as {@code NAME}, {@code [NAME]}, {@code KEY VALUE...} or {@code
+   * on|off}. The command line converts an argument named {@code FILE} or {@code DIR} to an absolute
+   * path.
    */
   @Attribute
   String arguments() default "";
 
   /**
-   * Its flags with their help, such as {@code "--all: for all nodes"} or {@code "-n, --limit N: the
-   * maximum number of rows"}. A value named {@code N} must be a number from 1, and one named {@code
-   * a|b} one of those words. The command line makes a {@code FILE} or {@code DIR} absolute. Every
-   * command also has {@code --output}, {@code --config}, {@code --timeout} and {@code --help}.
+   * The command's flags with their help texts, such as {@code "--all: for all nodes"} or {@code
+   * "-n, --limit N: the maximum number of rows"}. A value named {@code N} must be a positive
+   * integer, and a value named {@code a|b} must be one of those words. The command line converts a
+   * {@code FILE} or {@code DIR} to an absolute path. Every command also has {@code --output},
+   * {@code --config}, {@code --timeout} and {@code --help}.
    */
   @Attribute
   String[] flags() default {};
@@ -59,7 +61,10 @@ public @interface CommandSpec {
   @Attribute
   String unavailable() default "";
 
-  /** Whether the command needs a cluster that e2d runs. A companion then refuses it. */
+  /**
+   * Whether the command needs a cluster that e2d runs. If so, e2d refuses the command in companion
+   * mode, where it does not run etcd itself.
+   */
   @Attribute
   boolean ownCluster() default false;
 

@@ -14,7 +14,7 @@ public interface EndlessAnswer {
   /** Waits for the next part. */
   CommandResult<?> next() throws InterruptedException;
 
-  /** Returns the result that the command has to return for this answer. */
+  /** Wraps this stream in the result that the command must return. */
   default CommandResult<EndlessAnswer> result() {
     return new CommandResult<>(this, (feed, screen) -> "");
   }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.common.text.HumanText;
 
-/** Collects the lines of an answer: labelled fields, lists under a heading, tables. */
+/** Builds a command's text output from labelled fields, lists under a heading, and tables. */
 public final class TextBuilder {
   private static final int LABEL_WIDTH = 15;
   private static final String BULLET = "  - ";
@@ -16,7 +16,7 @@ public final class TextBuilder {
     this.screen = screen;
   }
 
-  /** A labelled value; omitted if the value is empty. */
+  /** Adds a labelled value, unless the value is empty. */
   public TextBuilder field(String label, TextStyle tone, String value) {
     if (!value.isEmpty()) {
       String indent = " ".repeat(LABEL_WIDTH);
@@ -30,12 +30,12 @@ public final class TextBuilder {
     return field(label, TextStyle.PLAIN, value);
   }
 
-  /** A labelled time with its age. */
+  /** Adds a labelled time with its age. */
   public TextBuilder time(String label, String time) {
     return field(label, screen.time(time));
   }
 
-  /** A heading with its items; omitted if there are none. */
+  /** Adds a heading with its items, unless there are no items. */
   public TextBuilder list(String heading, TextStyle tone, List<String> items) {
     if (!items.isEmpty()) {
       lines.add(screen.paint(tone, heading));
@@ -44,7 +44,7 @@ public final class TextBuilder {
     return this;
   }
 
-  /** One item of a list. */
+  /** Adds one item of a list. */
   public TextBuilder item(TextStyle tone, String text) {
     paragraph(BULLET, " ".repeat(BULLET.length()), tone, text);
     return this;
@@ -55,7 +55,7 @@ public final class TextBuilder {
     return this;
   }
 
-  /** A line to be copied, which is never wrapped. */
+  /** Adds a line that is never wrapped, so that the user can copy it. */
   public TextBuilder copyable(TextStyle tone, String text) {
     lines.add(screen.paint(tone, TextLayout.clean(text)));
     return this;
@@ -66,7 +66,7 @@ public final class TextBuilder {
     return this;
   }
 
-  /** An empty line, unless the page is empty or ends with one. */
+  /** Adds an empty line, unless the text is empty or already ends with an empty line. */
   public TextBuilder gap() {
     if (!lines.isEmpty() && !lines.get(lines.size() - 1).isEmpty()) {
       lines.add("");
@@ -74,7 +74,7 @@ public final class TextBuilder {
     return this;
   }
 
-  /** The whole page, without a line end after its last line. */
+  /** Returns the whole text, without a trailing newline. */
   public String text() {
     return String.join("\n", lines).stripTrailing();
   }

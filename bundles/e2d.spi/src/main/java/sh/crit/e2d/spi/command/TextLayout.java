@@ -8,12 +8,12 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.text.ShellQuoting;
 
 /**
- * The properties of the output.
+ * Describes how a command's text is displayed.
  *
- * @param width columns; 0 if lines may have any length (a file, a pipe)
+ * @param width the number of columns; 0 if lines may have any length (a file, a pipe)
  * @param colours whether escape sequences are supported
  * @param caller the prefix of the commands that the output suggests, for example {@code "e2d "}
- * @param now the time from which ages are counted; empty to show none
+ * @param now the current time, from which ages are calculated; empty to show no ages
  */
 public record TextLayout(int width, boolean colours, String caller, Optional<Instant> now) {
   private static final int NARROWEST = 20;
@@ -27,7 +27,7 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
     width = width <= 0 ? 0 : Math.max(NARROWEST, width);
   }
 
-  /** The terminal of a user of the command line. */
+  /** Creates the layout for the terminal of a command-line user. */
   public TextLayout(int width, boolean colours) {
     this(width, colours, PROGRAM, Optional.empty());
   }
@@ -58,11 +58,11 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
   }
 
   /**
-   * The output of a client. A client that does not know its width writes to a file or a pipe,
-   * whatever {@code TERM} is set to, so it gets no colours.
+   * Returns the layout for a client's terminal. A client that does not know its width writes to a
+   * file or a pipe, whatever {@code TERM} is set to, so it gets no colours.
    *
-   * @param terminalType as in {@code TERM}; empty or {@code dumb} for no terminal
-   * @param columns 0 if unknown
+   * @param terminalType the value of {@code TERM}; empty or {@code dumb} if there is no terminal
+   * @param columns the terminal's width; 0 if unknown
    */
   public static TextLayout of(String terminalType, int columns) {
     String type = terminalType.toLowerCase(Locale.ROOT);
@@ -79,13 +79,13 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
   }
 
   /**
-   * The text on one line without control characters. Names and reasons come from other machines and
-   * must not control the operator's terminal.
+   * Returns the text on one line, without control characters. Text such as names and error messages
+   * comes from other machines, and must not be able to control the operator's terminal.
    */
   public static String clean(String text) {
     char[] all = text.toCharArray();
     for (int i = 0; i < all.length; i++) {
-      // Most text is printable ASCII, which needs no lookup.
+      // Skip the character lookups for printable ASCII, which is most text.
       if (all[i] < ' ' || all[i] > '~') {
         all[i] =
             Character.isWhitespace(all[i]) ? ' ' : Character.isISOControl(all[i]) ? '?' : all[i];

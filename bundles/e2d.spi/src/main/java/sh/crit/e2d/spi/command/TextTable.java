@@ -27,7 +27,9 @@ public final class TextTable {
     this.numbers = Set.of(numbers);
   }
 
-  /** Adds a row. An empty cell is shown as a dash, and a cell without a title is left out. */
+  /**
+   * Adds a row. An empty cell is shown as a dash, and cells beyond the last column are left out.
+   */
   public TextTable row(TextStyle tone, String... cells) {
     Stream<String> shown = Stream.of(cells).map(c -> c.isEmpty() ? "-" : TextLayout.clean(c));
     rows.add(new Row(tone, shown.toList()));

@@ -8,10 +8,10 @@ final class WordWrap {
   private WordWrap() {}
 
   /**
-   * The lines of a text.
+   * Wraps a text into lines.
    *
-   * @param width columns, 0 for no limit; a word longer than that stays whole, so that an address
-   *     can be copied
+   * @param width the number of columns, or 0 for no limit. A longer word is not split, so that an
+   *     address can be copied
    * @return at least one line
    */
   static List<String> lines(String text, int width) {

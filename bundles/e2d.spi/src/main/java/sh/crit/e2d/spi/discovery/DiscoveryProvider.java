@@ -13,28 +13,28 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.service.DoctorView.Result;
 
 /**
- * Finds peers. A provider is an OSGi service with the property {@link #TYPE_PROPERTY}, the value of
- * {@code discovery.type} that selects it.
+ * Finds a node's peers. A provider is an OSGi service whose property {@link #TYPE_PROPERTY} holds
+ * the value of {@code discovery.type} that selects the provider.
  *
- * <p>Its bundle lists its types in the manifest header {@code E2D-Discovery-Types}, which is used
- * to check the configuration before the framework starts: {@code
- * dns/a;needs=name;takes=port+server} lists the keys that {@code discovery.matches} must have and
- * may have. {@code needs=*} means at least one key of any name, {@code takes=*} any keys. If
- * neither is given, any keys are allowed. {@code env=A+B} lists environment variables of which one
- * must be set.
+ * <p>The provider's bundle lists its types in the manifest header {@code E2D-Discovery-Types},
+ * which is used to check the configuration before the OSGi framework starts. In an entry such as
+ * {@code dns/a;needs=name;takes=port+server}, {@code needs} lists the required keys of {@code
+ * discovery.matches}, and {@code takes} the optional ones. {@code needs=*} means at least one key
+ * of any name, and {@code takes=*} any keys. If neither is given, any keys are allowed. {@code
+ * env=A+B} lists environment variables of which one must be set.
  *
  * <p><b>Lifecycle.</b> May be registered and unregistered at any time; holds no state that matters
  * between calls. <b>Threading.</b> Called on a worker thread, one call at a time. Only {@link
  * #notice} may run concurrently with another method, though never with itself. <b>Errors.</b>
- * {@link E2dException}: retryable if another attempt may help. The caller retries after increasing
- * pauses, so a provider does not retry itself. An empty answer means that there are certainly no
- * peers, so never return an empty or partial answer for a failure; a failure may carry a {@link
+ * {@link E2dException}: retryable if another attempt may help. The caller retries with backoff, so
+ * a provider does not retry itself. An empty answer means that there are certainly no peers, so
+ * never return an empty or partial answer for a failure; the exception may carry a {@link
  * PartialAnswer}. Messages contain no secrets. <b>Cancellation.</b> Must return by the deadline and
  * when interrupted. After an interrupt, it restores the interrupt flag and throws CANCELLED.
  *
- * <p>The providers for clouds leave out machines that are stopped, suspended or shelved, even if
- * they hold a member's data. They report them in {@link #machines}, so that empty nodes wait for
- * them.
+ * <p>Cloud providers do not return stopped, suspended or shelved machines as peers, even if those
+ * hold a member's data. They report such machines in {@link #machines}, so that nodes without data
+ * wait for them.
  */
 @ConsumerType
 public interface DiscoveryProvider {
@@ -49,23 +49,24 @@ public interface DiscoveryProvider {
   Answer discover(Query query) throws E2dException;
 
   /**
-   * How often a waiting node calls {@link #discover} once nothing has changed for a minute: from 5
-   * to 25 seconds. Optional, for a platform with a low rate limit. If the interval exceeds five
-   * seconds, {@link #state} is called proportionally less often, and {@link #machines} follows each
-   * call of {@link #discover}, so that it can reuse the list. A node without a quorum asks again
-   * before it acts. Ignored unless {@link #machines} is supported.
+   * Returns how often a waiting node calls {@link #discover} once nothing has changed for a minute:
+   * every 5 to 25 seconds. Override this for a platform with a low rate limit. If the interval
+   * exceeds five seconds, {@link #state} is called proportionally less often, and {@link #machines}
+   * is called after each {@link #discover}, so that it can reuse that call's list. A node without a
+   * quorum queries the provider again before it acts. Ignored unless {@link #machines} is
+   * supported.
    */
   default Duration waitingInterval() {
     return Duration.ofSeconds(5);
   }
 
   /**
-   * Watches for changes of the answer while the query is the configured one. Optional: without it
-   * the provider is only called at intervals.
+   * Watches for changes in the answer to a query, for as long as that query is configured.
+   * Optional: without it the provider is only polled.
    *
    * @param query the query for {@link #discover}; it may be invalid
-   * @param changed to be called when the answer may have changed, on any thread and at most about
-   *     once a second. Then {@link #discover} is called immediately, even after a failure
+   * @param changed the callback to run when the answer may have changed, on any thread and at most
+   *     about once a second. e2d then calls {@link #discover} immediately, even after a failure
    * @return a handle that stops the watch; not null. This method and closing the handle must both
    *     return immediately
    */
@@ -74,19 +75,19 @@ public interface DiscoveryProvider {
   }
 
   /**
-   * Describes the machines that match the query, in whatever state, and those with the given IDs
+   * Returns all machines that match the query, in whatever state, plus those among the given IDs
    * that are proven to be gone. Optional: without it, nodes learn no zones from this provider, and
-   * wait for an operator when a majority of the machines never returns. A waiting node calls it
-   * every five seconds, or after each {@link #waitingInterval}.
+   * wait for an operator when a majority of the machines never returns. A waiting node calls this
+   * method every five seconds, or after each {@link #waitingInterval}.
    *
-   * <p>A cluster is recovered without the machines that are reported as gone, so only proof counts.
-   * A machine that is merely missing from a list is not gone. Never return only some of the
-   * matching machines, but leave out those in a warm pool.
+   * <p>A cluster is recovered without the machines that are reported as gone, so report this only
+   * with proof. A machine that is merely missing from a list is not gone. Never return an
+   * incomplete list of the matching machines, except that machines in a warm pool must be left out.
    *
-   * @param ids the IDs of machines whose nodes are unreachable or that the backup store lists. They
-   *     come from earlier answers, possibly on other nodes. A machine that does not match the query
-   *     and is not proven to be gone is left out of the answer, and so is a machine of another
-   *     provider, account or region
+   * @param ids the IDs of machines whose nodes are unreachable, or that are listed in the backup
+   *     store. They come from earlier answers, possibly on other nodes. A machine that does not
+   *     match the query and is not proven to be gone is left out of the answer, and so is a machine
+   *     of another provider, account or region
    * @return empty if this provider never describes machines; then {@link #notice} and {@link
    *     #lifecycle} are not called either
    */
@@ -95,35 +96,37 @@ public interface DiscoveryProvider {
   }
 
   /**
-   * Looks up one machine, whether or not it matches the query. An empty node calls this about twice
-   * a minute for the machines that its backup store lists and {@link #machines} lacks, and restores
-   * nothing while one of them is stopped or starting. Optional: without it, nodes wait only for
-   * matching machines.
+   * Looks up one machine, whether or not it matches the query. A node without data calls this about
+   * twice a minute for each machine that is listed in its backup store but not returned by {@link
+   * #machines}. The node restores nothing while one of these is stopped or starting. Optional:
+   * without it, nodes wait only for matching machines.
    *
-   * @param id read from the store, so check its form
+   * @param id the machine's ID. It is read from the backup store, so validate it
    * @return empty if the machine is unknown, in a warm pool, or of another provider, account or
    *     region. Nothing that this method returns counts as proof that the machine is gone
-   * @throws E2dException also if the platform cannot report the state; the last answer then remains
-   *     valid
+   * @throws E2dException on any failure, including when the platform cannot report the state; the
+   *     last answer then remains valid
    */
   default Optional<CloudMachine.State> state(Query query, String id) throws E2dException {
     return Optional.empty();
   }
 
   /**
-   * Returns what the platform has announced to this machine. It is called every two seconds, even
-   * while another method runs, so it queries only a local service. After a failure the last answer
-   * remains valid.
+   * Returns what the platform has announced for this machine, such as its termination. Called every
+   * two seconds, even while another method runs, so it must query only a local service. After a
+   * failure the last answer remains valid.
    */
   default MachineNotice notice(Query query) throws E2dException {
     return MachineNotice.NONE;
   }
 
   /**
-   * Lets a platform that is waiting for this machine proceed, or asks it for more time.
+   * Answers a platform that waits for this machine before it completes a launch or termination:
+   * lets it proceed, or asks it for more time.
    *
-   * @param id the ID of this machine; empty if no answer of {@link #machines} has its address
-   * @return whether the platform is waiting or is about to, so that the call is repeated within
+   * @param id the ID of this machine; empty if {@link #machines} has returned no machine with this
+   *     machine's address
+   * @return true if the platform is waiting or is about to; the call is then repeated within
    *     seconds. Otherwise it is repeated when the readiness changes, and about once a minute
    */
   default boolean lifecycle(Query query, String id, Readiness readiness) throws E2dException {
@@ -140,7 +143,7 @@ public interface DiscoveryProvider {
    * Checks for {@code e2d doctor} whether the platform is set up well for a cluster. Changes
    * nothing.
    *
-   * @param id as for {@link #lifecycle}
+   * @param id the ID of this machine, as for {@link #lifecycle}
    */
   default List<Advice> examine(Query query, String id) throws E2dException {
     return List.of();
@@ -155,15 +158,15 @@ public interface DiscoveryProvider {
   record Advice(Result result, String detail, String remedy) {}
 
   /**
-   * What a platform may do with this machine. Any other step that the platform is waiting for must
-   * keep waiting.
+   * The step that the platform may take with this machine. If the platform is waiting to take a
+   * different step, it must keep waiting.
    */
   enum Readiness {
     /** The platform must keep waiting. */
     BUSY,
     /** The platform may finish launching the machine. */
     IN_SERVICE,
-    /** The platform may finish terminating the machine, or put it into reserve. */
+    /** The platform may finish terminating the machine, or move it to a warm pool. */
     DISPENSABLE
   }
 
@@ -181,7 +184,7 @@ public interface DiscoveryProvider {
    *
    * @param matches the configuration's {@code discovery.matches}
    * @param defaultPort the gossip port of peers whose address has none
-   * @param deadline for the whole call
+   * @param deadline the time limit for the whole call
    */
   record Query(Map<String, String> matches, int defaultPort, Duration deadline) {
     public Query {
@@ -192,10 +195,10 @@ public interface DiscoveryProvider {
   /**
    * The answer of a provider.
    *
-   * @param peers in the order in which they were found, each once; a host may be a name, which is
-   *     resolved later
-   * @param leftOut what was found but is not a peer, one line each with the reason, for operators;
-   *     control characters are replaced by spaces
+   * @param peers the peers in the order in which they were found, without duplicates; a host may be
+   *     a DNS name, which is resolved later
+   * @param leftOut one line for operators about each thing that was found but is not a peer, with
+   *     the reason; control characters are replaced by spaces
    */
   record Answer(List<HostPort> peers, List<String> leftOut) {
     public Answer {

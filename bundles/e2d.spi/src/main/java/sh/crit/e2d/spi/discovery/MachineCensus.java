@@ -17,10 +17,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * Implements {@link DiscoveryProvider#machines} for a platform that forgets a deleted machine. Such
- * a platform also reports the machines of other accounts as nonexistent, and may do so for a new
- * machine. So a machine is gone only if the list lacks it, the list has another machine of the same
- * scope, and the platform has reported it as nonexistent twice in a row, ten seconds apart.
+ * Implements {@link DiscoveryProvider#machines} for a platform that keeps no record of deleted
+ * machines. Such a platform also answers "no such machine" for the machines of other accounts, and
+ * may do so for a new machine. So a machine counts as gone only if it is not in the list of
+ * matching machines, that list has another machine of the same scope (such as a project), and the
+ * platform has answered "no such machine" twice in a row, ten seconds apart.
  *
  * <p>A provider keeps one instance, and calls it on one thread at a time.
  */
@@ -29,8 +30,8 @@ public final class MachineCensus {
   private static final Duration CONFIRMATION = Duration.ofSeconds(10);
 
   /**
-   * The pause between lookups of an unlisted machine. A machine that has only lost its tag may stay
-   * unreachable for days.
+   * The pause between lookups of an unlisted machine. Lookups may go on for days if the machine
+   * still exists and has only lost the tag by which it was discovered.
    */
   private static final Duration RECHECK = Duration.ofMinutes(1);
 
@@ -42,7 +43,7 @@ public final class MachineCensus {
   private final Map<String, Denials> denials = new HashMap<>();
   private Listed last;
 
-  /** Lists the machines that match. */
+  /** Lists the machines that match the discovery query. */
   @FunctionalInterface
   @ConsumerType
   public interface Lister {
@@ -50,16 +51,16 @@ public final class MachineCensus {
     void list(PeerSearch search) throws E2dException;
   }
 
-  /** Asks the platform for one machine. */
+  /** Asks the platform whether a machine exists. */
   @FunctionalInterface
   @ConsumerType
   public interface Lookup {
     /**
      * Whether the platform's own error response says that there is no such machine. A bare status
-     * 404 may come from a proxy.
+     * 404 is not enough, because it may come from a proxy.
      *
-     * @param scope the scope of a listed machine
-     * @param key as reported by another node, so check its form
+     * @param scope the scope in the machine's ID, which a listed machine also has
+     * @param key the key in the machine's ID. Another node has reported it, so validate it
      */
     boolean denies(PeerSearch search, String scope, String key) throws E2dException;
   }
@@ -67,8 +68,8 @@ public final class MachineCensus {
   private record Listed(Map<String, String> matches, List<CloudMachine> machines, long endNanos) {}
 
   /**
-   * The lookup state of a machine. {@code pause} is the pause after the next lookup that finds the
-   * machine.
+   * The lookup state of an unlisted machine. {@code inRow} counts consecutive "no such machine"
+   * answers. {@code pause} is how long to wait if the next lookup finds that the machine exists.
    */
   private record Denials(int inRow, long nextNanos, Duration pause) {
     boolean prove() {
@@ -88,8 +89,8 @@ public final class MachineCensus {
   /**
    * Creates a census for a platform with a low rate limit.
    *
-   * @param lookupInterval unlisted machines that still exist are looked up less and less often,
-   *     until all of them together cause one request per interval
+   * @param lookupInterval the target interval between lookups. Unlisted machines that still exist
+   *     are looked up less and less often, until together they cause one request per interval
    */
   public MachineCensus(
       Duration listLife,
@@ -109,15 +110,15 @@ public final class MachineCensus {
    *
    * @param scope something that only machines of one account share, such as a project or a network.
    *     If it is empty, the machine is never reported as gone
-   * @param key identifies the machine within the scope permanently; without {@code @}
+   * @param key identifies the machine within the scope permanently; must not contain {@code @}
    */
   public static String id(String scope, String key) {
     return scope.isEmpty() ? key : key + "@" + scope;
   }
 
   /**
-   * Answers {@link DiscoveryProvider#discover} from a new list, which {@link #machines} reuses if
-   * it is complete.
+   * Implements {@link DiscoveryProvider#discover} by listing the machines again. If the list is
+   * complete, {@link #machines} reuses it.
    */
   public DiscoveryProvider.Answer discover(PeerSearch search) throws E2dException {
     long endNanos = after(listLife);

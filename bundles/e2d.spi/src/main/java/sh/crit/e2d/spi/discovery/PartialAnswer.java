@@ -7,8 +7,8 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 /**
  * The cause of a {@link DiscoveryProvider#discover} failure in which some peers were still found,
  * for example when one zone does not answer. A node contacts these peers and may join their
- * cluster. For all other purposes the search has failed, so no cluster is bootstrapped or recovered
- * based on it.
+ * cluster. For all other purposes the search counts as failed, so no cluster is bootstrapped or
+ * recovered based on it.
  */
 public final class PartialAnswer extends Exception {
   private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ public final class PartialAnswer extends Exception {
   private final transient Answer found;
 
   /**
-   * @param found not null
+   * @param found the peers that were found; not null
    */
   public PartialAnswer(Answer found) {
     super("found " + found.peers() + ", but there may be more", null, false, false);

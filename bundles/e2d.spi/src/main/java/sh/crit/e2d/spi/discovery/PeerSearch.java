@@ -18,8 +18,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * One call of {@link DiscoveryProvider#discover} or {@link DiscoveryProvider#machines} that asks an
- * HTTP API: its matches, its deadline, its errors, and what it has found. For one thread.
+ * Holds the state of one call of {@link DiscoveryProvider#discover} or {@link
+ * DiscoveryProvider#machines} that queries an HTTP API: the {@code discovery.matches} settings, the
+ * deadline, the errors and the results so far. Not thread-safe.
  */
 public final class PeerSearch {
   private final Query query;
@@ -35,8 +36,8 @@ public final class PeerSearch {
   /**
    * Begins the search; its deadline counts from now.
    *
-   * @param operation for errors, for example {@code discovery.hetzner}
-   * @param platform the first words of messages, for example {@code Hetzner Cloud}
+   * @param operation the operation name for errors, for example {@code discovery.hetzner}
+   * @param platform the name with which messages begin, for example {@code Hetzner Cloud}
    */
   public PeerSearch(Query query, String operation, String platform) {
     this.query = query;
@@ -71,13 +72,15 @@ public final class PeerSearch {
   }
 
   /**
-   * Parses an answer.
+   * Parses an HTTP response.
    *
-   * @param reader parses the body; if it throws an exception or returns null, the answer is invalid
-   * @param reason extracts the server's message from the body of an error response; may fail in the
-   *     same ways
-   * @param remedy what helps if access is denied
-   * @throws E2dException for any status but 200, retryable unless somebody must correct something
+   * @param reader parses the body; if it throws an exception or returns null, the response is
+   *     invalid
+   * @param reason extracts the server's message from the body of an error response; it may also
+   *     throw or return null
+   * @param remedy the advice to show if access is denied
+   * @throws E2dException for any status but 200; retryable unless the configuration must be
+   *     corrected
    */
   public <T> T read(
       Reply reply, Function<String, T> reader, Function<String, String> reason, String remedy)
@@ -111,10 +114,11 @@ public final class PeerSearch {
   }
 
   /**
-   * Records a machine that matches, whether or not it is a peer.
+   * Records a machine that matches the query, whether or not it is a peer.
    *
-   * @param id empty if the platform has sent none, which fails only {@link #machines}
-   * @param zone null if it is not known
+   * @param id the machine's ID; empty if the platform has sent none, which makes only {@link
+   *     #machines} fail
+   * @param zone the machine's zone; null if it is not known
    */
   public void describe(String id, Optional<String> host, String zone, State state) {
     if (id.isEmpty()) {
@@ -126,9 +130,9 @@ public final class PeerSearch {
   }
 
   /**
-   * All machines that were described, each once.
+   * Returns all machines that were described, without duplicates.
    *
-   * @throws E2dException if some may be missing
+   * @throws E2dException if the list may be incomplete
    */
   public List<CloudMachine> machines() throws E2dException {
     if (!gaps.isEmpty()) {
@@ -144,15 +148,16 @@ public final class PeerSearch {
     return gaps.isEmpty() && !lacksId;
   }
 
-  /** Records something that matches but is not a peer. */
+  /** Records something that matches the query but is not a peer, with the reason. */
   public void leaveOut(String what, String why) {
     leftOut.add(what + ": " + why);
   }
 
   /**
-   * Records why peers may be missing, so that the search can go on for the others.
+   * Records a failure that may have hidden some peers, so that the search can continue for the
+   * others.
    *
-   * @throws E2dException the failure itself if the search was cancelled
+   * @throws E2dException the given failure, if the search was cancelled
    */
   public void mayLack(E2dException failure) throws E2dException {
     if (failure.code() == ErrorCode.CANCELLED) {
@@ -164,7 +169,8 @@ public final class PeerSearch {
   /**
    * Returns everything that was found, if the search was complete.
    *
-   * @throws E2dException the first failure of {@link #mayLack}, with a {@link PartialAnswer}
+   * @throws E2dException the first failure passed to {@link #mayLack}, with a {@link PartialAnswer}
+   *     as its cause
    */
   public Answer complete() throws E2dException {
     if (gaps.isEmpty()) {
@@ -188,7 +194,7 @@ public final class PeerSearch {
     return new E2dException(code, operation, platform, platform + " " + what);
   }
 
-  /** An error in a key of {@code discovery.matches}. */
+  /** Creates the error for an invalid setting in {@code discovery.matches}. */
   public E2dException wrong(String key, String why) {
     String name = "discovery.matches." + key;
     return new E2dException(ErrorCode.BAD_CONFIGURATION, operation, name, name + ": " + why);

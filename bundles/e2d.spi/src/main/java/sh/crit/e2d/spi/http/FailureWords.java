@@ -9,7 +9,9 @@ import sh.crit.e2d.common.process.JavaInstallation;
 final class FailureWords {
   private FailureWords() {}
 
-  /** The reason of a failure; many exceptions of the JDK have no message. */
+  /**
+   * Returns a readable reason for a failure, even for the many JDK exceptions without a message.
+   */
   static String of(Throwable failure) {
     for (Throwable e = failure; e != null; e = e.getCause()) {
       if (e instanceof UnresolvedAddressException || e instanceof UnknownHostException) {

@@ -29,15 +29,15 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.Backoff;
 
 /**
- * A client for a cloud's HTTP API. It follows the rules for plugins.
+ * A client for a cloud's HTTP API. It behaves as e2d requires of plugins.
  *
  * <p><b>Lifecycle.</b> Needs no resources before its first request; {@link #close} aborts running
- * requests and rejects new ones. <b>Threading.</b> Safe for several threads. <b>Errors.</b> {@link
- * E2dException}: UNREACHABLE if there was no response, with the URL but without its query, which
- * may be a secret; a response of any status is a {@link Reply}. Redirects are not followed, because
- * they could send the token to another server. The proxies of {@link Proxies} are used.
- * <b>Cancellation.</b> An interrupt aborts a request with CANCELLED, and the thread stays
- * interrupted.
+ * requests and rejects new ones. <b>Threading.</b> Safe for several threads. <b>Errors.</b> A
+ * response of any status is returned as a {@link Reply}. If there is no response, an {@link
+ * E2dException} with UNREACHABLE is thrown. Its message has the URL without the query, which may be
+ * a secret. Redirects are not followed, because they could send the token to another server. {@link
+ * Proxies} selects the proxy. <b>Cancellation.</b> An interrupt aborts a request with CANCELLED,
+ * and the thread stays interrupted.
  */
 public final class HttpApi implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
@@ -45,8 +45,8 @@ public final class HttpApi implements AutoCloseable {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
   private static final int ATTEMPTS = 5;
   private static final int PATIENT_ATTEMPTS = 10;
-  // The first pause between attempts is the timeout divided by this, half a second by default. Each
-  // further pause doubles, up to 60 times the first.
+  // The first pause between attempts is the timeout divided by this number, which gives half a
+  // second by default. Each further pause doubles, up to 60 times the first.
   private static final int PAUSES = 90;
 
   private final String operation;
@@ -58,21 +58,21 @@ public final class HttpApi implements AutoCloseable {
   private final LazyHttpClient client;
   private volatile Runnable counter = () -> {};
 
-  /** Creates the request for each connection, with a valid token. */
+  /** Creates a download's request, with a valid token. Called again for each new connection. */
   @ConsumerType
   public interface Source {
     /** The request for the whole object; not null. */
     HttpRequest request() throws E2dException;
   }
 
-  /** Creates the request for a range of the object for each connection, with a valid token. */
+  /** Creates a download's range request, with a valid token. Called for each new connection. */
   @ConsumerType
   public interface Ranges {
-    /** The request with this value of the header {@code Range}; not null. */
+    /** Returns the request with the given value in its {@code Range} header; not null. */
     HttpRequest request(String range) throws E2dException;
   }
 
-  /** Converts an answer without the requested content to an error. */
+  /** Converts a response that lacks the requested content to an error. */
   @ConsumerType
   public interface Refusal {
     /** The error; never null. */
@@ -80,7 +80,7 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * @param operation for errors, for example {@code discovery.hetzner}
+   * @param operation the operation name for errors, for example {@code discovery.hetzner}
    */
   public HttpApi(String operation) {
     this(operation, TIMEOUT);
@@ -88,14 +88,14 @@ public final class HttpApi implements AutoCloseable {
 
   /**
    * @param timeout how long a request may make no progress; the default is 45 seconds. For long
-   *     polls, it must be longer than the server's
+   *     polling, it must be longer than the server's own timeout
    */
   public HttpApi(String operation, Duration timeout) {
     this(operation, timeout, Proxies.ofEnvironment());
   }
 
   /**
-   * @param proxies used instead of those in this process's environment
+   * @param proxies the proxies to use instead of those in this process's environment
    */
   public HttpApi(String operation, Proxies proxies) {
     this(operation, TIMEOUT, proxies);
@@ -119,7 +119,7 @@ public final class HttpApi implements AutoCloseable {
     return new HttpApi(operation, timeout, proxies, client);
   }
 
-  /** Reports each request of this client from now on, including retries. */
+  /** Runs the callback for each request that this client sends from now on, including retries. */
   public void countRequests(Runnable each) {
     counter = each;
   }
@@ -135,12 +135,13 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * Reads the address of an API that an operator can configure.
+   * Reads an API's URL from an environment variable, or uses {@code usual} if the variable is not
+   * set.
    *
-   * @param key the environment variable. Errors contain its name but not its value, which may have
-   *     a password
-   * @return the address without a trailing slash
-   * @throws E2dException BAD_CONFIGURATION if it is not {@code http(s)://HOST[:PORT][/PATH]}
+   * @param key the variable's name. Errors contain the name but not the value, which may include a
+   *     password
+   * @return the URL without a trailing slash
+   * @throws E2dException BAD_CONFIGURATION if the URL is not {@code http(s)://HOST[:PORT][/PATH]}
    */
   public static String endpoint(Map<String, String> environment, String key, String usual)
       throws E2dException {
@@ -176,12 +177,12 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * Sends a request once. For discovery, where the caller retries. After a 429 or 503 with {@code
-   * Retry-After}, further calls for this address return the same answer without a request until
-   * that time is over, but for at most ten minutes.
+   * Sends a request once. Meant for discovery, where the caller retries. After a 429 or 503 with
+   * {@code Retry-After}, further calls for the same address return that response without sending a
+   * request, until the given time has passed, but for at most ten minutes.
    *
-   * @param deadline for the request and the whole answer
-   * @return an answer of any status
+   * @param deadline the time limit for the request and the whole response
+   * @return a response of any status
    */
   public Reply ask(HttpRequest request, Duration deadline) throws E2dException {
     Optional<Reply> refusal = pauses.refusal(shown(request.uri()));
@@ -198,19 +199,20 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * Sends a request up to five times, with pauses, while there is no answer or a temporary error:
-   * 408, 429 (after {@code Retry-After}, but at most 30 seconds) or 5xx. Each attempt may take as
-   * long as it makes progress. For storage; the request must be safe to repeat.
+   * Sends a request, and retries it if there is no response or a temporary error (408, 429 or 5xx).
+   * Makes up to five attempts, with pauses that honour {@code Retry-After} for up to 30 seconds. An
+   * attempt is not aborted as long as it makes progress. Meant for storage; the request must be
+   * safe to repeat.
    *
-   * @return an answer of any status, after the last attempt also one with a temporary error
+   * @return a response of any status, which may be a temporary error if the last attempt had one
    */
   public Reply call(HttpRequest request) throws E2dException {
     return call(request, status -> false);
   }
 
   /**
-   * Sends a request with retries, for a server that answers with these statuses while it is
-   * temporarily unavailable. Waits up to two minutes.
+   * Sends a request with retries. If {@code away} matches a response's status, the server counts as
+   * temporarily unavailable, and the retries continue for up to two minutes.
    */
   Reply call(HttpRequest request, IntPredicate away) throws E2dException {
     return attempts(request, away, Replies::whole);
@@ -220,11 +222,11 @@ public final class HttpApi implements AutoCloseable {
    * Reads immutable content, for example one version of an object. If a connection breaks, a new
    * one continues at the same position.
    *
-   * @param source creates the requests, to which a {@code Range} is added
+   * @param source creates the requests, to which a {@code Range} header is added
    * @param offset the position of the first byte
    * @param end the total length; if there is less content, the stream ends with an error
-   * @param refusal converts other answers to errors
-   * @return must be closed; sends no request if there is nothing to read
+   * @param refusal converts a response without the content to an error
+   * @return a stream that the caller must close. No request is sent if there is nothing to read
    */
   public InputStream read(Source source, long offset, long end, Refusal refusal)
       throws E2dException {
@@ -232,9 +234,10 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * Reads immutable content from a server whose {@code If-Match} cannot be relied on.
+   * Reads immutable content from a server that may not enforce {@code If-Match}.
    *
-   * @param same whether an answer is of the wanted version; otherwise it counts as status 412
+   * @param same tests whether a response has the wanted version; if not, the response is treated as
+   *     status 412
    */
   public InputStream read(
       Source source, long offset, long end, Predicate<HttpHeaders> same, Refusal refusal)
@@ -298,7 +301,7 @@ public final class HttpApi implements AutoCloseable {
         if (!passing || attempt == last) {
           return use.of(response, unclear);
         }
-        // A request that was rate-limited has had no effect.
+        // A failed attempt may have had an effect on the server, unless it was rate-limited.
         unclear |= status != 429;
         response.body().close();
         Duration asked = RetryAfter.of(response.headers(), MAX_PAUSE);
@@ -343,8 +346,8 @@ public final class HttpApi implements AutoCloseable {
         client.get().sendAsync(RequestBody.watched(withLogin(request), limit), info -> body);
     body.of(answer);
     try {
-      // Either a concurrent close() has cancelled this request, or this check sees that the client
-      // is closed.
+      // The request is already registered, so a concurrent close() either cancels it or is seen by
+      // this check.
       if (isClosed()) {
         throw closed(request);
       }

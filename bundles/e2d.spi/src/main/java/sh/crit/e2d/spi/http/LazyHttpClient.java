@@ -19,7 +19,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.SavedText;
 
-/** The JDK's client, created on demand, because it has threads and many plugins are never used. */
+/**
+ * Creates the JDK's HTTP client on demand, because the client starts threads and many plugins are
+ * never used.
+ */
 final class LazyHttpClient {
   private static final Duration CONNECT = Duration.ofSeconds(10);
 
@@ -30,7 +33,8 @@ final class LazyHttpClient {
   LazyHttpClient(Proxies proxies, Duration timeout) {
     builder =
         HttpClient.newBuilder()
-            // One connection for each request, so that cancelling one affects no other.
+            // HTTP/1.1 gives each running request its own connection, so that cancelling one
+            // affects no other.
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
             .proxy(proxies)
@@ -48,7 +52,7 @@ final class LazyHttpClient {
    * Trusts the CAs in a file. Connections are kept as long as the file's content stays the same.
    */
   synchronized void trust(Path file) throws E2dException {
-    // Unlike a channel, this stream does not fail on an interrupted thread.
+    // Use FileInputStream, because an NIO channel would fail on an interrupted thread.
     try (InputStream in = new FileInputStream(file.toFile())) {
       byte[] content = SavedText.withoutMark(in.readAllBytes());
       if (!Arrays.equals(content, trusted)) {

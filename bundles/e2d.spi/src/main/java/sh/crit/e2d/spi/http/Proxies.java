@@ -26,10 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Selects proxies by the environment: {@code HTTPS_PROXY} for {@code https://}, {@code HTTP_PROXY}
- * for {@code http://}, none for hosts in {@code NO_PROXY}; in upper or lower case. Without these
- * variables the settings of the JVM apply. {@link HttpApi} uses this class; it is public for
- * clients of other libraries.
+ * Selects proxies from environment variables: {@code HTTPS_PROXY} for {@code https://}, {@code
+ * HTTP_PROXY} for {@code http://}, and no proxy for the hosts in {@code NO_PROXY}. The names may be
+ * in upper or lower case. Without these variables the JVM's settings apply. {@link HttpApi} uses
+ * this class; it is public for plugins that use another HTTP library.
  *
  * <p><b>Threading.</b> Safe for several threads.
  */
@@ -40,20 +40,20 @@ public final class Proxies extends ProxySelector {
   private static final String NO_PROXY = "NO_PROXY";
   private static final int USUAL_PORT = 80;
 
-  /** The JDK's property with the authentication schemes that are disabled for tunnels. */
+  /** The JDK property that lists the proxy authentication schemes disabled for HTTPS tunnels. */
   private static final String KEPT_FROM_TUNNELS = "jdk.http.auth.tunneling.disabledSchemes";
 
-  /** Created once, so that a mistake in the environment is logged once. */
+  /** Holds a single instance, so that a mistake in the environment is logged only once. */
   private static final class OfThisProcess {
     static final Proxies PROXIES = new Proxies(System.getenv());
   }
 
   /**
-   * @param login empty for none
+   * @param login the credentials for the proxy; empty if there are none
    */
   private record Server(String host, int port, Optional<PasswordAuthentication> login) {
     Proxy proxy() {
-      // Resolved for each connection, because its address may change.
+      // Leave the host to be resolved for each connection, because its address may change.
       return new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(host, port));
     }
 
@@ -72,7 +72,7 @@ public final class Proxies extends ProxySelector {
   }
 
   /**
-   * @param environment variables by name
+   * @param environment the environment variables, by name
    */
   public Proxies(Map<String, String> environment) {
     noProxy = NoProxyHosts.of(value(environment, NO_PROXY));
@@ -92,8 +92,8 @@ public final class Proxies extends ProxySelector {
     }
     boolean logins = servers.values().stream().anyMatch(server -> server.login().isPresent());
     if (logins && System.getProperty(KEPT_FROM_TUNNELS) == null) {
-      // Allow passwords for tunnels, which the JDK does not send by default. It reads this property
-      // at its first request.
+      // Allow proxy passwords for HTTPS tunnels, which the JDK disables by default. The JDK reads
+      // this property at its first request.
       System.setProperty(KEPT_FROM_TUNNELS, "");
     }
   }
@@ -156,7 +156,7 @@ public final class Proxies extends ProxySelector {
   @Override
   public void connectFailed(URI uri, SocketAddress address, IOException e) {}
 
-  /** The {@code Proxy-Authorization} for requests to an address; a secret. */
+  /** Returns the {@code Proxy-Authorization} value for requests to a URI. The value is a secret. */
   Optional<String> authorization(URI uri) {
     return server(uri).flatMap(Server::login).map(Proxies::basic);
   }
@@ -180,7 +180,8 @@ public final class Proxies extends ProxySelector {
     connection.setReadTimeout(Math.toIntExact(read.toMillis()));
     Optional<PasswordAuthentication> login = server(uri).flatMap(Server::login);
     if (login.isPresent() && "https".equalsIgnoreCase(uri.getScheme())) {
-      // Use an authenticator, because a header would be sent through the tunnel to the server.
+      // Use an authenticator, because a header would be sent through the tunnel to the target
+      // server.
       connection.setAuthenticator(new OfProxy(login.get()));
     } else if (login.isPresent()) {
       connection.setRequestProperty("Proxy-Authorization", basic(login.get()));

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-/** Reads whole answers. */
+/** Reads whole HTTP responses into memory. */
 final class Replies {
-  // Limits the memory that a server can use up here.
+  // Limits how much memory a server's response can use in this process.
   private static final int LARGEST_BODY = 16 << 20;
   // Shorter tokens are not redacted: they are not secrets, and may appear in normal responses.
   private static final int MIN_TOKEN_LENGTH = 12;
@@ -26,7 +26,10 @@ final class Replies {
     }
   }
 
-  /** Redacts the token, because some servers repeat it in their response, which may be logged. */
+  /**
+   * Redacts the request's token from a response, because some servers echo it and the response may
+   * be logged.
+   */
   private static String withoutToken(HttpRequest request, String text) {
     return request
         .headers()

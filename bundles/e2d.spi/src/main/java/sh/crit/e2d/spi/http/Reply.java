@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A complete answer of a server.
+ * A complete HTTP response.
  *
  * @param status any HTTP status; the plugin decides what it means
  * @param headers not null
- * @param body as text in UTF-8, empty if there was none; for messages use {@link #line}
- * @param repeated whether the request was sent before without a clear answer, so that it may
- *     already have had its effect
+ * @param body the body decoded as UTF-8, empty if there was none; use {@link #line} to quote it in
+ *     a message
+ * @param repeated whether an earlier attempt of the request had an unclear outcome, and so may
+ *     already have taken effect
  */
 public record Reply(int status, HttpHeaders headers, String body, boolean repeated) {
   private static final Logger LOG = System.getLogger(Reply.class.getName());
@@ -25,12 +26,12 @@ public record Reply(int status, HttpHeaders headers, String body, boolean repeat
     Objects.requireNonNull(body, "body");
   }
 
-  /** Whether the status is one of success. */
+  /** Whether the status is 2xx. */
   public boolean ok() {
     return status / 100 == 2;
   }
 
-  /** The first value of a header, by its name in any case. */
+  /** The first value of a header. The name is case-insensitive. */
   public Optional<String> header(String name) {
     return headers.firstValue(name);
   }

@@ -5,9 +5,9 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Flow;
 
-/** The body of a request, which records progress whenever the connection takes some of it. */
+/** A request body that records progress whenever the connection asks for more of it. */
 record RequestBody(BodyPublisher body, RequestTimeout progress) implements BodyPublisher {
-  /** The same request with a monitored body. */
+  /** Returns the same request, with a body that reports its progress to the given timeout. */
   static HttpRequest watched(HttpRequest request, RequestTimeout limit) {
     return request
         .bodyPublisher()

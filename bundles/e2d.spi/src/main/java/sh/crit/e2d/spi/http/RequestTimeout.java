@@ -2,7 +2,7 @@ package sh.crit.e2d.spi.http;
 
 import java.time.Duration;
 
-/** The time limit of a request: a timeout without progress, and a deadline. */
+/** The two time limits of a request: a timeout for making no progress, and an overall deadline. */
 final class RequestTimeout {
   private final long timeoutNanos;
   private final long endNanos;
@@ -21,7 +21,7 @@ final class RequestTimeout {
     movedNanos = System.nanoTime();
   }
 
-  /** The remaining time; not positive when it is over. */
+  /** The time until the nearer limit; zero or negative once that limit is reached. */
   long leftNanos() {
     long now = System.nanoTime();
     return Math.min(timeoutNanos - (now - movedNanos), endNanos - now);

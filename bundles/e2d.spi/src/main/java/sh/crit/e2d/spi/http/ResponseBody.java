@@ -19,11 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The body of a response. Unlike with the JDK's own stream, a read times out without progress and
- * can be interrupted. Data is only requested from the connection as it is read.
+ * The body of a response. Unlike the JDK's own stream, it lets a read time out if no data arrives,
+ * and lets a read be interrupted. Data is only requested from the connection as it is read.
  */
 final class ResponseBody extends InputStream implements BodySubscriber<ResponseBody> {
-  /** Some bytes, a failure, or the end of the stream if it has neither. */
+  /**
+   * An event from the connection: some bytes, a failure, or, with neither, the end of the stream.
+   */
   private record Arrival(List<ByteBuffer> bytes, Throwable failure) {
     boolean isEnd() {
       return bytes.isEmpty();
@@ -119,7 +121,7 @@ final class ResponseBody extends InputStream implements BodySubscriber<ResponseB
   }
 
   private Arrival next() throws IOException {
-    // Time during which nobody reads does not count towards the timeout.
+    // Restart the timeout, because the time between reads does not count towards it.
     limit.moved();
     try {
       while (limit.leftNanos() > 0) {

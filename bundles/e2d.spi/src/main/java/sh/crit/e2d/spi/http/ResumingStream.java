@@ -11,18 +11,21 @@ import sh.crit.e2d.api.error.E2dException;
 /**
  * Reads immutable content. If a connection breaks or ends early, a new one continues at the same
  * position, a limited number of times. {@link HttpApi#read} uses this class; it is public for
- * clients of other libraries. For one thread.
+ * plugins that use another HTTP library. Not thread-safe.
  */
 public final class ResumingStream extends InputStream {
   private static final int RESUMPTIONS = 5;
 
-  // After so many bytes the attempts are counted from zero again.
+  // The count of resumptions is reset once a connection has delivered this many bytes.
   private static final long PROGRESS = 16L << 20;
 
   /** Opens a connection at a position, and does its own retries. */
   @ConsumerType
   public interface Connections {
-    /** Returns the content from that position on. Closing the stream must not wait for the rest. */
+    /**
+     * Returns the content from the given position on. Closing the stream must not wait for the
+     * unread content.
+     */
     InputStream from(long position) throws E2dException;
   }
 
@@ -37,8 +40,8 @@ public final class ResumingStream extends InputStream {
   /**
    * Opens the first connection, if there is something to read.
    *
-   * @param url for messages
-   * @param end the total length
+   * @param url the URL to show in messages
+   * @param end the total length of the content
    */
   public ResumingStream(String url, Connections connections, long offset, long end)
       throws E2dException {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** The pauses that servers have asked for, by address. Safe for several threads. */
+/** Remembers, by address, the pauses that servers have requested with Retry-After. Thread-safe. */
 final class RetryAfter {
-  /** Limits a pause, so that a server's mistake cannot stop discovery permanently. */
+  /** The longest pause, so that a server's mistake cannot stop discovery permanently. */
   private static final Duration MAX = Duration.ofMinutes(10);
 
   private final LongSupplier nanos;
@@ -51,7 +51,7 @@ final class RetryAfter {
     }
   }
 
-  /** Returns the response that asked for a pause, until that pause is over. */
+  /** Returns the response that asked for a pause at this address; empty once the pause is over. */
   Optional<Reply> refusal(String address) {
     pauses.values().removeIf(pause -> nanos.getAsLong() - pause.endNanos() >= 0);
     return Optional.ofNullable(pauses.get(address)).map(Pause::refusal);

@@ -26,8 +26,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.SavedText;
 
 /**
- * The requests that get one token: from a metadata service, or from a server of OAuth 2.0. Errors
- * have the server's reason, without the secrets that were sent. For one thread.
+ * Sends the requests that obtain one access token from a metadata service or an OAuth 2.0 server.
+ * Error messages include the server's reason, but not the secrets that were sent. Not thread-safe.
  */
 public final class TokenRequests {
   private static final Pattern REASON =
@@ -54,8 +54,8 @@ public final class TokenRequests {
   }
 
   /**
-   * For discovery: each request is sent once, all within the deadline; refusals are
-   * BAD_CONFIGURATION.
+   * Creates an instance for discovery. Each request is sent once, and all share the deadline. A
+   * refusal by the server is reported as BAD_CONFIGURATION.
    */
   public static TokenRequests within(HttpApi http, Duration deadline) {
     long endNanos = System.nanoTime() + deadline.toNanos();
@@ -65,7 +65,8 @@ public final class TokenRequests {
   }
 
   /**
-   * For storage: each request is retried as by {@link HttpApi#call}; refusals are STORAGE_UNUSABLE.
+   * Creates an instance for storage. Each request is retried as in {@link HttpApi#call}. A refusal
+   * by the server is reported as STORAGE_UNUSABLE.
    */
   public static TokenRequests repeated(HttpApi http) {
     return new TokenRequests(http::call, ErrorCode.STORAGE_UNUSABLE);
@@ -82,8 +83,8 @@ public final class TokenRequests {
   /**
    * Begins a request.
    *
-   * @param url from a setting; may be null
-   * @param headers names and values
+   * @param url the URL from a setting; may be null
+   * @param headers the header values by name
    * @throws E2dException if the URL or the headers are invalid; the message contains neither
    */
   public HttpRequest.Builder to(String url, Map<String, String> headers) throws E2dException {
@@ -108,8 +109,8 @@ public final class TokenRequests {
   }
 
   /**
-   * Posts a form and parses the answer. Fields whose names end in secret, assertion or token are
-   * secret.
+   * Posts a form and parses the response. The values of fields whose names end in "secret",
+   * "assertion" or "token" are redacted from error messages.
    */
   public <T> T post(String what, String url, Map<String, String> form, Function<String, T> reader)
       throws E2dException {
@@ -163,14 +164,14 @@ public final class TokenRequests {
   }
 
   /**
-   * Reads a small file with a secret, without byte order mark and surrounding white space. Read it
-   * for each token: platforms replace such files.
+   * Reads a small file that holds a secret, and strips a byte order mark and surrounding white
+   * space. Call this again for each token, because platforms replace such files.
    *
    * @param setting the setting that specifies the file, for messages. The file name itself is shown
    *     only if it looks like a path, because settings are sometimes given the secret by mistake
    */
   public String file(String setting, String name) throws E2dException {
-    // Unlike a channel, this stream does not fail on an interrupted thread.
+    // Use FileInputStream, because an NIO channel would fail on an interrupted thread.
     try (InputStream in = new FileInputStream(name)) {
       return new String(SavedText.withoutMark(in.readNBytes(LARGEST_FILE)), UTF_8).strip();
     } catch (IOException e) {
@@ -180,10 +181,10 @@ public final class TokenRequests {
   }
 
   /**
-   * Creates a JSON Web Token.
+   * Creates a signed JSON Web Token.
    *
-   * @param header JSON, with the algorithm RS256
-   * @param claims JSON
+   * @param header the header as JSON, which must specify the algorithm RS256
+   * @param claims the claims as JSON
    * @throws GeneralSecurityException if the key is not an RSA key
    */
   public static String signed(String header, String claims, PrivateKey key)
@@ -199,7 +200,7 @@ public final class TokenRequests {
     return content + "." + base64.encodeToString(signature.sign());
   }
 
-  /** The error for credentials that somebody must correct. */
+  /** Creates the error for credentials that an operator must correct. */
   public E2dException unusable(String why) {
     return failure(lasting, why);
   }

@@ -28,10 +28,10 @@ public final class Tokens {
   }
 
   /**
-   * A token.
+   * An access token.
    *
-   * @param text the secret, which must not appear in messages, logs and {@code toString}
-   * @param valid for how long from now
+   * @param text the secret, which must not appear in messages, logs or {@code toString}
+   * @param valid how long the token is valid, from now
    */
   public record Token(String text, Duration valid) {
     public Token {
@@ -48,14 +48,14 @@ public final class Tokens {
     this.issuer = issuer;
   }
 
-  /** For callers that pass the issuer to {@link #valid(Issuer)}. */
+  /** Creates a cache without an issuer, for callers that pass one to {@link #valid(Issuer)}. */
   public Tokens() {
     this(() -> {
       throw new IllegalStateException("no issuer");
     });
   }
 
-  /** Returns a token that does not expire soon, if the issuer provides such tokens. */
+  /** Returns the cached token, or a new one if the cached token expires soon. */
   public String valid() throws E2dException {
     return valid(issuer);
   }

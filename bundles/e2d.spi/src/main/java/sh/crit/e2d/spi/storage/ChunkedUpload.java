@@ -13,11 +13,12 @@ import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * An upload to a store that takes large objects in chunks and small ones in one request. It buffers
- * the data, remembers a failure, and cleans up an incomplete upload exactly once.
+ * the data, rejects further writes after a failure, and cleans up an incomplete upload exactly
+ * once.
  */
 public final class ChunkedUpload implements Upload {
-  // System.Logger, because the SPI depends only on Java. These messages appear in the same log as
-  // all others.
+  // Uses System.Logger, because the SPI depends only on the JDK. Its messages appear in e2d's
+  // normal log.
   private static final Logger LOG = System.getLogger(ChunkedUpload.class.getName());
   private static final int FIRST_BUFFER = 64 << 10;
 
@@ -42,18 +43,19 @@ public final class ChunkedUpload implements Upload {
     void send(byte[] chunk) throws E2dException;
 
     /**
-     * Sends the rest, and makes the object visible if the condition holds at that moment.
+     * Sends the remaining bytes, and makes the object visible if the condition holds at that
+     * moment.
      *
      * @param rest the whole object if nothing was sent before, otherwise at least one byte
      * @return the new object
-     * @throws E2dException as {@link Upload#complete}
+     * @throws E2dException as for {@link Upload#complete}
      */
     StoredObject finish(byte[] rest, Condition condition) throws E2dException;
 
     /**
-     * Removes uploaded data that is not part of an object. Called once, after success and failure,
-     * without an interrupt. The caller of {@code complete} or {@code close} waits for it, so it
-     * must make only one short attempt.
+     * Removes uploaded data that is not part of an object. Called once, whether the upload has
+     * succeeded or failed, with the thread's interrupt flag cleared. The caller of {@code complete}
+     * or {@code close} waits for this method, so it must make only one short attempt.
      */
     void clear() throws E2dException;
   }

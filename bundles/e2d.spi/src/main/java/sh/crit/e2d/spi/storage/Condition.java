@@ -4,10 +4,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The condition for an upload to replace the object with its name.
+ * A precondition for an upload, about the object that currently has the target name.
  *
- * @param absent there must be no object with that name
- * @param version the existing object must have this {@link StoredObject#version}
+ * @param absent whether there must be no object with that name
+ * @param version the {@link StoredObject#version} that the existing object must have, if any
  */
 public record Condition(boolean absent, Optional<String> version) {
   /** No condition: an existing object is replaced. */

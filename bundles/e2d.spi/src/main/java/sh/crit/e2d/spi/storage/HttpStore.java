@@ -23,8 +23,9 @@ import sh.crit.e2d.spi.http.Tokens;
 
 /**
  * The base class for a store with an HTTP API. It handles names, sorting, errors and unfinished
- * uploads; the plugin implements the requests. The plugin works with keys, also in the objects that
- * it returns. A key is the full name within the bucket, including {@link ObjectUrl#folder}.
+ * uploads; the plugin implements the requests. The plugin identifies objects by key, and also uses
+ * keys as the names of the objects that it returns. A key is an object's full name within the
+ * bucket, including {@link ObjectUrl#folder}.
  *
  * <p>Lifecycle, threading, errors and cancellation are those of {@link Store}.
  */
@@ -40,12 +41,12 @@ public abstract class HttpStore implements Store {
   private final Set<Upload> uploads = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param operation for errors, for example {@code storage.gcs}
-   * @param chunk the size of the chunks of large objects in bytes, which is also the size of the
-   *     buffer
-   * @param timeout how long there may be no progress before a request is repeated
+   * @param operation the operation name for errors, for example {@code storage.gcs}
+   * @param chunk the chunk size in bytes for uploading large objects, which is also the buffer size
+   * @param timeout how long a request may make no progress before it is retried
    */
-  @SuppressWarnings("this-escape") // Safe: no token is issued before the first request.
+  @SuppressWarnings("this-escape") // Letting "this" escape is safe, because no token is issued
+  // before the first request.
   protected HttpStore(String operation, ObjectUrl at, int chunk, Duration timeout) {
     this.operation = operation;
     this.at = at;
@@ -58,7 +59,7 @@ public abstract class HttpStore implements Store {
    * Creates a store that shares its provider's connections and token. Prefer this constructor,
    * because stores are opened every few seconds. {@link #issue} is not used.
    *
-   * @param http stays open when the store is closed
+   * @param http the provider's client, which stays open when the store is closed
    */
   protected HttpStore(String operation, ObjectUrl at, int chunk, HttpApi http, Tokens tokens) {
     this.operation = operation;
@@ -79,7 +80,7 @@ public abstract class HttpStore implements Store {
     }
   }
 
-  /** Makes the requests for a list. */
+  /** Creates the requests for the pages of a listing. */
   @ConsumerType
   public interface Paging {
     /** The request for a page; {@code next} is empty for the first. */
@@ -87,27 +88,29 @@ public abstract class HttpStore implements Store {
   }
 
   /**
-   * The object as it is now.
+   * Returns the current metadata of an object.
    *
-   * @throws E2dException NOT_FOUND if the server reports that for the object or the bucket; {@link
-   *     #search} then finds out which
+   * @throws E2dException NOT_FOUND if the object or the bucket is missing; this class then calls
+   *     {@link #search} to find out which
    */
   protected abstract StoredObject lookUp(String key) throws E2dException;
 
   /**
-   * All objects with a prefix, in any order; invalid names are ignored.
+   * Lists all objects with a prefix, in any order. This class ignores those with invalid names.
    *
-   * @throws E2dException NOT_FOUND if there is no bucket
+   * @throws E2dException NOT_FOUND if the bucket does not exist
    */
   protected abstract List<StoredObject> search(String prefix) throws E2dException;
 
-  /** Reads this version of an object; use {@link HttpApi#read}, which resumes broken downloads. */
+  /**
+   * Reads the given version of an object. Use {@link HttpApi#read}, which resumes broken downloads.
+   */
   protected abstract InputStream open(StoredObject object, long offset) throws E2dException;
 
   /** Returns the upload of an object; sends no request yet. */
   protected abstract ChunkedUpload.Chunks begin(String key) throws E2dException;
 
-  /** Copies this version of an object within the store. */
+  /** Copies the given version of an object within the store. */
   protected abstract StoredObject copy(StoredObject from, String to, Condition condition)
       throws E2dException;
 
@@ -115,23 +118,23 @@ public abstract class HttpStore implements Store {
   protected abstract void remove(String key) throws E2dException;
 
   /**
-   * Returns a token for {@link #authorized}, for stores that use tokens. Called before the last one
-   * expires, and after an answer with status 401.
+   * Returns a new token for {@link #authorized}, in stores that use tokens. Called when the
+   * previous token is about to expire, and after a response with status 401.
    */
   protected Tokens.Token issue() throws E2dException {
     throw new IllegalStateException("no tokens");
   }
 
   /**
-   * Begins a request with a token.
+   * Begins a request with a bearer token.
    *
-   * @param key the setting for tokens, for messages
+   * @param key the name of the setting that supplies the token, for error messages
    */
   protected final HttpRequest.Builder authorized(String url, String key) throws E2dException {
     return HttpApi.authorized(url, key, tokens.valid());
   }
 
-  /** The location that the URL specifies. */
+  /** The bucket and folder that the store's URL specifies. */
   protected final ObjectUrl at() {
     return at;
   }
@@ -144,15 +147,15 @@ public abstract class HttpStore implements Store {
    * Sends a request as {@link HttpApi#call} does.
    *
    * @param key the key of the object, for messages
-   * @return an answer with a status of success
-   * @throws E2dException of {@link #refusal} for any other status
+   * @return a response with a 2xx status
+   * @throws E2dException the error from {@link #refusal}, for any other status
    */
   protected final Reply call(String key, HttpRequest.Builder request) throws E2dException {
     Reply reply = http.call(request.build());
     return answered(key, reply, body -> reply);
   }
 
-  /** Sends a request once and waits briefly for any answer; for cleaning up. */
+  /** Sends a request once, waits briefly, and ignores the response's status. Meant for cleanup. */
   protected final void once(HttpRequest.Builder request) throws E2dException {
     http.ask(request.build(), BRIEF);
   }
@@ -177,8 +180,8 @@ public abstract class HttpStore implements Store {
       Page page = call(prefix, paging.request(next), reader);
       int before = all.size();
       page.objects().forEach(object -> all.put(object.name(), object));
-      // Stop if a page has nothing new. A server that ignores the page token may still issue a new
-      // one each time.
+      // Fail if a page has only objects that were already listed. Checking the page tokens is not
+      // enough, because a server that ignores them may still issue a new one each time.
       if (!page.objects().isEmpty() && all.size() == before) {
         break;
       }
@@ -191,10 +194,11 @@ public abstract class HttpStore implements Store {
   }
 
   /**
-   * Reads an object, for {@link #open}. An object that was replaced meanwhile does not count as
-   * missing.
+   * Reads an object, for {@link #open}. If the object was replaced or deleted meanwhile, the error
+   * is REFUSED_FOR_NOW rather than NOT_FOUND.
    *
-   * @param source makes requests for this version, which end with status 404 or 412 if it is gone
+   * @param source creates requests for this version of the object, which get status 404 or 412 if
+   *     that version is gone
    */
   protected final InputStream download(StoredObject object, long offset, HttpApi.Ranges source)
       throws E2dException {
@@ -226,7 +230,7 @@ public abstract class HttpStore implements Store {
     }
   }
 
-  /** Parses an existing answer, which may be a refusal. */
+  /** Parses a response that was already received. Throws if its status is not 2xx. */
   protected final <T> T answered(String key, Reply reply, Function<String, T> reader)
       throws E2dException {
     if (!reply.ok()) {
@@ -238,8 +242,8 @@ public abstract class HttpStore implements Store {
   }
 
   /**
-   * Converts an answer to an error by its status. The server's text is left out, because some
-   * servers repeat secrets.
+   * Converts a response to an error according to its status. The server's text is left out, because
+   * some servers echo secrets.
    */
   protected E2dException refusal(String key, Reply reply) {
     int status = reply.status();
@@ -298,7 +302,9 @@ public abstract class HttpStore implements Store {
     }
   }
 
-  /** Finds out whether the object or the whole bucket is missing. */
+  /**
+   * Returns normally if only the object is missing. Throws for a missing bucket or any other error.
+   */
   private void bucketIsThere(String key, E2dException notFound) throws E2dException {
     if (notFound.code() != ErrorCode.NOT_FOUND) {
       throw notFound;

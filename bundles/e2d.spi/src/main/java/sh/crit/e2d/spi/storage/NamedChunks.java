@@ -4,7 +4,8 @@ import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Adapts a plugin's upload, which works with keys, to the names and errors of its store.
+ * Adapts a plugin's upload, which identifies the object by its full key in the bucket, to the
+ * relative names and the errors that the store uses.
  *
  * @param errors converts the plugin's errors
  */

@@ -5,10 +5,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A way to read an object without its store's bundle.
+ * A link through which an object can be read without loading the storage plugin.
  *
- * @param uri a {@code file} URI, or an HTTP URL that needs no further credentials; a secret
- * @param caCert a file of CAs to trust besides those of the system
+ * @param uri a {@code file} URI, or an HTTP URL that needs no further credentials; treat it as a
+ *     secret
+ * @param caCert a file of CAs to trust in addition to the system's
  */
 public record ObjectLink(URI uri, Optional<Path> caCert) {
 

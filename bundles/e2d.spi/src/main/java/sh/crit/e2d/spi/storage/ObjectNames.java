@@ -22,7 +22,7 @@ public final class ObjectNames {
   /**
    * Rejects an invalid name.
    *
-   * @throws E2dException BAD_CONFIGURATION, with a correct example
+   * @throws E2dException BAD_CONFIGURATION, with a message that explains the rules
    */
   public static void check(String name) throws E2dException {
     if (!valid(name)) {

@@ -10,29 +10,31 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.HttpApi;
 
 /**
- * The parts of a URL of the form {@code scheme://bucket[/path]}. Without a path the object is
- * {@code etcd.snapshot} in the bucket; if the path ends with a slash, it is that object in this
- * folder.
+ * The parts of a URL of the form {@code scheme://bucket[/path]}, which specifies the object that
+ * holds the newest backup. If the path is empty or ends with a slash, it specifies a folder, and
+ * the object is {@code etcd.snapshot} in that folder.
  *
- * @param base the URL of the bucket, for people, ending in a slash
- * @param bucket its name
+ * @param base the URL of the bucket for display, ending in a slash
+ * @param bucket the bucket's name
  * @param folder the prefix of all keys of the store: empty, or ending with a slash
- * @param newest the name of the object, below the folder
+ * @param newest the name of the object, relative to the folder
  */
 public record ObjectUrl(String base, String bucket, String folder, String newest) {
   /** The name of the newest backup if a URL specifies only a folder. */
   public static final String DEFAULT_NAME = "etcd.snapshot";
 
-  /** The characters that {@link #parse} refuses in a path, or interprets as something else. */
+  /**
+   * The characters to percent-encode in a path, because {@link #parse} refuses or misreads them.
+   */
   private static final Pattern ESCAPED = Pattern.compile("[\\p{Z}\\p{Cc}%?#@\"<>\\\\^`{|}\\[\\]]");
 
   /**
    * Parses a URL.
    *
-   * @param url with any scheme
-   * @param buckets the valid names of buckets
-   * @throws E2dException BAD_CONFIGURATION, with a correct example; passwords and signatures in the
-   *     URL are not repeated
+   * @param url the URL, which may have any scheme
+   * @param buckets the pattern of valid bucket names
+   * @throws E2dException BAD_CONFIGURATION if the URL is invalid; the message does not quote
+   *     passwords or signatures in the URL
    */
   public static ObjectUrl parse(String url, Pattern buckets) throws E2dException {
     if (url.contains("@")) {
@@ -97,7 +99,7 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
     return folder + name;
   }
 
-  /** The inverse of {@link #key}; empty for other objects. */
+  /** The inverse of {@link #key}; empty for a key outside the folder or with an invalid name. */
   public Optional<String> name(String key) {
     return Optional.of(key)
         .filter(k -> k.startsWith(folder))

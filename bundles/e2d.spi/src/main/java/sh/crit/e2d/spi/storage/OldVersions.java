@@ -17,12 +17,12 @@ import sh.crit.e2d.api.error.E2dException;
 @ConsumerType
 public interface OldVersions {
   /**
-   * One state of an object.
+   * One version of an object.
    *
-   * @param name as in {@link Store}
-   * @param id distinguishes it from the other versions with that name
-   * @param time when it was written or its upload began, by the store's clock
-   * @param deletion whether it only marks that the object was deleted
+   * @param name the object's name, as in {@link Store}
+   * @param id distinguishes this version from the object's other versions
+   * @param time when the version was written or its upload began, by the store's clock
+   * @param deletion whether the version is a delete marker
    */
   record Version(String name, String id, Instant time, long size, boolean deletion) {}
 
@@ -49,18 +49,21 @@ public interface OldVersions {
   }
 
   /**
-   * Lists all versions of the objects with a prefix, including the current ones. Do not collect
-   * them, because there may be millions. The versions of one object must be adjacent. If two have
-   * the same time, the later one comes first.
+   * Passes all versions of the objects with a prefix to the consumer, including the current ones.
+   * Do not collect them in memory, because there may be millions. The versions of one object must
+   * be adjacent. If two versions have the same timestamp, the one written later must come first.
    */
   void list(String prefix, Consumer<Version> each) throws E2dException;
 
   /** Reads a version other than a delete marker, as {@link Store#read} does. */
   InputStream read(Version version, long offset) throws E2dException;
 
-  /** Returns the store's settings; empty if it has never kept versions. */
+  /** Returns the store's retention settings; empty if the store has never kept versions. */
   Optional<Retention> retention() throws E2dException;
 
-  /** Tries to delete the current version of an object that was written only for this test. */
+  /**
+   * Tests whether versions can be deleted permanently, by trying it on the current version of an
+   * object that was written only for this purpose.
+   */
   Erasure erase(String name) throws E2dException;
 }

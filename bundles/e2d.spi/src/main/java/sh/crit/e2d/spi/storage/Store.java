@@ -22,20 +22,22 @@ import sh.crit.e2d.api.error.E2dException;
  */
 @ConsumerType
 public interface Store extends AutoCloseable {
-  /** The name of the object that the store was opened with. */
+  /**
+   * The name of the object in the URL that the store was opened with. It holds the newest backup.
+   */
   String newest();
 
   /** The URL of an object for display, without secrets. */
   String url(String name);
 
-  /** The current object; empty if there is none. */
+  /** Returns the current metadata of an object; empty if the object does not exist. */
   Optional<StoredObject> find(String name) throws E2dException;
 
   /**
-   * All complete objects with a prefix, in the order of their names. A listing is complete or
-   * fails.
+   * Lists all complete objects with a prefix, sorted by name. Throws rather than returning a
+   * partial list.
    *
-   * @param prefix {@code ""} for all
+   * @param prefix the prefix of the names; {@code ""} for all objects
    */
   List<StoredObject> list(String prefix) throws E2dException;
 
@@ -43,7 +45,7 @@ public interface Store extends AutoCloseable {
    * Reads an object.
    *
    * @param offset the position of the first byte, so that a broken download can be resumed
-   * @return must be closed; ends after the object's last byte
+   * @return a stream that ends after the object's last byte, and that the caller must close
    */
   InputStream read(String name, long offset) throws E2dException;
 
@@ -54,8 +56,8 @@ public interface Store extends AutoCloseable {
   Upload write(String name) throws E2dException;
 
   /**
-   * Begins to write an object of a known size: for large objects some stores need a fixed size of
-   * the parts, which has to be chosen before the first one is sent.
+   * Begins to write an object whose approximate size is known. Some stores need the size to choose
+   * a fixed part size for a large object before the first part is sent.
    *
    * @param expectedBytes the approximate size, 0 if it is not known
    */
@@ -68,7 +70,8 @@ public interface Store extends AutoCloseable {
    * process.
    *
    * @param condition must hold for {@code to} when the copy becomes visible
-   * @throws E2dException NOT_FOUND if there is no {@code from}; PRECONDITION_FAILED
+   * @throws E2dException NOT_FOUND if {@code from} does not exist; PRECONDITION_FAILED if the
+   *     condition does not hold
    */
   StoredObject copy(String from, String to, Condition condition) throws E2dException;
 
@@ -84,25 +87,24 @@ public interface Store extends AutoCloseable {
   }
 
   /**
-   * Returns access to replaced and deleted objects, without a request; empty if this kind of store
-   * has none.
+   * Returns access to replaced and deleted objects; empty if this kind of store keeps none. Sends
+   * no request.
    */
   default Optional<OldVersions> oldVersions() {
     return Optional.empty();
   }
 
   /**
-   * Returns further tests for {@code e2d snapshot check}, without a request; empty if there are
-   * none.
+   * Returns additional tests for {@code e2d snapshot check}, if there are any. Sends no request.
    */
   default Optional<StoreDiagnostics> diagnostics() {
     return Optional.empty();
   }
 
   /**
-   * Returns a link, such as a pre-signed URL, that reads the latest version of an existing object
-   * for as long as possible. It lets etcd start sooner after an outage. e2d renews it every few
-   * minutes.
+   * Returns a link, such as a pre-signed URL, to the latest version of an existing object. The link
+   * should stay valid for as long as possible. It lets etcd start sooner after an outage, and e2d
+   * renews it every few minutes.
    *
    * @return empty if this kind of store has no links
    */
@@ -111,9 +113,10 @@ public interface Store extends AutoCloseable {
   }
 
   /**
-   * Reports each request to the server from now on, including parts, pages and retries.
+   * Runs the callback for each request to the server from now on, including upload parts, listing
+   * pages and retries.
    *
-   * @param counter is called on any thread, and returns immediately
+   * @param counter the callback, which may be called on any thread and returns immediately
    * @return false if this store cannot report requests; then each of its operations counts as one
    *     request
    */

@@ -23,12 +23,15 @@ public interface StoreDiagnostics {
    */
   record Billing(Duration time, String setting) {}
 
-  /** Lists names with the code of {@link Store#list}, but requests pages of the given size. */
+  /**
+   * Lists object names by the same code path as {@link Store#list}, but with the given page size.
+   */
   List<String> listInPages(String prefix, int pageSize) throws E2dException;
 
   /**
-   * Sends writes whose conditions are false, bypassing the plugin's own checks. Only a plugin that
-   * checks conditions itself has to implement this.
+   * Tests whether the server enforces write conditions, by sending writes whose conditions are
+   * false and bypassing the plugin's own checks. Only a plugin that checks conditions itself has to
+   * implement this.
    *
    * @param name an existing test object, which may be overwritten
    * @return the conditions that the server did not enforce, for example {@code If-Match}
@@ -42,7 +45,10 @@ public interface StoreDiagnostics {
     return List.of();
   }
 
-  /** Returns what deleted objects cost, apart from {@link OldVersions#retention}. */
+  /**
+   * Returns how long deleted objects are still billed, other than for {@link
+   * OldVersions#retention}.
+   */
   default Optional<Billing> billing() throws E2dException {
     return Optional.empty();
   }

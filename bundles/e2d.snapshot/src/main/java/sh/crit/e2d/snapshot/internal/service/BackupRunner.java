@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
-/** Makes and deletes backups under the {@link BackupLock}, and reports the results. Any thread. */
+/** Makes and deletes backups under the {@link BackupLock}, and reports the results. Thread-safe. */
 public final class BackupRunner {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRunner.class);
 
@@ -70,7 +70,7 @@ public final class BackupRunner {
     return lock.isProgressing();
   }
 
-  /** Makes a backup. A failure stays in the status until the next backup. */
+  /** Makes a backup. A failure is shown in the status until the next backup. */
   BackupView make(Topic topic, BackupCause cause, boolean prunes, Consumer<String> progress)
       throws E2dException {
     BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, cause, prunes, lines);
@@ -85,7 +85,8 @@ public final class BackupRunner {
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithSpace(catalog, before, cause, progress);
     if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
-      // The cluster was restored again, so the earlier incident about older data is outdated.
+      // A new timeline means that the cluster was restored again, so an earlier incident about a
+      // rollback to older data is outdated.
       status.clearIncidents(BackupMaker.OLDER_DATA);
     }
     for (String incident : List.of(lost.orElse(""), result.incident())) {
@@ -154,21 +155,22 @@ public final class BackupRunner {
     status.reportIncident(EARLY);
   }
 
-  /** Shortens the history to free space for etcd, when no backup is in progress. */
+  /** Deletes old backups to free disk space for etcd, once no backup is in progress. */
   public void shorten() throws E2dException {
     lock.take(
         line -> {},
         (catalog, lines) -> {
           boolean shortened = disk.shorten(catalog);
           if (shortened) {
-            // Publish again, because the copy of the newest backup may not have fitted before.
+            // Retry publishing (copying the newest backup to the store's fixed name), because the
+            // copy may not have fitted before.
             status.recordResult(Topic.PUBLISHING, maker.publish(catalog, false, lines));
           }
           return shortened;
         });
   }
 
-  /** Deletes old backups. A failure does not affect the new one. */
+  /** Deletes old backups after a new one was made. A failure does not fail the new backup. */
   private void pruneAfterwards(Catalog catalog) {
     try {
       pruner.run(catalog, false);
@@ -189,8 +191,9 @@ public final class BackupRunner {
   }
 
   /**
-   * Marks the backups of members whose data differed, when no backup is in progress. If the
-   * published backup is marked, it is replaced.
+   * Marks as wrong the backups taken from members whose data differed from the majority's, once no
+   * backup is in progress. If the published backup (the copy under the store's fixed name) is
+   * marked, it is replaced.
    */
   void finishMarks(PendingMarks marks) throws E2dException {
     marks.remove(
@@ -209,14 +212,17 @@ public final class BackupRunner {
   }
 
   /**
-   * Stores the data of the stopped member. It does not wait for a running backup, which may itself
-   * be waiting for the other members.
+   * Saves the stopped member's data to the backup store. Does not wait for a running backup, which
+   * may itself be waiting for the other members.
    */
   void storeRemains() throws E2dException {
     showStored(remains.storeStopped());
   }
 
-  /** Stores the member's data while its etcd runs without a quorum, and returns whether it did. */
+  /**
+   * Saves the member's data to the backup store while its etcd runs without a quorum. Returns false
+   * if a full backup is needed but not allowed yet.
+   */
   boolean storeSurvivor(boolean mayBackUp) throws E2dException {
     long revision = status.reported(Topic.SURVIVOR, () -> remains.storeRunning(mayBackUp));
     showStored(revision);

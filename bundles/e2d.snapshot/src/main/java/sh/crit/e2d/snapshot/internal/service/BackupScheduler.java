@@ -68,7 +68,7 @@ public final class BackupScheduler {
   }
 
   /**
-   * Requests a backup as the leader's node. If the backup fails, the next scheduled run retries it.
+   * Requests a backup on the leader's node. If the backup fails, the next scheduled run retries it.
    */
   void asLeader(BackupCause cause) throws E2dException {
     if (queue.request(cause)) {
@@ -76,14 +76,14 @@ public final class BackupScheduler {
     }
   }
 
-  /** Makes a backup in place of the leader's node. */
+  /** Makes a backup on a follower's node, in place of the leader's node. */
   BackupView stepIn(BackupCause cause) throws E2dException {
     return make(Topic.FOLLOWER, cause);
   }
 
   /**
-   * Acts on a cause on another thread, as the leader's node or in its place, unless an earlier call
-   * is still in progress.
+   * Requests a backup asynchronously. On a follower's node, the backup is made in place of the
+   * leader's node. Does nothing while an earlier call is still being handled.
    */
   public void report(BackupCause cause) {
     if (reporting.compareAndSet(false, true)) {
@@ -116,13 +116,14 @@ public final class BackupScheduler {
   }
 
   /**
-   * Returns whether this node leads, and requests a backup if it leads a different cluster than
-   * before. Until a restored cluster has its first backup, a total loss would undo the restore. If
-   * there is a recorder, it requests that backup itself.
+   * Returns whether this node is the leader's node, and requests a backup if the cluster ID has
+   * changed, as it does in a restore. Until a restored cluster has its first backup, losing all
+   * members would undo the restore. Not used if there is a recorder of incremental backups, which
+   * requests that backup itself.
    */
   private boolean noticingRestore() {
     if (!leads()) {
-      // A new leader's node makes a backup anyway.
+      // Forget the cluster ID, because a node makes a backup anyway when it becomes the leader.
       cluster.set(0);
       return false;
     }

@@ -10,8 +10,9 @@ import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Notices within seconds that a directory store has lost its disk, also on a follower and in an
- * idle cluster. Requests to other stores cost money, so those are checked only every few minutes.
+ * Detects within seconds that a backup store in a directory has lost its disk, even on a follower
+ * or in an idle cluster. Other kinds of store charge for requests, so they are checked elsewhere,
+ * and only every few minutes.
  */
 public final class FolderCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FolderCheck.class);

@@ -18,14 +18,14 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 
 /**
- * Makes backups on a follower's node when its store receives none: the leader's node may have its
- * own folder, or a broken one.
+ * Makes backups on a follower's node if none arrive in its backup store. This happens if the
+ * leader's node writes to a different directory, or to a broken one.
  *
- * <p>It measures how long the store has received no backup, and does not use the timestamps of
- * backups: a node whose clock is ahead would consider all of them too old, and delete them
+ * <p>This class measures how long no backup has arrived, and ignores the backups' timestamps.
+ * Otherwise a node whose clock is ahead would consider all backups too old, and delete them
  * according to that clock.
  *
- * <p>One call at a time.
+ * <p>Calls must not overlap.
  */
 public final class FollowerBackups {
 
@@ -36,16 +36,16 @@ public final class FollowerBackups {
   private final BackupSettings settings;
   private final Timing timing;
 
-  /** The newest backup at the last check; empty before the first check. */
+  /** The ID of the newest backup at the last check; empty before the first check. */
   private Optional<String> last = Optional.empty();
 
   /**
-   * The revision that the newest backup reached at the last check, including its changes if
-   * snapshot.interval is auto.
+   * The revision of the newest backup at the last check. If snapshot.interval is auto, this
+   * includes the incremental backups that follow it.
    */
   private long reached;
 
-  /** When a new backup or revision last appeared, or the store last had all changes. */
+  /** When the store last received a new backup or revision, or was last seen to be up to date. */
   private Duration since = Duration.ZERO;
 
   /** Whether the store and the cluster answered at the last check. */
@@ -73,7 +73,7 @@ public final class FollowerBackups {
    */
   void backUpIfLate(Listing listing) throws E2dException {
     boolean again = ready;
-    // A member without a quorum may belong to a cluster that has been replaced.
+    // Require a quorum, because a member without one may belong to a replaced cluster.
     ready = member.catchUp();
     if (!ready || !isLate(listing)) {
       status.recordResult(Topic.FOLLOWER, "");
@@ -87,8 +87,8 @@ public final class FollowerBackups {
   }
 
   /**
-   * Skips the next chance to make a backup, so that the leader's node can act first. It may have
-   * been unable to work too.
+   * Skips the next chance to make a backup. Whatever held up this node may have held up the
+   * leader's node too, which should get to act first.
    */
   void skipTurn() {
     ready = false;
@@ -111,7 +111,8 @@ public final class FollowerBackups {
       since = timing.elapsed();
       return false;
     }
-    // An empty folder may be on this node's own disk, where the leader's node stores nothing.
+    // Do not wait for the backup interval if the store is an empty directory: it may be on this
+    // node's own disk, where the leader's node stores nothing.
     Duration promised =
         newest.isEmpty() && settings.isFolder() ? Duration.ZERO : settings.interval();
     Duration took = newest.map(Entry::duration).orElse(Duration.ZERO);
@@ -120,8 +121,8 @@ public final class FollowerBackups {
   }
 
   /**
-   * Returns the revision that a backup reaches with its changes. The recording check already knows
-   * the changes, so the store is not queried again.
+   * Returns the revision that a backup reaches together with its incremental backups. Uses the last
+   * result of the recording check, so that the store is not queried again.
    */
   private long reach(Entry backup) {
     return check
@@ -133,8 +134,8 @@ public final class FollowerBackups {
   }
 
   /**
-   * Whether a backup has outdated users. A backup whose sidecar records no auth version must not
-   * cause backups on this node.
+   * Whether etcd's users or roles have changed since a backup. False if the backup has no recorded
+   * auth version, because that alone must not cause backups on this node.
    */
   private boolean lacksAuth(Entry backup) {
     return backup.origin().authVersion() != 0

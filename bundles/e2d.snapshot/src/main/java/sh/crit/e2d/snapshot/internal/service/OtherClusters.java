@@ -22,24 +22,25 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.status.Views;
 
 /**
- * Prevents commands from using the data of another cluster in the store unless the operator asks
- * for it. Any thread.
+ * Prevents commands from using another cluster's backups in the same backup store, unless the
+ * operator asks for them. Thread-safe.
  */
 public record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(OtherClusters.class);
 
-  /** What a command uses if it is given no ID. */
+  /** What a command selects from the store if it is given no backup ID. */
   enum Wanted {
-    /** The newest backup with its changes, written as ID@REVISION. */
+    /** The newest full backup plus its incremental backups, written as ID@REVISION. */
     STATE,
     BACKUP,
-    /**
-     * The state at a given time. It is taken from the running cluster's backups, if there are any.
-     */
+    /** The data as of a given time, taken from the running cluster's backups if it has any. */
     TIME
   }
 
-  /** Refuses a command without an ID that would take another cluster's data, or might. */
+  /**
+   * Refuses a command that specifies no backup if the default backup belongs, or may belong, to
+   * another cluster.
+   */
   void requireOwn(Catalog catalog, Listing listing, Wanted wanted) throws E2dException {
     Optional<Entry> newest = listing.best().filter(e -> cluster(e) != 0);
     Optional<Long> running = running();
@@ -78,8 +79,8 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
   }
 
   /**
-   * Returns the ID of the running cluster's newest state; empty if a command selects that state
-   * without an ID.
+   * Returns the ID with which a command can select the running cluster's newest backup and its
+   * incremental backups. Empty if commands use that backup by default, or if there is none.
    */
   String ownState(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
@@ -90,7 +91,7 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
     return own.isPresent() ? points.lastState(catalog, listing, own.get()) : "";
   }
 
-  /** Reports if a command has used the backup of a cluster other than the running one. */
+  /** Tells the user if the given backup is not from the running cluster. Returns the backup. */
   BackupView reportIfOtherCluster(BackupView backup, Consumer<String> progress) {
     running()
         .map(HexId::format)
@@ -108,8 +109,8 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
   }
 
   /**
-   * Whether this cluster was restored from the given backup or its cluster. Until its first backup,
-   * a restored cluster has only its predecessor's backups.
+   * Whether this cluster was restored from the given backup, or from the cluster that made it.
+   * Until a restored cluster makes its first backup, it has only its predecessor's backups.
    */
   private boolean hasReplaced(Entry backup) throws E2dException {
     return RestoreMarker.of(files, member)

@@ -49,7 +49,7 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
 
-/** The commands for backups. Each opens the store, does its work and closes the store. */
+/** Implements the backup commands. Each opens the backup store, does its work and closes it. */
 public final class SnapshotService implements Snapshots {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
 
@@ -60,7 +60,7 @@ public final class SnapshotService implements Snapshots {
   private final BackupRunner runner;
   private final DamagedChanges damage;
 
-  /** The parts that do the work. */
+  /** The collaborators to which this service delegates. */
   public record Tools(
       StoreSurvey survey,
       BackupReader reader,
@@ -93,7 +93,8 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public long changesRevision() {
-    // Restores use only the changes of the cluster that owns the store.
+    // Report 0 if another cluster owns the store, because restores use only the owner's incremental
+    // backups.
     return known.viewpoint().get().ownsStore() ? status.changesRevision() : 0;
   }
 
@@ -186,7 +187,7 @@ public final class SnapshotService implements Snapshots {
     return passed;
   }
 
-  /** Tests the newest state of this cluster, even if another cluster owns the store. */
+  /** Runs a restore test of this cluster's newest data, even if another cluster owns the store. */
   void testRestoreOwn(Consumer<String> progress) throws E2dException {
     try (Catalog catalog = known.open()) {
       testRestore(tools.others().ownState(catalog), progress);
@@ -201,7 +202,10 @@ public final class SnapshotService implements Snapshots {
     }
   }
 
-  /** Returns the store that has a state, which may be the one that this cluster is copied from. */
+  /**
+   * Returns the store to read the given backup from: this cluster's own store, or the one in
+   * snapshot.restoreFrom.
+   */
   private KnownStore storeOf(String id) throws E2dException {
     Optional<RestoreSource> copied = tools.source();
     return copied.isPresent() && copied.get().provides(id) ? copied.get().source() : known;

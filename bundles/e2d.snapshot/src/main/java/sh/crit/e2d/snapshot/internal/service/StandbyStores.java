@@ -28,7 +28,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Provides access to any store, for a standby or its primary. Safe for several threads. */
+/** Gives a standby cluster, or its primary, access to any backup store by URL. Thread-safe. */
 public final class StandbyStores implements Replication {
 
   private final BackupSettings settings;
@@ -42,7 +42,10 @@ public final class StandbyStores implements Replication {
   private final Map<String, KnownStore> followed = new ConcurrentHashMap<>();
   private final Map<String, Note> notes = new ConcurrentHashMap<>();
 
-  /** The stores of clusters that encrypt, and therefore ignore a note that is not encrypted. */
+  /**
+   * The URLs of the stores whose clusters use encryption. Notes (the small objects that a standby
+   * and its primary exchange) are encrypted there, because such a cluster ignores plain ones.
+   */
   private final Set<String> encrypted = ConcurrentHashMap.newKeySet();
 
   public StandbyStores(

@@ -16,7 +16,7 @@ import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
-/** The regular reading of the store on every node, and the scheduled restore tests. */
+/** Schedules the periodic check of the backup store on every node, and the restore tests. */
 public record StoreRounds(
     BackupSettings settings,
     OwnMember member,
@@ -31,10 +31,7 @@ public record StoreRounds(
   /** How often each node checks the store for changes made by others. */
   private static final Duration LOOK = Duration.ofMinutes(5);
 
-  /**
-   * The delay of the first check. By then a new leader has made its first backup, unless that
-   * fails.
-   */
+  /** The delay of the first check. By then a new leader's node has normally made a backup. */
   private static final Duration BEFORE_FIRST_LOOK = Duration.ofMinutes(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -70,8 +67,8 @@ public record StoreRounds(
   }
 
   /**
-   * Reads the store as soon as the member answers, because people look at the status right after a
-   * start. A failure is left to the regular check.
+   * Reads the store as soon as the etcd member answers, because operators check the status right
+   * after a start. If the read fails, the periodic check retries it.
    */
   private void poll() {
     boolean answers = false;
@@ -88,8 +85,8 @@ public record StoreRounds(
   }
 
   /**
-   * Reads the store to update the status. The leader's node makes a backup immediately if a restore
-   * would find none of this cluster, for example after the store was emptied.
+   * Reads the store to update the status. The leader's node makes a backup immediately if this
+   * cluster has no verified backup there, for example after the store was emptied.
    */
   private void checkStore() throws E2dException {
     housekeeping.run();
@@ -119,7 +116,7 @@ public record StoreRounds(
     }
   }
 
-  /** Starts a restore test, unless another node has made one recently. */
+  /** Runs a restore test, unless any node has run one within half the test interval. */
   private void testRestoreUnlessDone() throws E2dException {
     Duration half = settings.testRestoreInterval().dividedBy(2);
     Instant longAgo = timing.instant().minus(half);

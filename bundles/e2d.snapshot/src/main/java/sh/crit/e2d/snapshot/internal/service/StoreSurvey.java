@@ -24,7 +24,7 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Reads the store, and brings the status up to date. Any thread. */
+/** Reads the backup store and updates the backup status from it. Thread-safe. */
 public record StoreSurvey(
     KnownStore known,
     BackupReader reader,
@@ -45,7 +45,7 @@ public record StoreSurvey(
     }
   }
 
-  /** Reads the store, for the status. */
+  /** Reads the store and updates the status. A failure is recorded in the status too. */
   Listing refresh() throws E2dException {
     try (Catalog catalog = known.open()) {
       return refresh(catalog);
@@ -62,8 +62,8 @@ public record StoreSurvey(
   }
 
   /**
-   * Returns another program's object at the published name, with the reason if it cannot be
-   * restored.
+   * Describes the object that another tool has stored under the name in snapshot.file, if there is
+   * one. If the object cannot be restored, the description includes the reason.
    */
   private Optional<BackupView> foreign(Catalog catalog, Listing listing) throws E2dException {
     Optional<StoredObject> object = catalog.foreign(listing);
@@ -97,7 +97,8 @@ public record StoreSurvey(
         .ifPresent(problems::add);
     owner.saw(listing);
     if (!status.has(Topic.OWNERSHIP)) {
-      // A cluster that is not in the owner's record can only be detected by its backups.
+      // Look for backups of other clusters. A cluster that is not listed in the store's ownership
+      // record can be detected only this way.
       listing.shared(now).ifPresent(text -> problems.add(known.url() + text));
       others.warning(catalog, listing).ifPresent(problems::add);
     }

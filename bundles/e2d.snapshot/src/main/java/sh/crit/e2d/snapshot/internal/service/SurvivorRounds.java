@@ -14,8 +14,8 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
 /**
- * Stores the member's data while its etcd runs without a quorum. No node records changes then, and
- * this node may have the last copy of the latest writes.
+ * Saves the member's data to the backup store while its etcd runs without a quorum. No node makes
+ * incremental backups then, and this node may have the only copy of the latest writes.
  */
 public final class SurvivorRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SurvivorRounds.class);
@@ -24,9 +24,7 @@ public final class SurvivorRounds implements AutoCloseable {
   /** How long to wait for a leader before storing the data. An election takes less time. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(6);
 
-  /**
-   * No full backup is made of an unresponsive member for this long, because it may only be busy.
-   */
+  /** How long a member must be unresponsive before a full backup is made. It may only be busy. */
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
@@ -43,7 +41,7 @@ public final class SurvivorRounds implements AutoCloseable {
   private long written;
   private int failures;
 
-  /** The modification time that the database had when it was last stored. */
+  /** The modification time that the database file had when its data was last saved to the store. */
   private long stored;
 
   public SurvivorRounds(
@@ -62,18 +60,19 @@ public final class SurvivorRounds implements AutoCloseable {
   private enum Answer {
     NO_LEADER,
     /**
-     * The member does not answer. Without a quorum, etcd lets nobody log in and does not answer
-     * after a restart. A busy member may not answer either.
+     * The member does not answer. It may lack a quorum, without which etcd accepts no logins and
+     * does not answer after a restart. It may also just be busy.
      */
     NONE,
-    /** The member has a leader, or is not running. */
+    /** Nothing has to be saved, for example because the member has a leader or is not running. */
     NO_NEED
   }
 
   private Duration turn() {
     long before = written;
     written = files.database().toFile().lastModified();
-    // A member that writes to its database has a quorum.
+    // Do not ask a member whose database has just changed, because it has a quorum, or one whose
+    // data is already saved.
     Answer answer = written != before || written == stored ? Answer.NO_NEED : ask();
     Duration now = timing.elapsed();
     if (answer == Answer.NO_NEED) {

@@ -22,12 +22,13 @@ import sh.crit.e2d.snapshot.internal.schedule.BackupQueue;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Acts on a change of users or roles, which only full backups contain. It records the change in the
- * store, so that a restore before the next full backup asks the operator. It also brings that
- * backup forward, at most once per interval if the interval is fixed.
+ * Reacts to changes of etcd's users or roles, which incremental backups do not contain. It records
+ * such a change in the backup store, so that a restore before the next full backup asks the
+ * operator first. It also requests that full backup early, at most once per backup interval if the
+ * interval is fixed.
  *
- * <p>The leader's node does this. If the change has locked e2d out of etcd, no node knows the
- * leader or can take a backup, so every node records the change.
+ * <p>Normally only the leader's node does this. If the change has locked e2d out of etcd, no node
+ * knows the leader or can take a backup, so every node records the change.
  */
 public final class UsersCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UsersCheck.class);
@@ -90,7 +91,8 @@ public final class UsersCheck implements AutoCloseable {
     try {
       if (duty.leads()) {
         if (settings.auto()) {
-          // This only brings the regular check forward, which decides whether a backup is due.
+          // This request only makes the periodic check run sooner. That check decides whether a
+          // backup is due.
           queue.request(BackupCause.USERS_CHANGED);
         }
         if (hasUsers) {
@@ -140,8 +142,9 @@ public final class UsersCheck implements AutoCloseable {
   }
 
   /**
-   * @param extra whether the cluster already has a backup. The first backup is requested without a
-   *     rate limit, because one with the previous users may be in progress
+   * @param extra whether the cluster already has a backup, in which case requests are rate-limited.
+   *     The first backup is exempt, because one that is in progress may still have the previous
+   *     users
    */
   private void requestBackup(boolean extra) {
     if (extra) {

@@ -30,10 +30,10 @@ import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
  * threads.
  */
 public final class BackupStatus {
-  /** A backup is overdue after this many intervals. */
+  /** A backup counts as overdue this many intervals after its scheduled time. */
   private static final int LATE = 3;
 
-  /** How long an incident is reported. */
+  /** How long an incident (a warning about a one-time event) stays in the status. */
   private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
   private final String url;
@@ -61,7 +61,7 @@ public final class BackupStatus {
   }
 
   /**
-   * Records what is in the store.
+   * Records the result of reading the backup store.
    *
    * @param provenTime when the newest verified backup was made
    */
@@ -73,7 +73,7 @@ public final class BackupStatus {
     recordResult(Topic.READING, "");
   }
 
-  /** A kind of work that can fail independently, and the prefix of its warning. */
+  /** A kind of work that can fail independently, with the code and the prefix of its warning. */
   public enum Topic {
     BACKUP(WarningCode.BACKUP_FAILED, "the last backup failed: "),
     FOLLOWER(
@@ -126,7 +126,10 @@ public final class BackupStatus {
     return problem.isEmpty() && topic == Topic.CHANGES ? overdueChanges : problem;
   }
 
-  /** Records that the newest backup and its changes contain everything up to that time. */
+  /**
+   * Records that the newest backup and its incremental backups have all writes up to the given
+   * time.
+   */
   public synchronized void confirmed(Instant then) {
     Instant now = clock.instant();
     current =
@@ -135,50 +138,51 @@ public final class BackupStatus {
             .or(() -> Optional.of(then));
   }
 
-  /** Records a revision that the changes in the store were seen to reach; 0 for none. */
+  /** Records the revision that the incremental backups were seen to reach; 0 if there are none. */
   public synchronized void changesSeen(long revision) {
     changesRevision = revision;
   }
 
   /**
-   * Returns the revision that the stored changes reach. Suspect changes do not count, because only
-   * an operator's command restores them.
+   * Returns the revision that the incremental backups reach. Returns 0 if they may have wrong data,
+   * because they are then restored only on an operator's command.
    */
   public synchronized long changesRevision() {
     return suspectChanges ? 0 : changesRevision;
   }
 
   /**
-   * Records the doubts caused by a member whose data differed.
+   * Records which backups may be wrong because a member's data differed from the majority's.
    *
-   * @param wrongData one line about the cluster or its best backup; or empty
-   * @param changes whether the changes after that backup may be wrong
+   * @param wrongData a one-line warning about the cluster, or about the backup that a restore would
+   *     use; empty if there is none
+   * @param changes whether the incremental backups after that backup may be wrong
    */
   public synchronized void recordDoubts(String wrongData, boolean changes) {
     recordResult(Topic.WRONG_DATA, wrongData);
     suspectChanges = changes;
   }
 
-  /** Reports an incident for a day. */
+  /** Shows a warning about a one-time event for a day. */
   public synchronized void reportIncident(String what) {
     incidents.put(what, clock.instant());
   }
 
-  /** Reports an incident, replacing earlier ones that mention the same cause. */
+  /** Reports an incident, and clears the earlier ones whose text contains {@code cause}. */
   public synchronized void reportIncident(String what, String cause) {
     clearIncidents(cause);
     reportIncident(what);
   }
 
-  /** Clears the incidents that mention a cause. */
+  /** Clears the incidents whose text contains {@code cause}. */
   public synchronized void clearIncidents(String cause) {
     incidents.keySet().removeIf(earlier -> earlier.contains(cause));
   }
 
   /**
-   * Records up to which point changes are stored.
+   * Records the progress of this node's incremental backups.
    *
-   * @param how one line, empty if this node stores none
+   * @param how one line that says how far they reach; empty if this node makes none
    */
   public synchronized void recorded(String how, String problem) {
     reach = how;
@@ -186,17 +190,17 @@ public final class BackupStatus {
   }
 
   /**
-   * Records what the comparison of etcd with the store has found.
+   * Records whether the incremental backups in the store lag too far behind etcd.
    *
-   * @param why one line; empty if changes are stored in time
+   * @param why a one-line description of the lag; empty if they are stored in time
    */
   public synchronized void changesOverdue(String why) {
     overdueChanges = why;
   }
 
   /**
-   * Sets the time of the next backup. It is empty on a follower's node, whose last failures are
-   * then cleared.
+   * Sets the time of the next backup. The time is empty on a follower's node, which clears the
+   * failures of that node's last backup.
    */
   public synchronized void next(Optional<Instant> time) {
     nextTime = time;
@@ -207,8 +211,8 @@ public final class BackupStatus {
   }
 
   /**
-   * Returns the state. An overdue backup without progress counts as failed, and so do changes that
-   * are not stored.
+   * Returns the state of the backups. It reports a failure also if a backup is overdue and makes no
+   * progress, or if incremental backups are not being stored.
    *
    * @param progressing whether a backup is running and makes progress
    */
@@ -233,8 +237,8 @@ public final class BackupStatus {
   }
 
   /**
-   * Returns the expected time of the next backup. With {@code auto}, most scheduled runs only check
-   * the changes, and only the daily backup is certain.
+   * Returns the expected time of the next full backup. If snapshot.interval is {@code auto}, most
+   * scheduled runs only check the incremental backups, and only the daily full backup is certain.
    */
   private Instant nextBackup(Instant turn) {
     return proven
@@ -245,8 +249,8 @@ public final class BackupStatus {
   }
 
   /**
-   * Returns the latest time up to which the backups are known to be complete. Another node may have
-   * made the newest backup.
+   * Returns the latest time up to which the backups are known to be complete. This includes the
+   * time of the newest verified backup, because another node may have made it.
    */
   private Optional<Instant> upToDate() {
     return Stream.of(current, proven).flatMap(Optional::stream).max(Comparator.naturalOrder());
@@ -256,7 +260,9 @@ public final class BackupStatus {
     return time.map(Instant::toString).orElse("");
   }
 
-  /** Returns the reasons why backups are not offered, by ID. Callers may modify the map. */
+  /**
+   * Returns the reasons why backups were rejected for a restore, by ID. Callers may modify the map.
+   */
   public Map<String, String> unusable() {
     return unusable;
   }
@@ -271,8 +277,8 @@ public final class BackupStatus {
     List<Notice> warnings = new ArrayList<>();
     for (Topic topic : Topic.values()) {
       String problem = problem(topic);
-      // A new cluster makes its first backup automatically, and warns only if that fails or is
-      // late.
+      // Do not warn that a new cluster has no backup yet, because it makes one automatically. It
+      // warns only if that backup fails or is late.
       boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
       if (!problem.isEmpty() && !isReportedElsewhere(topic) && !early) {
         warnings.add(

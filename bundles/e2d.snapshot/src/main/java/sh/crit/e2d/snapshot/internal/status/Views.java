@@ -13,7 +13,7 @@ import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Converts backups to the form for commands and monitoring. */
+/** Converts backup store entries to the views that commands and monitoring show. */
 public final class Views {
   private Views() {}
 
@@ -23,12 +23,12 @@ public final class Views {
     return of(store, entry, word(report.compression()), encryption);
   }
 
-  /** Describes a backup, with the warning if the changes after it may be wrong. */
+  /** Describes a backup, with a warning if the incremental backups after it may be wrong. */
   public static BackupView listed(Store store, Listing listing, Entry entry) {
     return withProblem(of(store, entry), SuspectChanges.after(listing, entry));
   }
 
-  /** Describes a file that is not a backup, without compression and encryption. */
+  /** Describes a file that is not a backup. The compression and encryption fields are empty. */
   public static BackupView ofFile(Store store, Entry file) {
     return of(store, file, "", "");
   }
@@ -68,12 +68,12 @@ public final class Views {
         .orElse(entry.problem());
   }
 
-  /** Describes a backup together with its changes up to a revision. */
+  /** Describes a backup together with its incremental backups up to the given revision. */
   public static BackupView upTo(long revision, BackupView backup) {
     return with(backup, revision, backup.problem());
   }
 
-  /** Appends a problem to the one that the backup may already have. */
+  /** Returns a copy of the view, with a problem appended to any that it already has. */
   public static BackupView withProblem(BackupView backup, String problem) {
     String before = backup.problem().isEmpty() ? "" : backup.problem() + "; it also ";
     return with(backup, backup.revision(), before + problem);

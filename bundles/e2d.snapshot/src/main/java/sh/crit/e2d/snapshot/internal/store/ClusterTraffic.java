@@ -15,7 +15,7 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 
-/** Adds up the store traffic of all nodes. Safe for several threads. */
+/** Adds up the traffic between all nodes and the backup store. Thread-safe. */
 public final class ClusterTraffic {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTraffic.class);
 
@@ -37,7 +37,8 @@ public final class ClusterTraffic {
   /**
    * Includes the other nodes' traffic from now on.
    *
-   * @param asking returns each node's {@link #answer} by node name, or an empty text
+   * @param asking returns each node's {@link #answer} by node name, or an empty string for a node
+   *     that has not answered
    */
   public void include(Supplier<Map<String, String>> asking) {
     others = asking;
@@ -74,7 +75,7 @@ public final class ClusterTraffic {
     try {
       return Optional.ofNullable(Gsons.COMPACT.fromJson(text, StoreTraffic.Day.class));
     } catch (RuntimeException e) {
-      // The parser also passes on exceptions from the records' constructors.
+      // Catch any runtime exception, because Gson also passes on those from record constructors.
       LOG.debug("the traffic of another node is unreadable", e);
       return Optional.empty();
     }

@@ -4,18 +4,20 @@ import java.nio.file.Path;
 import java.util.List;
 import sh.crit.e2d.common.files.FreeSpace;
 
-/** The facts about a machine that decide how much a store in a directory may hold. */
+/** Provides the facts about a machine that limit the size of a backup store in a directory. */
 public interface Disks extends FreeSpace {
   /** The machine that this process runs on. */
   Disks SYSTEM = new SystemDisks();
 
-  /** The bytes in a file, or in all files below a directory. A missing path has 0. */
+  /**
+   * Returns the size in bytes of a file, or of all files below a directory; 0 for a missing path.
+   */
   long size(Path path);
 
   /**
-   * Whether etcd may use the file system of a directory.
+   * Whether a directory may be on a file system that etcd uses.
    *
-   * @param ofEtcd the paths of etcd's database and log; empty if they are unknown
+   * @param ofEtcd the paths of etcd's database and WAL; empty if they are unknown
    */
   boolean isEtcds(Path directory, List<Path> ofEtcd);
 

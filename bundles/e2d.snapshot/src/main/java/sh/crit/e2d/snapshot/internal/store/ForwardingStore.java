@@ -8,7 +8,7 @@ import sh.crit.e2d.spi.storage.ObjectLink;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Passes reads on to another store. */
+/** A store that delegates its read operations to another store. */
 public interface ForwardingStore extends Store {
   Store store();
 

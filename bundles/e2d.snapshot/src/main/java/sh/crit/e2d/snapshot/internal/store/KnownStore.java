@@ -13,9 +13,9 @@ import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
 /**
- * A store, and what this node knows about it. Safe for several threads.
+ * A backup store, and what this node knows about it. Thread-safe.
  *
- * @param encrypted whether its backups have to be encrypted
+ * @param encrypted whether the store's backups must be encrypted
  */
 public record KnownStore(
     String url,
@@ -51,7 +51,7 @@ public record KnownStore(
     return new Catalog(stores.open(url), cache, viewpoint);
   }
 
-  /** Opens the store and reports its progress, as {@link ProgressStore} does. */
+  /** Opens the store, wrapped in a {@link ProgressStore} that reports progress to {@code sign}. */
   public Catalog open(Consumer<Duration> sign) throws E2dException {
     return new Catalog(new ProgressStore(stores.open(url), sign::accept), cache, viewpoint);
   }

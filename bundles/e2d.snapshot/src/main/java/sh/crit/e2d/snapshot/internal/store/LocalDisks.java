@@ -13,8 +13,8 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Knows the location and size of etcd's data, and therefore how much space must stay free on which
- * disk. Any thread.
+ * Determines from the location and size of etcd's data how much space must stay free on each local
+ * disk. Thread-safe.
  */
 public final class LocalDisks {
   private static final Logger LOG = LoggerFactory.getLogger(LocalDisks.class);
@@ -37,7 +37,8 @@ public final class LocalDisks {
   }
 
   /**
-   * The size of a snapshot. The database's file is up to 16 MiB larger, because etcd preallocates.
+   * Returns the expected size of an etcd snapshot. The database file is up to 16 MiB larger,
+   * because etcd preallocates space.
    */
   public long snapshot() {
     return database > 0 ? database : database();
@@ -55,15 +56,16 @@ public final class LocalDisks {
   }
 
   /**
-   * Whether an etcd may need this machine's disks now. A command that runs without a node has no
-   * member to ask.
+   * Whether an etcd may need this machine's disks now. Also looks for etcd processes, because a
+   * command that runs without an e2d node has no member to ask.
    */
   public boolean mayServe() {
     return disks.mayRunEtcd() || askMember();
   }
 
   /**
-   * Returns the reserve for a directory; empty for a disk that neither etcd nor a kubelet needs.
+   * Returns the space to keep free on a directory's disk; empty if neither etcd nor a kubelet needs
+   * that disk.
    */
   public Optional<DiskReserve> reserve(Path directory, long databaseBytes) {
     boolean ofEtcd = isEtcds(directory);
@@ -77,7 +79,9 @@ public final class LocalDisks {
     return disks.isEtcds(directory, known ? List.of(settings.database(), log) : List.of());
   }
 
-  /** Wraps a store in a directory so that it does not use the reserved space. */
+  /**
+   * Wraps a directory store so that it leaves the reserved space free. Returns other stores as is.
+   */
   Store guarded(String url, Store store) {
     if (!url.startsWith("file:")) {
       return store;
@@ -94,7 +98,7 @@ public final class LocalDisks {
     return own;
   }
 
-  /** The directory of this node's store, once that has been opened. */
+  /** The directory of this node's backup store; empty until the store has been opened. */
   public Optional<StoreFolder> own() {
     return Optional.ofNullable(own);
   }

@@ -11,10 +11,12 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 /**
  * The services of a node that its backups and restores use.
  *
- * @param leads whether this node leads its cluster
+ * @param leads whether this node's member is the leader
  * @param name this node's name, empty while unknown
- * @param source the client URL of the member that a companion reads now, empty for none
- * @param takesTurns whether this is a running node, which reads the owner's record regularly
+ * @param source in companion mode, the client URL of the member that is currently backed up; empty
+ *     if there is none
+ * @param takesTurns whether this is a running node, which regularly reads the record of which
+ *     cluster owns the backup store
  */
 public record NodeParts(
     Stores stores,

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Wraps a store and reports its progress: each answer, and all transferred bytes. */
+/** Wraps a store, and reports each of its responses and all transferred bytes to a listener. */
 final class ProgressStore implements ForwardingStore {
   private static final int MEBI = 20;
 
@@ -25,9 +25,9 @@ final class ProgressStore implements ForwardingStore {
   private final Listener sign;
   private final Map<String, Long> sizes = new ConcurrentHashMap<>();
 
-  /** Follows the work of a store, on the threads that do it. */
+  /** Observes the work of a store. It is called on the threads that do the work. */
   interface Listener {
-    /** Reports progress. The timeout is how much longer than usual the next progress may take. */
+    /** Reports progress. The next report may take {@code timeout} longer than usual to arrive. */
     void progressed(Duration timeout);
 
     /** Called when a store operation begins. */
@@ -124,8 +124,8 @@ final class ProgressStore implements ForwardingStore {
 
       @Override
       public StoredObject complete(Condition condition) throws E2dException {
-        // Allow extra time, as for a copy: a file system may not write the bytes to its disk until
-        // this point.
+        // Allow an extra second for each MiB, because a file system may not write the bytes to disk
+        // until this point.
         sign.progressed(Duration.ofSeconds(written.get() >> MEBI));
         return sized(upload.complete(condition));
       }

@@ -12,9 +12,9 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A store in a directory, whose backups, changes and saved files must not use the {@link
- * DiskReserve}. Other objects, such as marks and lease records, are always written: they are small,
- * and a restore goes wrong without them.
+ * A backup store in a directory, which refuses to write backups, incremental backups and control
+ * plane files into the space of the {@link DiskReserve}. Other objects, such as markers and lease
+ * records, are always written: they are small, and a restore goes wrong without them.
  */
 record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore {
   /** The message contains no numbers, so that it stays the same and is logged only once. */
@@ -29,8 +29,8 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
     boolean backup = folder.names().idOfObject(name).isPresent();
-    // Exclude the barrier object of e2d 1.1.0 or older, which is named like a chunk but has no
-    // revision.
+    // Detect an incremental backup. The revision check excludes the barrier, an object without
+    // changes that e2d 1.1.0 or older names like an incremental backup at revision 0.
     boolean changes = folder.names().place(name).filter(at -> at.from() > 0).isPresent();
     boolean files = name.startsWith(folder.names().files());
     Optional<DiskReserve> reserve =
@@ -38,8 +38,8 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
     if (reserve.isEmpty()) {
       return store.write(name, expectedBytes);
     }
-    // Starting the upload frees the files that a killed writer has left, so it comes before the
-    // measurement.
+    // Start the upload before measuring the space, because starting it deletes the files that a
+    // killed writer has left behind.
     Upload upload = store.write(name, expectedBytes);
     long held = folder.held();
     long left = backup ? 0 : folder.leftByChanges();

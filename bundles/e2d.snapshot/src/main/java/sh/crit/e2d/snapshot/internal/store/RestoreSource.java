@@ -9,9 +9,9 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * The store of {@code snapshot.restoreFrom}, and the rule for when it is read instead of the
- * cluster's own store. If the cluster's own store cannot be read, it never counts as empty. Safe
- * for several threads.
+ * The backup store in {@code snapshot.restoreFrom} (the source), and the rule for when it is read
+ * instead of the cluster's own store. If the cluster's own store cannot be read, it never counts as
+ * empty. Thread-safe.
  */
 public record RestoreSource(KnownStore own, KnownStore source) {
   public static final String KEY = "snapshot.restoreFrom";
@@ -32,10 +32,11 @@ public record RestoreSource(KnownStore own, KnownStore source) {
   }
 
   /**
-   * Whether a state is read from the source. This can be true even after the cluster's first
-   * backup, because a slow initial member may still need that state.
+   * Whether the given backup is to be read from the source. This can be true even after the cluster
+   * has made its first backup, because a slow initial member may still have to restore from the
+   * source.
    *
-   * @param id ID or ID@REVISION; empty for the newest
+   * @param id ID or ID@REVISION; empty for the newest backup
    */
   public boolean provides(String id) throws E2dException {
     return isOwnEmpty() || (!has(own, id) && has(source, id));

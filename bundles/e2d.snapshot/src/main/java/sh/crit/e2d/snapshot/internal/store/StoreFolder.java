@@ -8,7 +8,9 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
-/** How much of its disk a store in a directory uses, and how much more it may use. Any thread. */
+/**
+ * Tracks how much disk space a backup store in a directory uses, and may still use. Thread-safe.
+ */
 public final class StoreFolder {
   /** How long a measurement is cached, because the store may have thousands of files. */
   private static final long FRESH = Duration.ofSeconds(5).toNanos();
@@ -35,7 +37,8 @@ public final class StoreFolder {
   }
 
   /**
-   * Returns the reserve on the disk of the history's folder, which may be a link to another disk.
+   * Returns the space to keep free on the disk that holds the retained backups. Their folder may be
+   * a link to another disk.
    */
   Optional<DiskReserve> reserve() {
     return local.reserve(newest.resolveSibling(names().folder()), local.database());
@@ -50,7 +53,7 @@ public final class StoreFolder {
         });
   }
 
-  /** The size of the published copy of the newest backup, or 0 if there is none. */
+  /** The size of the newest backup's copy under the store's fixed name, or 0 if there is none. */
   public long published() {
     return disks.size(newest);
   }
@@ -59,7 +62,7 @@ public final class StoreFolder {
     return new BackupObjectNames(newest.getFileName().toString());
   }
 
-  /** The size of all backups and changes. */
+  /** The size of all full and incremental backups. */
   public long held() {
     long now = disks.nanoTime();
     Size known =
@@ -77,7 +80,7 @@ public final class StoreFolder {
     return disks.size(newest.resolveSibling(name));
   }
 
-  /** Discards the cached size, after much was added or deleted. */
+  /** Discards the cached size. Called after a lot of data was added or deleted. */
   public void changed() {
     size = Optional.empty();
   }
@@ -97,16 +100,17 @@ public final class StoreFolder {
   }
 
   /**
-   * Returns the space that changes must leave free for the next backup, because old changes can
-   * only be deleted after a new backup. No space is kept if the store holds little more than its
-   * newest backup and the published copy, because a new backup would free nothing.
+   * Returns the space that incremental backups must leave free for the next full backup, because
+   * they can only be deleted after it. This applies only if no old backup can be deleted. No space
+   * is kept if the store holds little more than its newest backup and the copy of it, because a new
+   * backup would free nothing.
    */
   long leftByChanges() {
     long surplus = held() - published() - nextBackup();
     return shortest ? Math.max(0, Math.min(2 * nextBackup(), 4 * surplus)) : 0;
   }
 
-  /** Records whether space is lacking that cannot be freed by deleting an old backup. */
+  /** Records whether the disk is short of space while no old backup can be deleted. */
   public void noteShortest(boolean now) {
     shortest = now;
   }

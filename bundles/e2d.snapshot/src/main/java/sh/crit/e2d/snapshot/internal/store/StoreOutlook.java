@@ -21,8 +21,9 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.Spans;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Determines what can be restored, how fast, and at what cost, but only on request. The store and
- * the other nodes are queried concurrently, because either may hang. Safe for several threads.
+ * Determines on request what can be restored, how long a restore would take, and how much traffic
+ * the backup store has. The store and the other nodes are queried concurrently, because either may
+ * hang. Thread-safe.
  */
 public final class StoreOutlook {
   private static final Logger LOG = LoggerFactory.getLogger(StoreOutlook.class);
@@ -31,7 +32,7 @@ public final class StoreOutlook {
   private final Answer<BackupOutlook.Restorable> restorable;
   private final Answer<BackupOutlook.Traffic> traffic;
 
-  /** Lists the backups, and brings the rest of the status up to date with them. */
+  /** Lists the backups, and updates the backup status from the listing. */
   public interface Lister {
     Listing list(Catalog catalog) throws E2dException;
   }

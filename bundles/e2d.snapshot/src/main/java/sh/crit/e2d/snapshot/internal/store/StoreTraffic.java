@@ -18,13 +18,14 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Counts this node's traffic with its store during the last day, and saves the counts in a file.
- * Safe for several threads.
+ * Counts this node's traffic with its backup store during the last 24 hours, and saves the counts
+ * in a file. Thread-safe.
  *
- * <p>For a cloud's store each HTTP request counts, including parts, pages and retries, and for a
- * directory each operation. The bytes are the contents of objects, without headers, listings,
- * repeated uploads and the copy to snapshot.file. A standby's requests to its primary's store are
- * not counted. The counts are saved every 5 minutes, and when the node stops.
+ * <p>For a cloud store, each HTTP request counts, including upload parts, listing pages and
+ * retries. For a directory, each store operation counts. The byte counts cover the contents of
+ * objects, but not headers, listings, repeated uploads or the copy to snapshot.file. A standby's
+ * requests to its primary's store are not counted. The counts are saved every 5 minutes, and when
+ * the node stops.
  */
 public final class StoreTraffic {
   private static final Logger LOG = LoggerFactory.getLogger(StoreTraffic.class);
@@ -38,7 +39,7 @@ public final class StoreTraffic {
   private final NavigableMap<Long, Count> slots = new TreeMap<>();
   private long since;
 
-  /** Requests, and the bytes of objects. */
+  /** The number of requests, and the bytes of object content that were transferred. */
   record Count(long requests, long uploaded, long downloaded) {
     static final Count NONE = new Count(0, 0, 0);
 
@@ -49,9 +50,10 @@ public final class StoreTraffic {
   }
 
   /**
-   * The counts that nodes send each other. Later versions may only add fields.
+   * The counts of the last 24 hours, as nodes send them to each other. Later e2d versions may only
+   * add fields.
    *
-   * @param seconds how much of the day is covered
+   * @param seconds how much of that time the counts cover
    */
   record Day(Count count, long seconds) {
     Day {
@@ -88,7 +90,7 @@ public final class StoreTraffic {
     }
   }
 
-  /** Wraps a store so that its traffic is counted, if it was opened with this node's URL. */
+  /** Wraps a store so that its traffic is counted, if {@code opened} is this node's store URL. */
   Store counted(String opened, Store store) {
     if (!opened.equals(url)) {
       return store;

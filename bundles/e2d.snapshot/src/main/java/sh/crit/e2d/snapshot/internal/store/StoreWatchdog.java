@@ -7,8 +7,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Runs work on the store so that another thread can interrupt it when it makes no progress. One
- * call at a time.
+ * Runs work on the backup store in such a way that another thread can interrupt the work when it
+ * stalls. Only one piece of work may run at a time.
  */
 public final class StoreWatchdog {
   private final KnownStore known;
@@ -22,7 +22,7 @@ public final class StoreWatchdog {
     this.timing = timing;
   }
 
-  /** Opens the store, whose answers and transferred bytes then count as progress. */
+  /** Opens the store. Its responses and transferred bytes are recorded as progress. */
   public Catalog open() throws E2dException {
     return known.open(this::recordProgress);
   }
@@ -30,7 +30,7 @@ public final class StoreWatchdog {
   /**
    * Records progress.
    *
-   * @param silence how much longer than usual the next progress may take
+   * @param silence how much longer than usual it may take until progress is recorded again
    */
   public void recordProgress(Duration silence) {
     lastProgress = timing.elapsed().plus(silence);
@@ -66,7 +66,7 @@ public final class StoreWatchdog {
     return interrupted;
   }
 
-  /** Whether work is running, and has made no progress for that long. */
+  /** Whether work is running, and has made no progress for longer than the given time. */
   public synchronized boolean isUnresponsive(Duration time) {
     return thread.isPresent() && timing.elapsed().minus(lastProgress).compareTo(time) > 0;
   }

@@ -10,7 +10,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** The available storage plugins. Safe for several threads. */
+/** Opens backup stores through the available storage plugins. Thread-safe. */
 public final class Stores {
   private final List<StorageProvider> providers;
   private final BiFunction<String, Store, Store> wrapper;
@@ -34,15 +34,15 @@ public final class Stores {
     return new Stores(providers, traffic::counted, key);
   }
 
-  /** Returns the same plugins, with directory stores that leave space for etcd. */
+  /** Returns a view of the same plugins, whose directory stores leave disk space free for etcd. */
   public Stores sparing(LocalDisks disks) {
     return new Stores(
         providers, (url, store) -> disks.guarded(url, wrapper.apply(url, store)), key);
   }
 
   /**
-   * Returns the same plugins in read-only form, for the store that the given configuration key
-   * specifies.
+   * Returns a view of the same plugins, whose stores are read-only. Error messages mention the
+   * given configuration key.
    */
   public Stores readOnly(String namedBy) {
     return new Stores(providers, (url, store) -> new ReadOnlyStore(store), namedBy);
@@ -61,9 +61,9 @@ public final class Stores {
   }
 
   /**
-   * Opens the store of a {@code snapshot.file}; the caller closes it.
+   * Opens the store at a URL such as {@code snapshot.file}. The caller must close it.
    *
-   * @throws E2dException STORAGE_UNUSABLE without a plugin for it, else as {@link
+   * @throws E2dException STORAGE_UNUSABLE if no plugin supports the URL; otherwise as {@link
    *     StorageProvider#open}
    */
   public Store open(String url) throws E2dException {
@@ -75,7 +75,9 @@ public final class Stores {
     }
   }
 
-  /** Opens a store that a flag specifies. A wrong URL is reported as a wrong argument. */
+  /**
+   * Opens the store that a command-line flag specifies. An invalid URL is reported as BAD_USAGE.
+   */
   public Store openArgument(String flag, String url) throws E2dException {
     if (!serves(url)) {
       String message =
@@ -92,7 +94,7 @@ public final class Stores {
     }
   }
 
-  /** Like {@link #open}, for a caller that adds the origin of the URL to errors itself. */
+  /** Like {@link #open}, but does not prefix error messages with the configuration key. */
   public Store openUrl(String url) throws E2dException {
     for (StorageProvider provider : providers) {
       if (provider.accepts(url)) {

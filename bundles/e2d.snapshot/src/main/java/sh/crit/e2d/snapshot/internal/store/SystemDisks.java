@@ -19,7 +19,7 @@ final class SystemDisks implements Disks {
   @Override
   public long size(Path path) {
     try {
-      // Appending "." follows a symbolic link to a directory on another disk.
+      // Append "." so that a symbolic link to a directory, possibly on another disk, is followed.
       return Files.isDirectory(path) ? FileTree.size(path.resolve(".")) : path.toFile().length();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -31,7 +31,7 @@ final class SystemDisks implements Disks {
     return DiskReserve.mayBeEtcds(directory, ofEtcd);
   }
 
-  /** Always true in a pod, because a pod does not see the processes of its machine. */
+  /** Always true in a pod, because a pod cannot see the host's processes. */
   @Override
   public boolean mayRunEtcd() {
     return System.getenv("KUBERNETES_SERVICE_HOST") != null

@@ -18,8 +18,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Remembers in a durable file which stores had backups. If such a store is empty later, it has lost
- * them or is not mounted, and must not be treated as new. Safe for several threads.
+ * Remembers in a durable file which backup stores have had backups. If such a store is empty later,
+ * it has lost them or is not mounted, and must not be treated as new. Thread-safe.
  */
 public final class UsedStores {
   private static final Logger LOG = LoggerFactory.getLogger(UsedStores.class);
@@ -29,7 +29,7 @@ public final class UsedStores {
   private boolean remembered;
 
   /**
-   * @param file with one URL per line
+   * @param file the file that lists the stores, one URL per line
    */
   UsedStores(Path file, String url) {
     this.file = file;
@@ -38,10 +38,10 @@ public final class UsedStores {
 
   /**
    * Remembers the store if it has backups, and checks whether an empty store had some before. A
-   * file at the published name may not be a backup, so the caller calls {@link #remember} once it
-   * has proven to be one.
+   * file under the name in snapshot.file is not enough to remember the store, because it may not be
+   * a backup. The caller calls {@link #remember} once it knows that the file is one.
    *
-   * @return a message for the operator about a store that has become empty
+   * @return a message for the operator if the store has become empty
    */
   public synchronized Optional<String> detectLoss(Listing listing) {
     if (!listing.entries().isEmpty()) {
@@ -51,7 +51,7 @@ public final class UsedStores {
     try {
       return listing.nothing() && (remembered || read().contains(url)) ? lost() : Optional.empty();
     } catch (E2dException e) {
-      // It is unknown whether the store had backups.
+      // Report a possible loss, because it is unknown whether the store had backups.
       return Optional.of(e.getMessage());
     }
   }
@@ -64,8 +64,8 @@ public final class UsedStores {
   }
 
   /**
-   * Refuses a store that has lost its backups, even if only the store itself shows that it was
-   * used.
+   * Throws if the store is empty although it was used before, according to either this node's file
+   * or the store itself.
    */
   public void requireNotLost(Store store, Listing listing) throws E2dException {
     Optional<String> lost = detectLoss(listing);
