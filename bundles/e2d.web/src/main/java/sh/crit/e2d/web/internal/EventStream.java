@@ -10,23 +10,28 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
-/** Streams the overviews to one open page as server-sent events. */
+/** Streams the cluster's state to one open status page, as server-sent events. */
 final class EventStream {
   /**
-   * How long a stream lasts. The server aborts any response after {@link WebServer#MAX_ANSWER}; the
-   * browser then reconnects.
+   * How long a stream lasts. It ends before {@link WebServer#MAX_ANSWER}, when the server would
+   * abort the response. The browser then reconnects.
    */
   private static final Duration LIFE = WebServer.MAX_ANSWER.minusSeconds(10);
 
   /**
-   * The heartbeat interval. Heartbeats show the page that the node is alive and what its time is,
-   * and show the node that the page is still open.
+   * The heartbeat interval. From a heartbeat, the page learns the node's time and that the node is
+   * alive. By sending it, the node detects whether the page is still open.
    */
   private static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
   private EventStream() {}
 
-  /** Blocks until the stream ends. The visitor's roles may change in the meantime. */
+  /**
+   * Streams events, and blocks until the stream ends.
+   *
+   * @param names supplies the key name filter for each event, because the visitor's etcd roles may
+   *     change during the stream
+   */
   static void serve(HttpExchange exchange, Viewers viewers, Supplier<NameFilter> names)
       throws IOException {
     String type = "text/event-stream; charset=utf-8";
@@ -53,8 +58,8 @@ final class EventStream {
   }
 
   /**
-   * Writes the events. JSON has no line breaks within its strings, so no text can end an event or
-   * begin one.
+   * Writes the events. JSON escapes the line breaks in its strings, so no text in the data can end
+   * an event or inject one.
    */
   private static void write(OutputStream out, Viewers viewers, Supplier<NameFilter> names)
       throws IOException, InterruptedException {

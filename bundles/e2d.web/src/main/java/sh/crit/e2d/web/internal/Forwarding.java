@@ -7,9 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.model.HostPort;
 
-/** The command that forwards a port of this node to the operator's computer. */
+/**
+ * Builds the ssh or kubectl command that forwards a port of this node to the operator's computer.
+ */
 final class Forwarding {
-  /** The name of a pod of a StatefulSet: pod, service, namespace. */
+  /** Matches the DNS name of a StatefulSet's pod: POD.SERVICE.NAMESPACE.svc. */
   private static final Pattern POD =
       Pattern.compile("([a-z0-9-]+)\\.[a-z0-9-]+\\.([a-z0-9-]+)\\.svc(\\..*)?");
 
@@ -24,7 +26,10 @@ final class Forwarding {
     return "ssh -N -L " + quoted(local.port() + ":" + local) + " " + sshHost(advertisedHost);
   }
 
-  /** Quotes an IPv6 address, because a shell treats its brackets as a glob pattern. */
+  /**
+   * Quotes an argument that contains an IPv6 address, because a shell treats the brackets as a glob
+   * pattern.
+   */
   private static String quoted(String word) {
     return word.contains("[") ? "'" + word + "'" : word;
   }

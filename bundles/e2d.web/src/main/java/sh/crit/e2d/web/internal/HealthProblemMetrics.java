@@ -50,8 +50,8 @@ final class HealthProblemMetrics {
   }
 
   /**
-   * Adds a gauge for each health problem. The summary is not a label, because each change of its
-   * numbers would start a new series.
+   * Adds a gauge for each health problem. The problem's summary text is not a label, because it
+   * contains measured values, and each change would start a new time series.
    */
   private void healthProblems(List<HealthProblem> healthProblems) {
     healthProblems.stream()

@@ -14,10 +14,11 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * Knows which certificates may read all keys in etcd. Thread-safe; may block while etcd is queried.
+ * Determines which client certificates may read all keys in etcd. Thread-safe; may block while etcd
+ * is queried.
  *
- * <p>A certificate may read all keys if its user has the role root, or a role that may read the
- * empty prefix. While etcd has no quorum to answer, no certificate may.
+ * <p>A certificate may read all keys if its etcd user has the role root, or a role that may read
+ * the empty prefix. While etcd cannot answer for lack of a quorum, every certificate is denied.
  */
 final class KeyReaders {
   private static final Logger LOG = LoggerFactory.getLogger(KeyReaders.class);
@@ -26,8 +27,8 @@ final class KeyReaders {
   static final Duration CACHED = Duration.ofSeconds(10);
 
   /**
-   * The timeout for queries to etcd. An open status page gives up on a node that sends nothing for
-   * twice this time.
+   * The timeout for queries to etcd. It is short, because an open status page reconnects if the
+   * node sends nothing for twice this time.
    */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 

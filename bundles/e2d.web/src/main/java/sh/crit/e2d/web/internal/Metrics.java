@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * The metrics of this node in Prometheus' text format. Times are seconds since 1970, so that
- * Prometheus can compute their age at any moment.
+ * Writes the metrics of this node in Prometheus' text format. Times are exported as Unix timestamps
+ * in seconds, so that Prometheus can compute their age at any moment.
  */
 final class Metrics {
   private final Sources sources;

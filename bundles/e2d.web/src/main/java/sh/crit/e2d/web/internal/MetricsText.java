@@ -20,7 +20,7 @@ final class MetricsText {
     point(name, help, Labels.EMPTY, value);
   }
 
-  /** 1 if the value is present, otherwise 0. */
+  /** Adds a gauge that is 1 if the value is present, and 0 otherwise. */
   void gauge(String name, String help, Optional<?> there) {
     gauge(name, help, there.isPresent() ? 1 : 0);
   }

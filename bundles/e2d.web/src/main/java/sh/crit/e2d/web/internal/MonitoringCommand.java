@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** Prints the addresses of the status page, and sends a test alert. */
+/** The commands {@code page}, which prints the status page's URLs, and {@code test-alert}. */
 @Component
 @CommandSpec(
     name = "page",

@@ -27,8 +27,8 @@ final class MonitoringResponses {
   private static final String NOT_READY = "the e2d core is not active";
 
   /**
-   * How long the readiness response is cached. It is short, because a member that leaves gives load
-   * balancers only seconds to notice, and computing it does not query etcd.
+   * How long the readiness response is cached. The time is short, because load balancers have only
+   * seconds to notice that a member is leaving. Computing the response does not query etcd.
    */
   private static final Duration READY_CACHED = Duration.ofMillis(100);
 
@@ -70,7 +70,7 @@ final class MonitoringResponses {
   }
 
   /**
-   * Returns the answer.
+   * Returns the response for a path, possibly from the cache.
    *
    * @param path one of {@link #paths()}
    */
@@ -103,9 +103,10 @@ final class MonitoringResponses {
   }
 
   /**
-   * Ready means that clients may use this node's etcd. A learner is not ready, because it rejects
-   * writes. Neither is a member whose data is wrong, or a standby that refuses clients. No etcd is
-   * queried, because a member that hangs would make the probes of all others time out.
+   * Reports whether clients may use this node's etcd. A learner is not ready, because it rejects
+   * writes. Neither is a member whose data is inconsistent, or a standby that refuses clients. This
+   * method queries no etcd, because one hung member would make the readiness probes of all others
+   * time out.
    */
   private WebResponse ready() {
     Optional<NodeStatusView> status = sources.nodeService().map(NodeService::localStatus);
@@ -136,9 +137,9 @@ final class MonitoringResponses {
   }
 
   /**
-   * Whether the node counts as serving. A node that is degraded by a changed password or an old
-   * disk still does, because these degrade all nodes at once, and must not cut the clients off from
-   * etcd.
+   * Whether the node's etcd serves clients. This includes a node that is degraded because etcd
+   * refuses its password, or because another node has returned with an older cluster's data. Both
+   * problems degrade all nodes at once, and must not cut the clients off from etcd.
    */
   private static boolean serves(NodeStatusView status) {
     return status.state() == NodeStatus.RUNNING

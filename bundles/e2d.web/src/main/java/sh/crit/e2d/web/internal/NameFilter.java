@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
- * Hides etcd key names from a visitor. It filters the outgoing text, so it also covers what other
- * nodes have reported, and what was recorded while names were shown.
+ * Hides etcd key names from a visitor of the status page. The filter works on the outgoing JSON, so
+ * it also covers text from other nodes, and text that was recorded while key names were allowed.
  *
  * @param shown whether responses may contain key names
  */

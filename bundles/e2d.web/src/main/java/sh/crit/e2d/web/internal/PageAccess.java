@@ -19,8 +19,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Decides who may see the page: on loopback everybody, over TLS anybody with a certificate or a
- * token of the cluster, and otherwise nobody. Thread-safe.
+ * Decides who may see the status page. On loopback, everybody may. Over TLS, a visitor needs a
+ * client certificate or a token of the cluster. All other requests are refused. Thread-safe.
  */
 final class PageAccess {
   private static final Pattern HOST =
@@ -41,7 +41,7 @@ final class PageAccess {
   private final boolean keyNames;
 
   /**
-   * @param keyNames whether anybody may see the names of keys
+   * @param keyNames whether etcd key names may be shown at all; if false, no visitor sees them
    */
   PageAccess(PageTokens tokens, KeyReaders readers, boolean keyNames) {
     this.tokens = tokens;
@@ -50,9 +50,10 @@ final class PageAccess {
   }
 
   /**
-   * Decides whether a response may contain etcd key names. A token is enough, because it comes from
-   * somebody who runs commands on a node. A certificate alone is not, because every application has
-   * one. Health responses need this check too, because unauthenticated clients get them.
+   * Decides whether a response may contain etcd key names. A token is sufficient, because only
+   * somebody who can run commands on a node can create one. A certificate must also have the right
+   * to read all keys, because every application has a certificate. Health responses are filtered
+   * too, because unauthenticated clients can get them.
    */
   NameFilter names(HttpExchange exchange) {
     if (exchange instanceof HttpsExchange secure) {
@@ -91,8 +92,8 @@ final class PageAccess {
   }
 
   /**
-   * Whether the Host header refers to this node. Without this check any website could point its own
-   * name at this address, and read the page.
+   * Whether the Host header refers to this node. This prevents DNS rebinding, in which a website
+   * points its own name at this address to read the page.
    */
   private static boolean isOwnHost(HttpExchange exchange) {
     List<String> headers = exchange.getRequestHeaders().getOrDefault("Host", List.of());
@@ -126,7 +127,8 @@ final class PageAccess {
     Optional<String> linked =
         token(IN_QUERY, Stream.ofNullable(exchange.getRequestURI().getRawQuery()));
     if (linked.isPresent()) {
-      // Move the token into a cookie, so that it is neither on the screen nor on a printed report.
+      // Move the token from the URL into a cookie, so that it shows neither on the screen nor on a
+      // printout.
       exchange
           .getResponseHeaders()
           .set(
@@ -154,7 +156,7 @@ final class PageAccess {
     return exchange.getRequestHeaders().getOrDefault(name, List.of()).stream();
   }
 
-  /** The first token in the texts, if it is valid. */
+  /** Returns the first token that the pattern finds in the texts; empty if it is not valid. */
   private Optional<String> token(Pattern place, Stream<String> texts) {
     return texts
         .flatMap(text -> place.matcher(text).results())
@@ -164,8 +166,8 @@ final class PageAccess {
   }
 
   /**
-   * Returns the client certificate if it is still valid. The handshake has verified it, but a
-   * session may outlive it.
+   * Returns the client certificate if it is still valid. The handshake has verified it, but the
+   * certificate may have expired during the TLS session.
    */
   private static Optional<X509Certificate> certificate(SSLSession session) {
     try {

@@ -23,7 +23,7 @@ import sh.crit.e2d.transport.tls.TlsClient;
  * <p>TLS has a separate port, because health and metrics at {@code listen.web} use plain HTTP.
  */
 final class PageTls extends HttpsConfigurator {
-  /** How long a client may resume a session, even after its CA was replaced. */
+  /** How long a client may resume a TLS session, even if its CA has been replaced meanwhile. */
   private static final Duration SESSIONS = Duration.ofMinutes(5);
 
   private PageTls(SSLContext context) {

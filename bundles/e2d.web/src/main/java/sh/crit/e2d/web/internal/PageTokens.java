@@ -22,10 +22,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
 
 /**
- * Tokens that open the page of every node for some hours. A token is its expiry time, signed with a
- * key that is derived from the CA key. Nothing is stored. Thread-safe.
+ * Issues and checks tokens that give access to the status page of every node for some hours. A
+ * token consists of its expiry time and a signature, made with a key that is derived from the CA
+ * key. Tokens are not stored. Thread-safe.
  *
- * <p>An application can send the token as Authorization: Bearer TOKEN.
+ * <p>An application can send a token in the header {@code Authorization: Bearer TOKEN}.
  */
 final class PageTokens {
   private static final Logger LOG = LoggerFactory.getLogger(PageTokens.class);
@@ -39,7 +40,7 @@ final class PageTokens {
   private final InstantSource clock;
 
   /**
-   * @param caKey the file of the CA key; empty if the node has none, and thus no tokens
+   * @param caKey the path of the CA key file; if empty, no tokens are issued or accepted
    */
   PageTokens(Supplier<Optional<ClusterKeys>> keys, String caKey, InstantSource clock) {
     this.keys = keys;
@@ -47,7 +48,7 @@ final class PageTokens {
     this.clock = clock;
   }
 
-  /** Returns a token that is valid until the given time; empty without a key. */
+  /** Returns a token that is valid until the given time; empty if there is no signing key. */
   Optional<String> issue(Instant end) {
     return secrets().stream().findFirst().map(secret -> sign(secret, end.getEpochSecond()));
   }
@@ -65,7 +66,8 @@ final class PageTokens {
   }
 
   /**
-   * Reads the keys each time, so that tokens become invalid when the key that signed them is gone.
+   * Derives the signing keys from the CA key file on each call, so that a token becomes invalid
+   * once its CA key is removed.
    */
   private List<byte[]> secrets() {
     Optional<ClusterKeys> service = keys.get();

@@ -6,7 +6,10 @@ import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** The metrics of restores: of one that is under way, and of one that would begin now. */
+/**
+ * Metrics for the progress of a running restore, the estimated restore time, and the traffic to the
+ * backup store.
+ */
 final class RestoreMetrics {
   /**
    * How long the backup outlook (restore estimate and store traffic) is cached. Each refresh sends

@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.web.internal.monitor.Monitor;
 
-/** Answers requests. All paths are read-only. Thread-safe. */
+/** Routes HTTP requests to their handlers. All paths are read-only. Thread-safe. */
 final class Routes {
   private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
   /**
-   * The Content Security Policy. Its Trusted Types make the browser refuse any text that a script
-   * would turn into markup.
+   * The Content Security Policy. Its Trusted Types directives prevent scripts from turning strings
+   * into markup.
    */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"

@@ -18,11 +18,11 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * Serves the page's breakdown of what fills the database. Thread-safe.
+ * Serves the status page's breakdown of database usage by key prefix. Thread-safe.
  *
  * <p>The page requests a prefix by a random ID from an earlier response. So a visitor can neither
- * make up prefixes to be counted, nor guess at hidden names. {@link KeyUsage#recent} limits the
- * counting.
+ * have arbitrary prefixes counted, nor probe for hidden key names. {@link KeyUsage#recent} limits
+ * how often keys are counted.
  */
 final class UsageAnswers {
   private static final int MAX_IDS = 2048;
@@ -31,23 +31,24 @@ final class UsageAnswers {
   private final Sources sources;
 
   /**
-   * Limits the requests that wait for a count, so that they cannot use up the threads that serve
-   * health and metrics.
+   * Limits how many requests wait for keys to be counted, so that they cannot use up the threads
+   * that serve health and metrics.
    */
   private final Semaphore askers = new Semaphore(2);
 
-  /** The IDs of prefixes, the least recently used first. */
+  /** Maps each prefix to its ID, the least recently used prefix first. */
   private final Map<String, String> ids = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Map<String, String> prefixes = new HashMap<>();
 
   /**
-   * A {@link Share} for the page.
+   * A {@link Share} (a group of keys) as it is sent to the page.
    *
-   * @param id empty if it cannot be opened
-   * @param prefix empty if names are hidden, like resource and namespace
-   * @param growth bytes per second
-   * @param writes writes per second
+   * @param id the ID for requesting this part's breakdown; empty if it cannot be broken down
+   * @param prefix the common key prefix. It is empty if key names are hidden, as are the resource
+   *     and the namespace
+   * @param growth the growth in bytes per second
+   * @param writes the writes per second
    */
   record Part(
       String id,
@@ -60,7 +61,7 @@ final class UsageAnswers {
       double growth,
       double writes) {}
 
-  /** One level of the usage chart; see {@link UsageView}. */
+  /** The breakdown of one prefix, as it is sent to the page; see {@link UsageView}. */
   record Level(
       boolean named,
       String time,
@@ -76,9 +77,9 @@ final class UsageAnswers {
   }
 
   /**
-   * Returns a level, or a notice of why there is none yet.
+   * Returns the breakdown of a prefix, or a notice that explains why it is not available.
    *
-   * @param id the ID of a part; empty for all keys
+   * @param id the prefix's ID from an earlier response; empty for all keys
    */
   WebResponse of(String id, NameFilter names) {
     Optional<String> prefix = prefixOf(id);

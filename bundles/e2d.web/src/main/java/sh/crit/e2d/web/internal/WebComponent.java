@@ -77,8 +77,8 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   volatile Questions questions;
 
   /**
-   * Only a service reference, so that a node that needs no tokens does not load the cryptography
-   * for them.
+   * The service is obtained only on demand, so that a node that needs no status page tokens does
+   * not load the cryptography classes.
    */
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile ServiceReference<ClusterKeys> keys;

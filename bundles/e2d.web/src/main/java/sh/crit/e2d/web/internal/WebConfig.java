@@ -4,9 +4,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
-/**
- * The configuration with the PID {@code sh.crit.e2d.web}. An empty text means that it is not set.
- */
+/** The configuration with the PID {@code sh.crit.e2d.web}. An empty string means "not set". */
 @ObjectClassDefinition(
     name = "e2d web",
     description = "Health, metrics, the status page and alerts")

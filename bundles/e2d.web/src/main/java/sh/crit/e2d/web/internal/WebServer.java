@@ -23,8 +23,8 @@ import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /**
- * An HTTP server at one address. If it cannot listen, it tries again later, and nothing else is
- * affected. Any thread.
+ * An HTTP server at one address. If it cannot listen, it tries again later, and the rest of e2d
+ * keeps running. Thread-safe.
  */
 final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
@@ -32,8 +32,8 @@ final class WebServer implements AutoCloseable {
   static final Duration MAX_ANSWER = Duration.ofMinutes(1);
 
   /**
-   * Sets timeouts for the JDK's server, which has none by default, and makes it check them less
-   * often than every second.
+   * System properties for the JDK's HTTP server. They set timeouts, which it lacks by default, and
+   * make it check them less often than once per second.
    */
   private static final Map<String, Long> PROPERTIES =
       Map.of(
@@ -44,7 +44,7 @@ final class WebServer implements AutoCloseable {
           "sun.net.httpserver.timerMillis",
           5000L);
 
-  /** The number of threads in addition to those for open pages. Idle threads exit. */
+  /** The number of threads beyond those that stream to open status pages. Idle threads exit. */
   private static final int THREADS = 16;
 
   private static final int WAITING_CONNECTIONS = 50;
@@ -66,14 +66,14 @@ final class WebServer implements AutoCloseable {
   private HttpServer server;
   private volatile Optional<String> problem = Optional.empty();
 
-  /** Binds a server. */
+  /** Creates a server that is bound to its address. */
   interface Opener {
     HttpServer open() throws IOException;
   }
 
   /**
-   * @param key the configuration key, for messages
-   * @param retry the delay before it tries again
+   * @param key the server's name in messages, usually its configuration key
+   * @param retry the delay before the next attempt to listen
    */
   WebServer(String key, Opener opener, HttpHandler handler, Duration retry) {
     this.key = key;
@@ -113,8 +113,8 @@ final class WebServer implements AutoCloseable {
   }
 
   /**
-   * Test-binds an address first, because the JDK's server leaves its socket open when it cannot
-   * bind.
+   * Resolves the address and checks that it can be bound, because the JDK's server leaks its socket
+   * when binding fails.
    */
   private static InetSocketAddress free(HostPort address) throws IOException {
     InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
@@ -126,7 +126,7 @@ final class WebServer implements AutoCloseable {
     }
   }
 
-  /** Listens, or tries again later. */
+  /** Starts listening, or schedules another attempt if that fails. */
   synchronized void start() {
     if (threads.isShutdown()) {
       return;
@@ -157,9 +157,9 @@ final class WebServer implements AutoCloseable {
   }
 
   /**
-   * Interrupts an exchange after {@link #MAX_ANSWER}, which closes its connection. The JDK's own
-   * timeout cannot abort a blocked TLS write: it waits for the write, and holds up all new requests
-   * meanwhile.
+   * Runs an exchange, and interrupts it after {@link #MAX_ANSWER}, which closes its connection. The
+   * JDK's own timeout cannot abort a blocked TLS write: it waits for the write, and holds up all
+   * new requests meanwhile.
    */
   private void runWithDeadline(Runnable exchange) {
     FutureTask<Void> task = new FutureTask<>(exchange, null);
@@ -176,7 +176,7 @@ final class WebServer implements AutoCloseable {
     return problem;
   }
 
-  /** Where it listens; empty while it does not. */
+  /** Returns the address that the server listens on; empty while it is not listening. */
   synchronized Optional<InetSocketAddress> address() {
     return Optional.ofNullable(server).map(HttpServer::getAddress);
   }

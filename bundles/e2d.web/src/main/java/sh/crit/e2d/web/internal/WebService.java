@@ -32,9 +32,10 @@ import sh.crit.e2d.web.internal.monitor.Monitor;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
- * The monitor and its servers for one configuration. Thread-safe.
+ * Runs the cluster monitor and the HTTP servers for one configuration. Thread-safe.
  *
- * <p>If port 7979 is taken, the page is served on a free port, which {@code e2d page} prints.
+ * <p>If the status page's default port 7979 is in use, the page is served on a free port, which
+ * {@code e2d page} prints.
  */
 final class WebService implements Monitoring, AutoCloseable {
   private static final Duration RETRY = Duration.ofSeconds(5);

@@ -20,14 +20,14 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * Asks other nodes whether a slice (a range of records) is the same in their database files, and
- * answers such questions.
+ * Asks other nodes whether a slice (a range of database records) is the same in their database
+ * files, and answers such questions.
  *
- * <p>The asking node sends its digest and gets a one-word answer. Nobody can request a digest,
- * because the digest of a single record would allow guessing its value offline.
+ * <p>The asking node sends its digest of the slice and gets a one-word answer. No node can request
+ * a digest, because the digest of a single record would allow guessing the record's value offline.
  */
 final class SliceQuestions implements AutoCloseable {
-  /** The size of a slice, which takes some dozen milliseconds to read. */
+  /** The size of a slice. Reading this many bytes takes a few dozen milliseconds. */
   static final long BYTES = 8 << 20;
 
   static final String COMPARE = "content.compare";
@@ -49,7 +49,7 @@ final class SliceQuestions implements AutoCloseable {
   enum Match {
     SAME,
     DIFFERENT,
-    /** The other node's file is not valid in this range. */
+    /** The other node's database file is damaged in this range. */
     DAMAGED,
     BUSY,
     /** The other node's file does not have all these revisions yet. */
@@ -87,7 +87,10 @@ final class SliceQuestions implements AutoCloseable {
     };
   }
 
-  /** Returns the first keys that a peer has in the range of a slice; none over plain gossip. */
+  /**
+   * Returns the first keys that a peer has in the range of a slice. Returns no keys if gossip is
+   * unencrypted.
+   */
   List<KeyAt> keys(NodeInfo peer, Position from, Slice own) {
     Questions.Reply reply =
         questions.ask(peer, KEYS, Question.of(from, own).text(), TIMEOUT).join();
@@ -136,9 +139,9 @@ final class SliceQuestions implements AutoCloseable {
   }
 
   /**
-   * A slice of the asking node.
+   * A request to compare a slice, with the asking node's digest of that slice.
    *
-   * @param compacted -1 while a compaction is running
+   * @param compacted the asking node's compacted revision; -1 while a compaction is running
    */
   private record Question(Position from, Position to, long compacted, String digest) {
     static Question of(Position from, Slice own) {

@@ -19,13 +19,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
- * Reads keys from the voters' etcd servers, whose answers alone decide whether keys differ. A read
- * of a key at a revision has one right answer, and a member that lags or has compacted that
- * revision refuses the read. So neither lag, compaction nor a forged message can make a healthy
- * member look different.
+ * Decides whether members have different data by reading keys from the voters' etcd servers. Only
+ * these reads can prove a difference: a read of a key at a revision has one right answer, and a
+ * member that lags or has compacted that revision refuses the read. So neither lag, compaction nor
+ * a forged message can make a healthy member look different.
  *
- * <p>Without a caKey, nodes do not send each other key names. A node whose member lacks a key
- * entirely then detects that only if its database has at most 32 MiB.
+ * <p>Without tls.caKey, nodes do not send each other key names. A node then detects that its member
+ * lacks a key entirely only if its database is at most 32 MiB.
  *
  * @param own the status of this node's member
  * @param ownUrl the URL at which this node reaches its member
@@ -42,7 +42,7 @@ record Witnesses(
   /** The largest database that a member is asked to search for keys. */
   private static final long MAX_SEARCHED_BYTES = 32 << 20;
 
-  /** Asks the local member for the voters. This fails if it is a learner. */
+  /** Asks the local member for the list of voters. Fails if the local member is not a voter. */
   static Witnesses of(EtcdCluster cluster, EtcdRecords records, String ownUrl) throws E2dException {
     EtcdCluster.MemberStatus own = cluster.status(ownUrl, DEADLINE);
     List<Member> voters =
@@ -62,7 +62,7 @@ record Witnesses(
     return voters.stream().filter(voter -> voter.id() == own.memberId()).findAny().orElseThrow();
   }
 
-  /** Groups the members that answer by the values that they serve for the keys. */
+  /** Reads the keys from each member, and groups the members that answer by their values. */
   Finding ask(List<Member> members, Collection<KeyAt> suspects) throws E2dException {
     // A key from before the last compaction can only be read at the compacted revision.
     long oldest = Math.max(1, records.slice(Position.FIRST, Position.FIRST, 1, 1).compacted());
@@ -97,7 +97,10 @@ record Witnesses(
     return new Finding(own.clusterId(), own.memberId(), revision, quorum(), versions, keys);
   }
 
-  /** Whether another node's report shows a majority of these voters against the local member. */
+  /**
+   * Whether another node's report shows that most voters agree on data that differs from the local
+   * member's.
+   */
   boolean isOutvotedIn(Measurements.Comparison report) {
     List<List<Member>> versions =
         report.versions().stream()
@@ -116,8 +119,8 @@ record Witnesses(
   }
 
   /**
-   * Returns keys that a member changed between two positions; none if the database is too large to
-   * search.
+   * Returns some of the keys that were last changed between two positions, according to a member.
+   * Returns no keys if the database is too large to search.
    */
   List<KeyAt> search(Member member, Position from, Position to) throws E2dException {
     return own.dbInUse() > MAX_SEARCHED_BYTES

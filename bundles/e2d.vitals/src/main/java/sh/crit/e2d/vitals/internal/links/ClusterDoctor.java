@@ -25,12 +25,12 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.PlatformCheck;
 
 /**
- * Runs the doctor checks on this running node on request, and collects the findings of the other
- * nodes.
+ * Runs the checks of {@code e2d doctor} on this running node, and collects the findings of the
+ * other nodes.
  *
- * <p>A node that does not answer in time counts as failed. The peer and client ports of a node
- * whose etcd does not run are unchecked. An address from discovery at which no node is reachable is
- * a warning while the cluster serves, and otherwise a failure.
+ * <p>A node that does not answer in time is reported as failed. If a node's etcd is not running,
+ * its peer and client ports are reported as unchecked. A discovered address at which no node is
+ * reachable is a warning while the cluster serves clients, and a failure otherwise.
  */
 public final class ClusterDoctor implements Doctor, AutoCloseable {
   static final String TOPIC = "doctor";
@@ -47,7 +47,11 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
   /** The part of the configuration that the checks need. */
   public record Settings(NodeFiles files, Timers timers, long quotaBytes) {}
 
-  /** Starts to answer other nodes. The process ID is 0 while no etcd runs. */
+  /**
+   * Starts answering the requests of other nodes.
+   *
+   * @param etcdPid supplies the process ID of etcd, or 0 while no etcd runs
+   */
   public ClusterDoctor(
       Gossip gossip,
       Questions questions,
@@ -98,7 +102,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
     try {
       return List.of(Gsons.COMPACT.fromJson(answer, Finding[].class));
     } catch (RuntimeException e) {
-      // The parser also passes on exceptions from the record's constructor.
+      // Catch all runtime exceptions, because Gson also propagates those of Finding's constructor.
       return missing(other, Result.UNCHECKED, "gave an unreadable answer", "run e2d doctor there");
     }
   }
@@ -167,8 +171,8 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
   }
 
   /**
-   * Reports an address from discovery at which no node is reachable. While the cluster serves, that
-   * is only a warning, because peer lists often keep a machine that was replaced.
+   * Reports a discovered address at which no node is reachable. While the cluster serves clients,
+   * this is only a warning, because peer lists often still contain a machine that was replaced.
    */
   private List<Finding> unseen(LinkChecks checks, List<Finding> network) {
     if (!checks.ports().containsKey(Port.GOSSIP)) {

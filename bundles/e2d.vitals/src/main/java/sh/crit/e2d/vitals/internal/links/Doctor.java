@@ -6,7 +6,7 @@ import sh.crit.e2d.api.service.DoctorView;
  * Checks the machines of a cluster and the network between them. An OSGi service, registered while
  * e2d.vitals is active.
  *
- * <p>Threading: any thread. Errors: none; a node that does not answer is a finding.
+ * <p>May be called from any thread. A node that does not answer causes a finding, not an exception.
  */
 public interface Doctor {
   /**

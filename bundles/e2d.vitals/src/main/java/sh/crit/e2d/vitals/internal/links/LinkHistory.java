@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * The results of the last probes of one node, smoothed so that the values rarely change.
- * Thread-safe.
+ * The results of the recent probes of another node's ports and clock, smoothed so that the values
+ * rarely change. Thread-safe.
  */
 final class LinkHistory {
   private static final int FAILURES = 3;
@@ -103,7 +103,7 @@ final class LinkHistory {
     }
   }
 
-  /** Returns the state of the link; empty for a node that was never reachable. */
+  /** Returns the state of the link to the node; empty if the node was never reachable. */
   synchronized Optional<Measurements.Link> link() {
     return node.info()
         .map(info ->
@@ -111,7 +111,7 @@ final class LinkHistory {
                 info.peerUrl(), unreachable(), roundTrip, node.present() ? clockAhead : 0));
   }
 
-  /** One line with all ports that cannot be reached; empty if there are none. */
+  /** Returns a one-line warning that lists the unreachable ports; empty if there are none. */
   synchronized Optional<String> warning() {
     List<Port> ports = unreachable();
     if (ports.isEmpty()) {

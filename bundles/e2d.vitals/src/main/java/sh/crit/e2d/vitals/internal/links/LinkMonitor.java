@@ -31,8 +31,8 @@ public final class LinkMonitor implements AutoCloseable {
   private static final Duration LONG_INTERVAL = Duration.ofMinutes(5);
 
   /**
-   * Clocks are compared less often than ports are probed, because a question costs more than all
-   * probes of a round, and clocks drift slowly.
+   * Clocks are compared only once in this many probe rounds, because asking a node for its time
+   * costs more than all probes of a round, and clocks drift slowly.
    */
   private static final int TURNS_PER_CLOCK = 3;
 
@@ -51,7 +51,7 @@ public final class LinkMonitor implements AutoCloseable {
     this.answering = ClockQuestion.answer(questions);
   }
 
-  /** Starts probing, and answering other nodes' requests for the time. */
+  /** Starts probing the other nodes, and starts answering their requests for this node's time. */
   public static LinkMonitor start(Gossip gossip, Questions questions) {
     LinkMonitor watch = new LinkMonitor(gossip, questions);
     watch.loop.start(
@@ -63,8 +63,8 @@ public final class LinkMonitor implements AutoCloseable {
   }
 
   /**
-   * Starts the probes without waiting for them, so that a slow node does not delay the probes of
-   * another.
+   * Starts one round of probes without waiting for them, so that a slow node does not delay the
+   * probes of another.
    */
   synchronized void turn(Executor executor) {
     if (threads.isShutdown()) {
@@ -98,7 +98,10 @@ public final class LinkMonitor implements AutoCloseable {
     return links;
   }
 
-  /** The addresses that this node cannot reach, while it waits for other nodes. Returns at once. */
+  /**
+   * Returns warnings about the ports that this node cannot reach; empty unless this node is waiting
+   * for the cluster. Does not block.
+   */
   public List<String> warnings() {
     if (!isWaitingForCluster()) {
       return List.of();

@@ -24,17 +24,17 @@ import sh.crit.e2d.transport.MemberUrl;
  *
  * <p>An unreachable member is probed for an hour. Nodes that were never reachable are probed only
  * while this node waits for the cluster. Their addresses come from discovery and from the member
- * list in this node's data.
+ * list in this node's etcd data.
  *
- * @param name empty if only its address is known
- * @param ports the ports on which it should be listening
- * @param info what it last reported; empty if it was never reachable
- * @param present whether it was reachable in the last seconds
+ * @param name the node's name; empty if only its address is known
+ * @param ports the ports on which the node should be listening
+ * @param info the node's last gossip message; empty if it was never reachable
+ * @param present whether the node was reachable in the last few seconds
  */
 record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info, boolean present) {
   private static final Duration PRESENT = Duration.ofSeconds(5);
 
-  /** A node that has been unreachable for this long counts as gone, unless it is a member. */
+  /** A node that is not an etcd member counts as gone once it has been unreachable this long. */
   private static final Duration GONE = Duration.ofMinutes(1);
 
   /**
@@ -62,8 +62,8 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
   }
 
   /**
-   * Returns the reachable nodes, and the other nodes that this node's data lists or that discovery
-   * has found.
+   * Returns the nodes that gossip has seen, plus never-seen nodes from the local member list and
+   * from discovery.
    */
   static List<OtherNode> all(Gossip gossip) {
     List<OtherNode> reachable = reachable(gossip);
@@ -119,9 +119,7 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
         : MemberUrl.parse(urls.get(0)).map(url -> new HostPort(url.host(), url.port()));
   }
 
-  /**
-   * Whether the node's etcd may be running without listening, because it is starting or stopping.
-   */
+  /** Whether the node's etcd may refuse connections because it is starting or stopping. */
   boolean mayRefuse() {
     Measurements.Progress progress =
         info.map(OtherNode::progress).orElse(Measurements.Progress.NONE);
@@ -130,8 +128,8 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
   }
 
   /**
-   * Whether a later sighting shows that the node has returned or restarted, which makes its probe
-   * failures obsolete.
+   * Whether newer gossip shows that the node is reachable again, or that it or its etcd has
+   * restarted or stopped. Earlier probe failures are then obsolete.
    */
   boolean isOutdatedBy(PeerSighting sighting) {
     NodeInfo now = sighting.info();

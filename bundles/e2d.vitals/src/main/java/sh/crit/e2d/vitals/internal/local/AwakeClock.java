@@ -5,9 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A clock that excludes the times in which this process did not run. It treats every long gap
- * between two readings as such a time, so a loop that never blocks must read it regularly.
- * Thread-safe.
+ * A clock that stops while this process is not running. It treats every long gap between two calls
+ * as such a pause, so a loop that never blocks must read the clock regularly. Thread-safe.
  */
 final class AwakeClock {
   private static final long MAX_GAP_NANOS = Duration.ofSeconds(4).toNanos();

@@ -6,7 +6,10 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.machine.CpuUse;
 import sh.crit.e2d.internal.cluster.Measurements.Cpu;
 
-/** Measures how long one process in one set of cgroups waits for a CPU. One thread. */
+/**
+ * Measures how long a process waits for a CPU. An instance covers one process in one set of
+ * cgroups. Not thread-safe.
+ */
 final class CpuMeter {
   private static final long WINDOW_MILLIS = 4_000;
 

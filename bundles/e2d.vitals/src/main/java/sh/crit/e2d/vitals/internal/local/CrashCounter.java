@@ -8,19 +8,19 @@ import sh.crit.e2d.internal.cluster.Measurements.Crashes;
 import sh.crit.e2d.internal.cluster.Measurements.Progress;
 
 /**
- * Counts and explains the unrequested exits of etcd. One thread at a time.
+ * Counts the unrequested exits of etcd, and records the cause of the last one. Not thread-safe.
  *
  * <p>The count is reset when e2d restarts.
  */
 final class CrashCounter {
   private static final long WELL_MILLIS = 60_000;
 
-  /** An etcd that has not been restarted for this long is not in a crash loop. */
+  /** The count is reset once etcd has stayed down this long, because that is not a crash loop. */
   private static final long GIVEN_UP_MILLIS = 600_000;
 
   /**
-   * How long after an OOM kill an exit is attributed to it. The kernel counts the kill before the
-   * process has exited and its log was read.
+   * How long after an OOM kill an exit of etcd is attributed to that kill. The kernel counts the
+   * kill before the process has exited and before e2d has read its log.
    */
   private static final long KILL_TO_EXIT_MILLIS = 15_000;
 
@@ -37,7 +37,7 @@ final class CrashCounter {
     memoryBlamedUntil = now + KILL_TO_EXIT_MILLIS;
   }
 
-  /** Updates the count from the state of etcd. Called regularly, and at each change. */
+  /** Updates the crash count. Called regularly, and whenever etcd's process state changes. */
   Crashes next(long now, EtcdProcessState state, Progress progress) {
     if (!last.equals(Optional.of(state))) {
       if (!state.running() || last.map(EtcdProcessState::running).orElse(true)) {

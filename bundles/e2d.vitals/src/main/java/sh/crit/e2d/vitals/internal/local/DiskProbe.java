@@ -14,11 +14,11 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Probes the disk of the data directory by writing to it. {@link #measure} blocks when the disk
- * does, so it has its own thread. Any thread can read the results meanwhile.
+ * Probes the disk of the data directory by writing to it. {@link #measure} blocks while the disk is
+ * stalled, so it runs on its own thread. Other threads can read the results meanwhile.
  */
 final class DiskProbe {
-  /** The probe file. etcd ignores files with this extension in its WAL directory. */
+  /** The name of the probe file. etcd ignores .tmp files in its WAL directory. */
   private static final String FILE = "sync-probe.tmp";
 
   /**
@@ -30,7 +30,8 @@ final class DiskProbe {
           "No space|[Qq]uota|Read-only|Input/output|I/O error|needs cleaning|Stale|not connected");
 
   /**
-   * The free bytes that are required to start etcd. With fewer, a small probe write still succeeds.
+   * The free bytes that etcd needs to start. They are checked separately, because the small probe
+   * write succeeds with less space.
    */
   private static final long MIN_TO_START = 8 << 20;
 
@@ -51,9 +52,10 @@ final class DiskProbe {
   }
 
   /**
-   * Writes once.
+   * Performs one probe write, and records its duration or failure.
    *
-   * @param serving whether etcd is serving; at other times its directories may be being moved
+   * @param serving whether etcd is serving. If not, its WAL directory is not probed, because the
+   *     directory may be in the middle of a move
    */
   void measure(boolean serving) {
     String reason = "";
@@ -81,7 +83,7 @@ final class DiskProbe {
     if (directory.toFile().getUsableSpace() > 0) {
       return SyncTime.measure(directory.resolve(FILE));
     }
-    // A full disk still lets a block be overwritten, so only a new file shows that it is full.
+    // Create a new file, because overwriting the existing one would succeed even on a full disk.
     Path fresh = directory.resolve("new-" + FILE);
     try {
       return SyncTime.measure(fresh);

@@ -9,7 +9,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
-/** Queries this node's etcd. On a standby, the client bypasses the read-only proxy. */
+/**
+ * Queries this node's etcd. On a standby cluster, the queries bypass the read-only proxy that is in
+ * front of etcd.
+ */
 public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String clientUrl)
     implements ProgressMeter.Asker {
   private static final Duration USUAL = Duration.ofSeconds(2);
@@ -33,7 +36,7 @@ public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String c
     return statistics.lastingReaction(clientUrl, USUAL);
   }
 
-  /** Whether etcd's last status reported that its members differ. Sends no request. */
+  /** Whether etcd's last status reported a CORRUPT alarm. Sends no request. */
   public boolean reportsCorruption() {
     return statistics.lastStatus(clientUrl).filter(MemberStatus::reportsCorruption).isPresent();
   }

@@ -13,27 +13,26 @@ import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
- * Measures how long an unresponsive etcd has done no work on its database. In case of doubt it
- * counts as working, because an idle etcd is killed.
+ * Measures how long an unresponsive etcd has done no work on its database. In case of doubt, etcd
+ * counts as working, because e2d kills an etcd that is both unresponsive and idle.
  *
  * <p>A deadlocked etcd still accepts requests, votes and syncs its log, so none of that counts as
- * work. Work changes the database files, reads from the disk, keeps one thread busy for long, or
- * needs more CPU than the traffic explains. One thread; may block on the disk.
+ * work. etcd is working if it changes the database files, reads from the disk, keeps one thread
+ * busy for a long time, or uses more than half a core beyond what its traffic explains.
  *
- * <p>An etcd that uses more than half a core counts as working.
+ * <p>Not thread-safe. May block on the disk.
  */
 final class IdleDetector {
   private static final long BUSY_PERCENT = 50;
 
   /**
-   * An upper bound for the CPU time that a member needs for each read or write of a socket or of
-   * its log.
+   * An upper bound for the CPU time that etcd needs per read or write call on a socket or its WAL.
    */
   private static final long NANOS_PER_CALL = 150_000;
 
   /**
-   * How long etcd must be busy to count as working. It can look busy for some seconds because of
-   * clients on CPU-starved cores, or because it reads a page of its binary.
+   * How long etcd must be busy to count as working. A hung etcd can look busy for a few seconds,
+   * when it handles clients while short of CPU, or reads a page of its binary from disk.
    */
   private static final long LONG_WORK_MILLIS = 10_000;
 
@@ -53,7 +52,11 @@ final class IdleDetector {
   private long idleMillis;
   private long busyMillis;
 
-  /** Begins to watch a process that keeps its database and its snapshots in a directory. */
+  /**
+   * Starts watching an etcd process.
+   *
+   * @param snapshots the directory that contains etcd's database and snapshots
+   */
   IdleDetector(ProcessHandle handle, Path snapshots, long now) {
     this.pid = handle.pid();
     this.process = ProcessInfo.of(handle);
@@ -70,7 +73,7 @@ final class IdleDetector {
     this.measuredAt = now;
   }
 
-  /** A number that changes with each write to the files. */
+  /** Returns a number that changes with each write to a file in the directory. */
   private static long stamp(Path directory) {
     return Stream.ofNullable(directory.toFile().listFiles())
         .flatMap(Arrays::stream)
@@ -109,8 +112,8 @@ final class IdleDetector {
   }
 
   /**
-   * Returns the time in which etcd ran or waited for a CPU, minus the share that the traffic
-   * explains.
+   * Returns how long etcd ran or waited for a CPU since the last call, minus the estimated share
+   * for handling its read and write calls.
    */
   private long computedMillis(long ranNanos) {
     CpuUse before = use;

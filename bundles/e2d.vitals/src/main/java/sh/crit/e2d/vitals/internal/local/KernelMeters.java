@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.cluster.Measurements.Ram;
 
 /**
- * The kernel's statistics about etcd, kept across etcd restarts and while no etcd runs.
- * Thread-safe; nothing here waits for a disk or for etcd.
+ * Tracks etcd's CPU wait, memory use and crashes, across etcd restarts and while no etcd runs.
+ * Thread-safe; no method waits for a disk or for etcd.
  */
 final class KernelMeters {
   private final RamMeter ramMeter = new RamMeter();
@@ -25,7 +25,9 @@ final class KernelMeters {
   private volatile Ram ram = Ram.NONE;
   private volatile Crashes crashes = Crashes.NONE;
 
-  /** Starts with the cgroups in which a new etcd would run. */
+  /**
+   * @param groups the cgroups in which a new etcd would run; used until etcd is seen in others
+   */
   KernelMeters(ControlGroups groups) {
     this.groups = groups;
     this.kills = groups.killsForMemory();

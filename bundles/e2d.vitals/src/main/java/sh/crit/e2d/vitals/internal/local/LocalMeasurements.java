@@ -34,8 +34,8 @@ public final class LocalMeasurements implements AutoCloseable {
   private static final Duration SIGHTING_LIFETIME = Duration.ofSeconds(30);
 
   /**
-   * From this percentage of CPU wait, etcd's sync times are ignored, because they include that
-   * wait.
+   * If etcd waits for a CPU at least this percentage of the time, its WAL sync times are ignored,
+   * because they include that wait.
    */
   private static final long STARVED_PERCENT = 50;
 
@@ -61,7 +61,7 @@ public final class LocalMeasurements implements AutoCloseable {
 
   private volatile Runnable onSilence = () -> {};
 
-  /** Begins to measure. */
+  /** Starts the measurement loops. */
   public LocalMeasurements(
       NodeFiles files, Timers timers, EtcdProcess process, EtcdAsker asker, Gossip gossip) {
     this.files = files;
@@ -124,8 +124,8 @@ public final class LocalMeasurements implements AutoCloseable {
   }
 
   /**
-   * Sets the listener that runs whenever a measurement finds etcd unresponsive after it has served
-   * clients.
+   * Sets the listener that runs whenever a measurement finds that etcd, having served clients
+   * before, is unresponsive.
    */
   public void onSilence(Runnable listener) {
     onSilence = listener;
@@ -141,8 +141,8 @@ public final class LocalMeasurements implements AutoCloseable {
   }
 
   /**
-   * Returns the meter only if it belongs to the running process, so that the values of one process
-   * are never taken for those of the next.
+   * Returns the meter only if it belongs to the running etcd process, so that the values of a
+   * previous process are never reported for the new one.
    */
   private Optional<ProgressMeter> current() {
     return meter.filter(of -> of.handle().pid() == process.state().pid());

@@ -6,15 +6,15 @@ import java.util.List;
 import sh.crit.e2d.common.machine.PortState;
 import sh.crit.e2d.transport.MemberUrl;
 
-/** The port at which the local etcd listens for its peers. */
+/** Probes the port on which the local etcd listens for its peers. */
 final class OwnPeerPort {
   private static final String FLAG = "--listen-peer-urls=";
 
   private OwnPeerPort() {}
 
   /**
-   * Whether the port accepts a request and does not respond. The address comes from the process's
-   * command line, because the configuration may have changed.
+   * Whether the peer port accepts a request but does not respond. The address is taken from etcd's
+   * command line, because the configuration may have changed since etcd started.
    */
   static boolean isUnresponsive(List<String> commandLine) {
     return commandLine.stream()

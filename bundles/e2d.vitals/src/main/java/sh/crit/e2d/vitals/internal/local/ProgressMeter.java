@@ -12,13 +12,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
 /**
- * Measures whether one etcd process answers, applies its log and keeps up. One thread measures, and
- * any thread may read.
+ * Measures whether one etcd process responds, applies its Raft log, and keeps up with the other
+ * members. One thread measures, and any thread may read the results.
  */
 final class ProgressMeter {
   /**
-   * How long a measurement stays valid. If the measuring itself is stalled, etcd may have recovered
-   * since.
+   * How long a measurement stays valid. It expires because etcd may recover while the measuring
+   * thread is stalled.
    */
   private static final long LIFETIME_MILLIS = 15_000;
 
@@ -29,9 +29,9 @@ final class ProgressMeter {
   private static final long RESERVED_FILES = 150;
 
   /**
-   * How long etcd's log must grow while its database is unchanged for etcd to count as hung; no
-   * election explains that. This applies if etcd had reached its file limit before this node
-   * connected, because its unresponsiveness then proves nothing.
+   * etcd counts as hung once its WAL has grown for this long while its database is unchanged. No
+   * election takes that long. This rule applies if etcd reached its open file limit before this
+   * node connected, because the lack of a response then proves nothing.
    */
   private static final long UNAPPLIED_MILLIS = 10_000;
 
@@ -71,11 +71,11 @@ final class ProgressMeter {
     this.progress = unknown();
   }
 
-  /** Asks etcd, and compares its answer with the data of the other nodes. */
+  /** Queries etcd's status, and compares it with what the other nodes report about their data. */
   void measure(List<DataDescriptor> others) {
     Optional<IdleDetector> watch = silence;
-    // An iteration that fails resets the unresponsive time, because etcd was not observed during
-    // it.
+    // Clear the detector first. If this call throws, the unresponsive time then restarts from zero,
+    // because etcd was not observed.
     silence = Optional.empty();
     fileLimit = ProcessInfo.of(handle).reachedFileLimit(RESERVED_FILES).orElse(0);
     if (watch.isEmpty()) {
@@ -116,8 +116,8 @@ final class ProgressMeter {
     if (reaction == Reaction.ANSWER) {
       return answered(RevisionLag.Behind.UNKNOWN);
     }
-    // Check for a suspended process, because no connection succeeds once clients have filled its
-    // listen backlog.
+    // An unknown reaction may mean that etcd is suspended: once clients have filled its listen
+    // backlog, no connection succeeds.
     boolean suspended = process.isSuspended();
     if (reaction == Reaction.UNKNOWN && !suspended) {
       return unknown();
@@ -164,8 +164,9 @@ final class ProgressMeter {
   }
 
   /**
-   * Whether the next measurement should follow soon. All clients suffer when a leader hangs, so a
-   * leader with a possible successor is always watched closely. Only for the measuring thread.
+   * Whether the next measurement should follow soon. A leader that has peers to take over is always
+   * measured often, because a hung leader affects all clients. Call this only from the measuring
+   * thread.
    */
   boolean isUrgent(boolean hasPeers) {
     boolean leads = status.filter(s -> s.leaderId() == s.memberId()).isPresent();
@@ -176,7 +177,7 @@ final class ProgressMeter {
     return clock.getAsLong() - measuredAt > LIFETIME_MILLIS ? unknown() : progress;
   }
 
-  /** Returns the last index of etcd's log, as of its last answer. */
+  /** Returns the last index of etcd's Raft log, as of its last status response. */
   long index() {
     return index;
   }

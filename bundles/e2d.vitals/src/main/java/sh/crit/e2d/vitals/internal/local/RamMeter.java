@@ -5,7 +5,10 @@ import sh.crit.e2d.common.machine.ControlGroups.MemoryLimit;
 import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Ram;
 
-/** Rounds the memory measurements, more finely the less memory is left. One thread. */
+/**
+ * Smooths the memory measurements, and follows them more closely when memory is tight. Not
+ * thread-safe.
+ */
 final class RamMeter {
   private static final long TIGHT_PERCENT = 80;
 

@@ -6,7 +6,7 @@ import java.util.Deque;
 import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
-/** The durations of the last five syncs. Thread-safe. */
+/** The durations of the last five disk syncs. Thread-safe. */
 final class RecentSyncs {
   private static final int KEPT = 5;
   private static final int MIN = 3;
@@ -29,16 +29,13 @@ final class RecentSyncs {
     millis.clear();
   }
 
-  /**
-   * Returns the duration that at least three syncs reached, which is the median once there are
-   * five.
-   */
+  /** Returns the third-longest duration, which is the median once there are five syncs. */
   synchronized long median() {
     long[] sorted = millis.stream().mapToLong(Long::longValue).sorted().toArray();
     return sorted.length < MIN ? Measurements.UNKNOWN : sorted[sorted.length - MIN];
   }
 
-  /** Whether the next sync should be measured soon. */
+  /** Whether the last sync or the median is slow, so that the next probe should follow soon. */
   synchronized boolean areSuspect() {
     return !millis.isEmpty() && Math.max(millis.getLast(), median()) > suspectMillis;
   }

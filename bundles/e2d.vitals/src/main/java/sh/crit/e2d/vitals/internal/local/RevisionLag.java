@@ -9,17 +9,18 @@ import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Measures how long a member has lacked a revision that others had. A member that trails under load
- * reaches each revision a moment later, so its lag does not accumulate. One thread.
+ * Measures how long a member has lacked a revision that other members have. A member that trails
+ * slightly under load reaches each revision a moment later, so its lag time stays short. Not
+ * thread-safe.
  */
 final class RevisionLag {
   private static final long MOMENT_MILLIS = 3_000;
   private static final int MAX_MARKS = 1_000;
 
-  /** A revision that the member lacks, and when others were first seen to have it. */
+  /** A revision that the member lacks, and when other members were first seen to have it. */
   private record Mark(long revision, long millis) {}
 
-  /** The values for {@link Progress}. */
+  /** The lag in time and in revisions, as reported in {@link Progress}. */
   record Behind(long millis, long revisions) {
     static final Behind NOT = new Behind(0, 0);
     static final Behind UNKNOWN = new Behind(Measurements.UNKNOWN, Measurements.UNKNOWN);
@@ -47,8 +48,8 @@ final class RevisionLag {
   /**
    * Returns the revision that the member should reach. One member with damaged data must not make
    * all others seem behind, so a peer's revision is used only if that peer has a longer Raft log,
-   * or if most peers have reached it. Members in an earlier term are ignored, because they may have
-   * a history that a recovery has discarded.
+   * or if most peers have reached that revision. Peers in an earlier term are ignored, because they
+   * may have a history that a recovery has discarded.
    */
   private static long goal(MemberStatus own, List<DataDescriptor> others) {
     List<DataDescriptor> peers =

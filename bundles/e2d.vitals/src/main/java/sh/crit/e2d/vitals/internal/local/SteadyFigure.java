@@ -2,7 +2,10 @@ package sh.crit.e2d.vitals.internal.local;
 
 import sh.crit.e2d.internal.cluster.Measurements;
 
-/** A value that follows a large change at once, and a small one only if it lasts. One thread. */
+/**
+ * Smooths a measured value: a large change is shown at once, and a small change only if it lasts.
+ * Not thread-safe.
+ */
 final class SteadyFigure {
   private static final int LASTING_READINGS = 30;
 
@@ -10,7 +13,7 @@ final class SteadyFigure {
   private int side;
   private int readings;
 
-  /** Takes a reading, and returns the value to show. */
+  /** Takes a new measurement, and returns the smoothed value. */
   long follow(long reading, long tolerance) {
     int now = Long.signum(reading - shown);
     readings = now != 0 && now == side ? readings + 1 : 1;

@@ -9,12 +9,12 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
- * Measures the syncs of etcd's WAL, which may be slow although those of this process are not. Each
- * reading of etcd's histogram gives the mean time since the previous reading.
+ * Measures the syncs of etcd's WAL, which may be slow even if e2d's own syncs are fast. Each scrape
+ * of etcd's fsync histogram gives the mean sync time since the previous scrape.
  *
- * <p>etcd's metrics page is long, so it is read only when etcd writes: occasionally, when etcd is
- * seen waiting for its disk, and while its syncs are slow. One thread measures, and any thread may
- * read.
+ * <p>etcd's metrics page is long, so it is scraped only occasionally while etcd writes, whenever
+ * etcd is seen waiting for its disk, and while its syncs are slow. One thread measures, and any
+ * thread may read the results.
  */
 final class WalSyncs {
   private static final String SUM = "etcd_disk_wal_fsync_duration_seconds_sum ";
@@ -38,9 +38,9 @@ final class WalSyncs {
   }
 
   /**
-   * Reads the metrics if a reading is due.
+   * Scrapes etcd's metrics if a scrape is due.
    *
-   * @param index the last known index of etcd's log
+   * @param index the last known index of etcd's Raft log
    */
   void measure(long index, BooleanSupplier waitsForDisk, Supplier<List<String>> metrics) {
     long now = clock.getAsLong();
@@ -80,7 +80,7 @@ final class WalSyncs {
     }
   }
 
-  /** Discards the measurements so far, and ignores the syncs up to the next reading. */
+  /** Discards the measurements so far, and ignores the syncs up to the next scrape. */
   void forget() {
     syncs.clear();
     count = Double.NaN;

@@ -3,19 +3,20 @@ package sh.crit.e2d.web.internal.alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * An alert for the receivers. Nodes send each other the last one, so any field may be missing.
+ * An alert for the webhook or the alert command. Nodes send each other their last alerts, so the
+ * constructor must tolerate missing fields.
  *
  * @param topic {@link #CLUSTER}, {@link #BACKUP}, {@link #CERTIFICATE}, {@link #HEALING} or {@link
  *     #DELETION}
- * @param level {@code fine}, which resolves the previous alert, {@code degraded} or {@code waiting}
- * @param cause the kind of problem and the nodes it concerns, without anything that changes while
- *     it lasts
- * @param summary one sentence
+ * @param level {@code fine} (resolves the previous alert), {@code degraded} or {@code waiting}
+ * @param cause identifies the problem by its kind and the affected nodes; stays the same while the
+ *     problem lasts
+ * @param summary the problem in one sentence
  * @param help the remedy; may be empty
  * @param command the command for the remedy; may be empty
  * @param since when the problem began, ISO-8601 in UTC
  * @param cluster the cluster ID; empty if there is none
- * @param node the sender
+ * @param node the node that sends the alert
  */
 public record Alert(
     String topic,
@@ -27,7 +28,7 @@ public record Alert(
     String since,
     String cluster,
     String node) {
-  /** The topic for the headline of the status page. */
+  /** The topic for the cluster's overall state, as shown in the status page's headline. */
   public static final String CLUSTER = "cluster";
 
   /** The topic for the age of the newest verified backup. */
@@ -47,7 +48,7 @@ public record Alert(
 
   static final String TEST = "test";
 
-  /** The level and the cause if all is well. */
+  /** The value of both {@code level} and {@code cause} when there is no problem. */
   public static final String FINE = "fine";
 
   public Alert {
@@ -62,7 +63,7 @@ public record Alert(
     node = TimelineEvent.cut(node);
   }
 
-  /** Returns a copy without the sentences and the command, which may contain key names. */
+  /** Returns a copy without the summary, help and command, which may contain etcd key names. */
   Alert withoutWords() {
     return new Alert(topic, level, cause, "", "", "", since, cluster, node);
   }

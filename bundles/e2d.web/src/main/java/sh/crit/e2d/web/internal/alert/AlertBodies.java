@@ -19,18 +19,21 @@ import sh.crit.e2d.common.json.Gsons;
 /** Formats an alert for each kind of receiver. */
 final class AlertBodies {
 
-  /** How long Alertmanager keeps an alert that is not repeated, as when all nodes have failed. */
+  /**
+   * How long Alertmanager keeps an alert that is not sent again, for example because all nodes have
+   * failed.
+   */
   private static final Duration VALID = Duration.ofHours(1);
 
-  /** How long a test alert is valid: longer than Alertmanager waits for more alerts of a group. */
+  /** How long a test alert is valid. This is longer than Alertmanager's {@code group_wait}. */
   private static final Duration VALID_TEST = Duration.ofMinutes(5);
 
-  /** Go's zero time, by which Alertmanager's webhook says that there is no end yet. */
+  /** Go's zero time, which Alertmanager's webhook format uses for an alert that has not ended. */
   private static final String NO_END = "0001-01-01T00:00:00Z";
 
   private AlertBodies() {}
 
-  /** The fields of the format {@code json}. */
+  /** Returns the alert's fields for the format {@code json}. */
   static Map<String, String> fields(Alert alert) {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("status", alert.status());
@@ -52,7 +55,7 @@ final class AlertBodies {
 
   /**
    * Formats an alert for Slack. The text is escaped, because Slack reads {@code <…>} as a link or a
-   * mention, even without markup.
+   * mention even when markup is disabled.
    */
   static String slack(Alert alert) {
     String origin =
@@ -111,8 +114,8 @@ final class AlertBodies {
   }
 
   /**
-   * Returns an end time that is not before the start, or Alertmanager would reject it. The start
-   * may come from another node's clock.
+   * Returns the current time, or the alert's start if that is later, because Alertmanager rejects
+   * an alert that ends before it starts. The start may come from another node's clock.
    */
   private static Instant end(Alert alert, Instant now) {
     try {
@@ -151,8 +154,8 @@ final class AlertBodies {
   }
 
   /**
-   * Returns the labels that identify an alert. The sender is not among them, because another node
-   * may resolve the alert.
+   * Returns the labels that identify an alert. The sending node is not a label, because another
+   * node may resolve the alert.
    */
   private static Map<String, String> labels(Alert alert) {
     Map<String, String> labels = new TreeMap<>();

@@ -15,8 +15,8 @@ import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Runs a shell command for each alert. The alert is passed in the environment and never in the
- * command line, so no name or reason can become a command.
+ * Runs a shell command for each alert. The alert is passed in environment variables and never on
+ * the command line, so that its text cannot inject shell commands.
  */
 public final class AlertCommand implements Receiver {
   private static final int MAX_BYTES = 1 << 20;

@@ -23,36 +23,37 @@ import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Decides when an alert is sent. Every node follows the state, and the responsible node sends an
- * alert when the state has differed from the last alert for long enough. An alert counts as sent
- * when one receiver has accepted it, and is retried for the others until a newer one replaces it.
- * Thread-safe.
+ * Decides when alerts are sent. Every node tracks the cluster's state, but only the responsible
+ * node sends an alert, once the state has differed from the last alert for long enough. An alert
+ * counts as sent when one receiver has accepted it. It is retried for the other receivers until a
+ * newer alert replaces it. Thread-safe.
  *
  * <p>The leader's node is responsible, or else the node whose name sorts first. Without tls.caKey,
- * anybody can pose as a node, so a node puts no text from other nodes into its alerts, and does not
- * believe that another node has sent an alert. A new leader's node then repeats unresolved alerts,
- * and after 10 more minutes every node that sees the problem sends it too.
+ * anybody can pose as a node. A node then puts no text from other nodes into its alerts, and
+ * ignores their claims to have sent an alert. As a result, a new leader's node repeats unresolved
+ * alerts, and every node that sees a problem sends its own alert once that is 10 minutes overdue.
  */
 public final class Alerter {
   private static final Logger LOG = LoggerFactory.getLogger(Alerter.class);
   private static final long RETRY = Duration.ofSeconds(30).toNanos();
   private static final long REPEAT = Duration.ofMinutes(1).toNanos();
 
-  /** The time that a new sender needs to learn what the previous sender has sent. */
+  /** How long a newly responsible node waits, to learn which alerts its predecessor has sent. */
   private static final long HANDOVER = Duration.ofSeconds(3).toNanos();
 
   /**
-   * How long a node waits for an unauthenticated node to send an alert, before sending it itself.
+   * How long this node waits before sending a due alert itself, if the responsible node is not
+   * authenticated.
    */
   private static final long UNPROVEN = Duration.ofMinutes(10).toNanos();
 
   /**
-   * How long this node waits for an unhealthy responsible node to send a due alert, before stepping
-   * in.
+   * How long this node waits before sending a due alert itself, if the responsible node is
+   * unhealthy.
    */
   private static final long DEPUTY = Duration.ofSeconds(30).toNanos();
 
-  /** For how long further events with the same cause are not sent. */
+  /** After an event (a one-time alert), events with the same cause are suppressed this long. */
   private static final long QUIET = Duration.ofMinutes(10).toNanos();
 
   /** The maximum number of events that are kept for retries to failing receivers. */
@@ -68,7 +69,7 @@ public final class Alerter {
   private final Map<List<String>, Delivery> deliveries = new HashMap<>();
   private final Map<String, String> problems = new TreeMap<>();
 
-  /** The last event of each cause, for each receiver. */
+  /** The last delivery of an event, keyed by the event's cause and the receiver. */
   private final Map<List<String>, Delivery> events = new LinkedHashMap<>();
 
   private OptionalLong senderSince = OptionalLong.empty();
@@ -77,7 +78,7 @@ public final class Alerter {
   /**
    * A state change for which no alert has been sent yet.
    *
-   * @param step the previous and the new cause
+   * @param step the cause of the last alert, and the new cause
    */
   private record Change(List<String> step, long sinceNanos) {}
 
@@ -91,8 +92,8 @@ public final class Alerter {
   }
 
   /**
-   * @param after how long a change has to last
-   * @param calls runs deliveries, which block
+   * @param after how long a state change must last before it causes an alert
+   * @param calls the executor for deliveries, which block
    */
   public Alerter(
       List<Receiver> receivers,
@@ -112,24 +113,24 @@ public final class Alerter {
   }
 
   /**
-   * Whether an alert is pending, so that this node needs to know which alerts the other nodes send.
+   * Whether an alert is pending. This node then needs to know which alerts the other nodes send.
    */
   public synchronized boolean isPending() {
     return !changes.isEmpty();
   }
 
   /**
-   * Sets whether this node steps in if the responsible node sends nothing. An unhealthy node stays
-   * responsible, because nodes that disagree about which node is unhealthy could otherwise all wait
-   * for each other.
+   * Sets whether this node sends due alerts if the responsible node fails to. An unhealthy node
+   * remains the responsible one, because nodes that disagree about which node is unhealthy could
+   * otherwise all wait for each other.
    */
   public synchronized void deputize(boolean stepsIn) {
     deputy = stepsIn;
   }
 
   /**
-   * Sends an event of this node at once, whichever node is responsible. {@link #sendDue} retries it
-   * until each receiver has accepted it.
+   * Sends an event (a one-time alert) at once, even if this node is not the responsible one. {@link
+   * #sendDue} retries the event until each receiver has accepted it.
    */
   public synchronized void announce(Alert event) {
     long now = nanos.getAsLong();
@@ -146,7 +147,7 @@ public final class Alerter {
     }
   }
 
-  /** Stops repeating an event, because another node has sent it. */
+  /** Stops retrying an event, because another node has sent it. */
   synchronized void withdraw(Alert event) {
     events.keySet().removeIf(key -> key.get(0).equals(event.cause()));
   }
@@ -161,13 +162,13 @@ public final class Alerter {
   }
 
   /**
-   * Takes the current state, and sends the alerts that are due.
+   * Compares the current state with the last alerts, and sends the alerts that are due.
    *
-   * @param current one alert for each topic whose state is known
+   * @param current the current state, as one alert for each topic whose state is known
    * @param sender whether this node is responsible for sending
-   * @param proven whether the other nodes have proven that they belong to the cluster. If not,
-   *     anybody may claim to be responsible, and no node reports what it has sent. Then this node
-   *     also sends alerts that are long overdue, and follows up its own alerts.
+   * @param proven whether the other nodes are authenticated. If not, anybody may claim to be
+   *     responsible, and nodes do not learn what the others have sent. This node then also sends
+   *     alerts that are long overdue, and updates or resolves its own alerts.
    */
   public synchronized void sendDue(List<Alert> current, boolean sender, boolean proven) {
     long now = nanos.getAsLong();
@@ -206,9 +207,9 @@ public final class Alerter {
   }
 
   /**
-   * Whether a change has lasted long enough for an alert. The first problem is timed from its
-   * beginning, even if its cause keeps changing. Once its alert is sent, each new cause is timed
-   * separately.
+   * Whether a state change has lasted long enough for an alert. After a healthy state, the time
+   * counts from the start of the problem, even if the cause keeps changing. Once an alert is
+   * firing, the time restarts with each new cause.
    */
   private boolean hasLasted(Alert alert, long now) {
     String announced =
@@ -242,13 +243,14 @@ public final class Alerter {
   }
 
   /**
-   * Retries or repeats the last alert. A node finishes a delivery that it has begun even if it has
-   * stopped being responsible, because no other node knows of it.
+   * Retries or repeats the last alert. A node keeps retrying its own failed delivery even after it
+   * has stopped being responsible, because no other node knows of that delivery.
    */
   private void sendAgain(
       Receiver receiver, Delivery delivery, SentAlert last, boolean inTurn, long now) {
     boolean same = last.equals(delivery.what);
-    // This node has sent the alert, but an earlier one was still being delivered to this receiver.
+    // The receiver missed this node's alert, because an earlier alert was still being delivered to
+    // it.
     boolean missed = !same && last.equals(sentFromHere.get(last.alert().topic()));
     boolean failed = same && !delivery.taken && now - delivery.atNanos >= RETRY;
     boolean repeats =
@@ -291,7 +293,7 @@ public final class Alerter {
     try {
       problem = receiver.deliver(alert, ended);
     } catch (RuntimeException | Error e) {
-      // The exception's message might contain the receiver's secret.
+      // Omit the exception's message, which might contain the receiver's secret.
       problem = JavaInstallation.explain(e).orElse("failed with " + e.getClass().getSimpleName());
     }
     note(receiver.key(), problem);

@@ -14,9 +14,10 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * Decides when this node sends the alert about mass deletions. All nodes find the same deletions,
- * at slightly different times. So the cause of an alert contains the last revision that it covers,
- * and no node sends an alert about a deletion that began before that revision. Used by one thread.
+ * Decides when this node sends an alert about mass deletions of keys. All nodes detect the same
+ * deletions, at slightly different times. To avoid duplicates, an alert's cause contains the last
+ * revision that the alert covers, and no node sends another alert for a deletion that began before
+ * that revision. Not thread-safe.
  */
 public final class DeletionAlerts {
   private static final String CAUSE = "mass-deletion ";
@@ -25,18 +26,18 @@ public final class DeletionAlerts {
   private static final Duration GROWING = Duration.ofMinutes(1);
 
   /**
-   * The maximum age of a deletion that causes an alert. Older ones are found, for example, when
-   * this alert has just been enabled.
+   * The maximum age of a deletion that causes an alert. Older deletions are seen, for example,
+   * right after these alerts have been enabled.
    */
   private static final Duration NEWS = Duration.ofMinutes(15);
 
   /** How much the times that different nodes record for a deletion may differ. */
   private static final Duration SKEW = Duration.ofMinutes(5);
 
-  /** The time to learn what other nodes have sent. */
+  /** How long a node waits before sending, to learn which alerts the other nodes have sent. */
   private static final Duration HEARING = Duration.ofSeconds(3);
 
-  /** How long each node waits for the preceding node to send the alert. */
+  /** Nodes step in one at a time. Each waits this much longer than the node before it. */
   private static final Duration TURN = Duration.ofSeconds(45);
 
   private final Alerter alerter;
@@ -45,7 +46,7 @@ public final class DeletionAlerts {
   private OptionalLong dueSince = OptionalLong.empty();
 
   /**
-   * The alert that this node has handed to its receivers, until some node is known to have sent it.
+   * The alert that this node is trying to deliver. Cleared once any node is known to have sent it.
    */
   private Optional<Alert> offered = Optional.empty();
 
@@ -56,7 +57,7 @@ public final class DeletionAlerts {
   }
 
   /**
-   * Whether an alert is pending, so that this node needs to know which alerts the other nodes send.
+   * Whether an alert is pending. This node then needs to know which alerts the other nodes send.
    */
   public boolean isPending() {
     return dueSince.isPresent() || offered.isPresent();
@@ -65,8 +66,10 @@ public final class DeletionAlerts {
   /**
    * Sends one alert for all deletions that no alert has covered.
    *
-   * @param place 0 for the responsible node, and a distinct number for each other node
-   * @param proven whether nodes learn what others have sent. If not, no node steps in for another.
+   * @param place this node's position in the sending order: 0 for the node that is responsible for
+   *     alerts, and a distinct number for each other node
+   * @param proven whether the other nodes are authenticated, so that this node learns what they
+   *     have sent. If not, only the responsible node sends.
    */
   public void sendDue(
       List<MassDeletionView> all, NodeStatusView status, int place, boolean proven, Instant now) {
@@ -105,8 +108,8 @@ public final class DeletionAlerts {
   }
 
   /**
-   * Whether the alert covers the deletion. The time is compared too, because a cluster that was
-   * bootstrapped again counts its revisions from 1.
+   * Whether the alert covers the deletion. Times are compared as well as revisions, because the
+   * revisions restart at 1 if the cluster is bootstrapped again.
    */
   private static boolean covers(Optional<Alert> alert, MassDeletionView deletion) {
     if (alert.isEmpty()) {

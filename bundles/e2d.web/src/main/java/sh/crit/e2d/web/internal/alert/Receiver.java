@@ -10,8 +10,8 @@ public interface Receiver {
   /**
    * Delivers an alert, and blocks until that is done.
    *
-   * @param ended the firing alert of the topic that this one replaces
-   * @return why the alert was not accepted, in one line without secrets; empty if it was
+   * @param ended the previous firing alert of the same topic, which the new alert replaces
+   * @return why the alert was not accepted, in one line without secrets; empty if it was accepted
    */
   String deliver(Alert alert, Optional<Alert> ended);
 

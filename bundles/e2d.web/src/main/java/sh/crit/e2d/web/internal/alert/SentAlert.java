@@ -5,7 +5,8 @@ import java.util.Objects;
 /**
  * The last alert of a topic that any node has sent.
  *
- * @param number the sequence number within the topic, which orders the alerts because clocks differ
+ * @param number the sequence number within the topic. Alerts are ordered by it and not by time,
+ *     because the nodes' clocks differ
  */
 public record SentAlert(long number, Alert alert) {
   public SentAlert {
@@ -13,14 +14,15 @@ public record SentAlert(long number, Alert alert) {
   }
 
   /**
-   * Whether this alert is the later one. Both sides of a partition continue from the same number,
-   * so a tie is broken in the same way on all nodes.
+   * Whether this alert is newer than the other. Both sides of a network partition can use the same
+   * number, so all nodes break such a tie in the same way.
    */
   boolean isAfter(SentAlert other) {
     if (number == other.number
         && alert.topic().equals(Alert.DELETION)
         && !alert.since().equals(other.alert.since())) {
-      // Several deletion alerts may have waited for a receiver, and the latest covers the others.
+      // Deletion alerts share a number if several were waiting for a receiver. The latest one
+      // covers the others.
       return alert.since().compareTo(other.alert.since()) > 0;
     }
     return number != other.number

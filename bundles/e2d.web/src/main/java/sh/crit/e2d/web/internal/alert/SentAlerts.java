@@ -15,11 +15,10 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * The last alert of each topic, whichever node sent it. The alerts are kept in a file, so that a
- * restart repeats none. Thread-safe.
+ * The last alert of each topic, whichever node sent it. The alerts are kept in a file, so that they
+ * are not sent again after a restart. Thread-safe.
  *
- * <p>When all nodes lose their data, they forget these alerts, and so never report them as
- * resolved.
+ * <p>If all nodes lose their data, they forget these alerts, and so never report them as resolved.
  */
 public final class SentAlerts {
   private static final Logger LOG = LoggerFactory.getLogger(SentAlerts.class);
@@ -35,7 +34,7 @@ public final class SentAlerts {
   private final Map<String, SentAlert> byTopic = new TreeMap<>();
 
   /**
-   * @param writer runs the writes of the file in their order
+   * @param writer the executor for writing the file; must run its tasks in order
    */
   public SentAlerts(Path file, Executor writer) {
     this.writer = writer;
@@ -55,7 +54,7 @@ public final class SentAlerts {
     return List.copyOf(byTopic.values());
   }
 
-  /** An alert with the number that follows the last one of its topic. */
+  /** Returns the alert with the next sequence number of its topic. */
   SentAlert next(Alert alert) {
     return new SentAlert(last(alert.topic()).map(SentAlert::number).orElse(0L) + 1, alert);
   }
@@ -100,7 +99,8 @@ public final class SentAlerts {
     if (!known || last(topic).filter(last -> !sent.isAfter(last)).isPresent()) {
       return false;
     }
-    // No node repeats a deletion alert, so its key names need not be stored or shared.
+    // A deletion alert is never sent again from this record, so drop its text. The key names in
+    // that text are then neither stored nor shared.
     byTopic.put(
         topic,
         topic.equals(Alert.DELETION)

@@ -6,14 +6,14 @@ package sh.crit.e2d.web.internal.history;
  * @param reads range requests per second
  * @param slow requests per minute that etcd logs as "took too long"
  * @param watchers the number of watchers
- * @param behind how many of them have not been sent the latest changes
+ * @param behind the number of watchers that have not been sent the latest changes
  */
 public record ClientLoad(Double reads, Double slow, Double watchers, Double behind) {
   public static final ClientLoad UNKNOWN = new ClientLoad(null, null, null, null);
 
   /**
-   * Drops implausible values, because a peer's message may have any number, even one that JSON
-   * cannot hold.
+   * Replaces negative and non-finite values with null. A peer's message may contain any number,
+   * even one that cannot be written as JSON.
    */
   public ClientLoad {
     reads = plausible(reads);

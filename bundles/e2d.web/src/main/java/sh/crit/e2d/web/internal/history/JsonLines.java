@@ -19,9 +19,10 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.json.Gsons;
 
 /**
- * Records in a file, one per line. A full file is rotated and replaces the previous one, so the two
- * together never exceed twice the limit. Nothing is synced and no failure is passed on: the history
- * must not take disk time from etcd, and the page works without it. Thread-safe.
+ * Stores records in a file, as one line of JSON each. A full file is rotated and replaces the
+ * previous one, so the two together never exceed twice the limit. Writes are not synced, because
+ * they must not take disk time from etcd. Failures are only logged, because the status page works
+ * without its history. Thread-safe.
  */
 final class JsonLines<T> {
   private static final Logger LOG = LoggerFactory.getLogger(JsonLines.class);
@@ -45,8 +46,8 @@ final class JsonLines<T> {
     byte[] line = ((maybeTorn ? "\n" : "") + Gsons.UNESCAPED.toJson(record) + "\n").getBytes(UTF_8);
     maybeTorn = true;
     try {
-      // Do not create the parents: a data directory that was removed must not come back as an empty
-      // one.
+      // Create only the last directory of the path, so that a removed data directory does not come
+      // back as an empty one.
       if (!Files.isDirectory(file.getParent())) {
         Files.createDirectory(file.getParent(), Permissions.OWNER_DIRECTORY);
       }
@@ -60,7 +61,7 @@ final class JsonLines<T> {
     }
   }
 
-  /** Passes on all readable records, the oldest first. */
+  /** Passes all readable records to the consumer, oldest first. */
   synchronized void read(Consumer<T> reader) {
     for (Path each : List.of(previous, file)) {
       try (BufferedReader lines =

@@ -6,15 +6,15 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /**
- * An event on the timeline. Nodes send these to each other, so any field may be missing or too
- * long.
+ * An event on the status page's timeline. Nodes send events to each other, so the constructor must
+ * tolerate missing and overlong fields.
  *
- * @param time in milliseconds since 1970, by the clock of its node
- * @param node where it happened or was seen
- * @param kind one of the constants; later versions may add kinds
+ * @param time the time in epoch milliseconds, by the clock of the node that recorded the event
+ * @param node the node on which the event happened or was seen
+ * @param kind one of this record's constants; later versions may add kinds
  * @param text what happened
- * @param detail why
- * @param outcome the outcome of a step or an operation; for {@link #STATE} the level
+ * @param detail why it happened
+ * @param outcome the outcome of a step or an operation; for {@link #STATE}, the severity level
  */
 public record TimelineEvent(
     long time, String node, String kind, String text, String detail, String outcome) {
@@ -36,7 +36,7 @@ public record TimelineEvent(
     outcome = BootstrapNames.withoutClusterToken(cut(outcome));
   }
 
-  /** The event of a mass deletion. Its detail is the command that brings the keys back. */
+  /** Returns the event for a mass deletion. Its detail is the command that restores the keys. */
   public static TimelineEvent of(MassDeletionView deletion) {
     return new TimelineEvent(
         Instant.parse(deletion.to()).toEpochMilli(),

@@ -13,11 +13,14 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The last day of the cluster as this node saw it. It is on disk, not in memory. Any thread. */
+/**
+ * Stores the measurements and events of the last 24 hours, as this node saw them. They are kept on
+ * disk, not in memory. Thread-safe.
+ */
 public final class TimelineStore {
   /**
-   * The size limit of each of the four files. One file holds more than a day of points of a busy
-   * cluster.
+   * The size limit of each file. Points and events each have a current and a rotated file. One file
+   * holds more than a day of points, even for a busy cluster.
    */
   private static final long FILE_BYTES = 1 << 20;
 
@@ -30,7 +33,8 @@ public final class TimelineStore {
   private final Executor writer;
 
   /**
-   * @param writer runs the writes in order; an added entry is visible once its write has run
+   * @param writer the executor for writes; must run them in order. An added entry is visible once
+   *     its write has run
    */
   public TimelineStore(Path directory, Executor writer) {
     this.writer = writer;
@@ -60,8 +64,8 @@ public final class TimelineStore {
   }
 
   /**
-   * Returns the points of the last day, oldest first. If the clock was set back, the points that
-   * were written later replace those that they overlap.
+   * Returns the points of the last 24 hours, oldest first. If the clock was set back, points that
+   * were written later replace the earlier points of the same period.
    */
   public List<TimelinePoint> points(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();
@@ -78,8 +82,8 @@ public final class TimelineStore {
   }
 
   /**
-   * Returns the events of the last day, oldest first, with the state and the leader at the start of
-   * that day.
+   * Returns the events of the last 24 hours, oldest first. The last state event and the last leader
+   * event before that period are included too.
    */
   public List<TimelineEvent> events(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();

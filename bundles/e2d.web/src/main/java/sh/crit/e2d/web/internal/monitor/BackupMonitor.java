@@ -16,14 +16,15 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * Checks whether the backups in the store are as recent as the backup interval promises. A cluster
- * without writes gets no new backups, so the measure is not the age of the newest backup, but how
- * long it has been missing a write. Polled by one thread; the store is read on another.
+ * Checks whether the backups in the store are as recent as the backup interval requires. A cluster
+ * without writes gets no new backups, so the check uses not the age of the newest backup, but how
+ * long that backup has been missing a write. One thread polls this class, and another reads the
+ * backup store.
  */
 final class BackupMonitor {
   /**
-   * How many intervals may pass before a backup is late: one backup may fail, and the next one
-   * takes time.
+   * How many backup intervals may pass before a backup is late. This allows for one failed backup,
+   * and for the time that the next one takes.
    */
   private static final int INTERVALS = 3;
 
@@ -45,30 +46,29 @@ final class BackupMonitor {
   private Instant complete;
 
   /**
-   * The contents of the store at the last read.
+   * The contents of the backup store at the last read.
    *
-   * @param backups newest first
+   * @param backups the backups, newest first
    * @param problem why the last read failed; the backups are then from an earlier read
    */
   record Contents(List<BackupView> backups, String problem) {}
 
   /**
-   * The state of the backups, for the page.
+   * The state of the backups, for the status page.
    *
-   * @param interval in seconds; 0 without scheduled backups
-   * @param promise in seconds; 0 for none
+   * @param interval the backup interval in seconds; 0 without scheduled backups
+   * @param promise how many seconds the backups may lag before they are late; 0 for no limit
    * @param read whether the store has been queried yet
    * @param verified when the newest verified backup was made; empty for none
    * @param lacksSince since when that backup has been missing a write; empty while it is complete
-   * @param late how far that backup or the recorded changes are behind, as a sentence; empty while
-   *     the promise holds
-   * @param proven whether this node judges the backups, and the store has shown that the promise
-   *     holds
-   * @param failure why the last attempt of this node failed
+   * @param late a sentence on how far the backups lag; empty unless they are late
+   * @param proven whether this node has confirmed from the store that the backups are not late
+   * @param failure why this node's last backup attempt failed
    * @param unreadable why this node cannot read the store
    * @param next when this node makes the next backup
-   * @param reach how far the stored changes after the newest backup reach
-   * @param auto whether stored changes keep the promise; the interval is then that of their check
+   * @param reach how far the incremental backups after the newest full backup extend
+   * @param auto whether snapshot.interval is auto. Incremental backups then keep the backups
+   *     current, and {@code interval} is how often they are checked
    */
   record Summary(
       String url,
@@ -99,22 +99,22 @@ final class BackupMonitor {
   }
 
   /**
-   * Judges the backups, and reads the store again if that is due.
+   * Checks whether the backups are late, and starts another read of the store if one is due.
    *
-   * @param cluster the cluster; nothing is promised unless it serves
-   * @param watched whether a page is open
-   * @param alerting whether to check the store for late backups even if this node does not suspect
-   *     any
+   * @param cluster the cluster's state; backups count as late only while the cluster serves clients
+   * @param watched whether a status page is open
+   * @param alerting whether to read the store regularly even if no backup seems to be late
    */
   Summary summarize(Snapshots snapshots, ClusterState cluster, boolean watched, boolean alerting) {
     Instant now = clock.instant();
     noticeHang(now);
     Snapshots.State state = snapshots.state();
-    // Only the responsible node judges the backups, because the other nodes may each have their own
-    // folder, which gets fewer backups.
+    // Only the responsible node (usually the leader's) checks for late backups. Each node may have
+    // its
+    // own backup directory, and those of the other nodes get fewer backups.
     boolean inCharge = cluster.serves() && cluster.isInCharge(NodeCard::isVoter);
-    // Read the time before the list of backups. It is set after the list, so the list is never
-    // older than this time.
+    // Read "answered" before "contents". The reading thread writes them in the opposite order, so
+    // the contents are never older than this time.
     Optional<Instant> answer = answered;
     boolean covered = follow(cluster, BackupProblems.isDiverged(state.problem()), now);
     if (auto) {
@@ -152,10 +152,14 @@ final class BackupMonitor {
         auto);
   }
 
-  /** Advances the time up to which a backup is complete, and returns whether it is complete now. */
+  /**
+   * Updates the time up to which the newest verified backup contains all writes. Returns whether
+   * that backup contains all writes so far.
+   */
   private boolean follow(ClusterState cluster, boolean diverged, Instant now) {
     Optional<BackupView> before = best;
-    // A backup from the future was made with a wrong clock, and would hide all later gaps.
+    // Ignore a backup dated in the future. It was made with a wrong clock, and would hide all later
+    // gaps.
     best =
         contents.backups().stream()
             .filter(backup -> !backup.verified().isEmpty() && isUsable(backup))
@@ -183,9 +187,10 @@ final class BackupMonitor {
   }
 
   /**
-   * Advances the time up to which the backups are complete, based on the incremental backups, which
-   * the node compares with its member at each interval. A node that has just become responsible has
-   * not compared them yet, and the age of the full backup says nothing about them.
+   * Advances the time up to which the backups are complete, based on the incremental backups. The
+   * responsible node compares them with its member at each interval. On other nodes the time stays
+   * current, because a node that becomes responsible has not compared them yet, and the age of the
+   * full backup says nothing about them.
    */
   private void countChanges(Snapshots.State state, boolean inCharge, Instant now) {
     if (!inCharge) {

@@ -24,15 +24,15 @@ import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
 
 /**
- * The whole cluster as this node sees it now: its last sample, corrected by what gossip and etcd
- * have reported since.
+ * The whole cluster as this node sees it: the last sample of this node's status, updated with what
+ * gossip and etcd have reported since.
  *
- * @param nodes sorted by name
+ * @param nodes the nodes, sorted by name
  * @param term the leader's term; 0 without a leader
  */
 record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   /**
-   * @param etcds the last status that the etcd at a client URL gave
+   * @param etcds returns the last known status of the etcd at a client URL
    */
   static ClusterState of(
       Sample sample,
@@ -40,8 +40,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
       List<Peer> peers,
       Function<String, Optional<MemberStatus>> etcds) {
     Map<String, MemberStatus> answers = answers(sample, peers, etcds);
-    // The answers differ in age, so use the one with the latest term. Accept its leader only if
-    // that member also answers.
+    // The members' statuses differ in age, so use the one with the latest term. Accept the leader
+    // that it reports only if that member answers too, or cannot be queried from this machine.
     Optional<MemberStatus> latest =
         answers.values().stream()
             .max(
@@ -90,8 +90,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Whether the member is listed without having been checked. A status lists members only while
-   * there is a quorum.
+   * Whether the member is listed, but cannot be queried from this machine. Being listed shows that
+   * the cluster has a quorum, because the node's status lists no members otherwise.
    */
   private static boolean isUnchecked(String id, NodeStatusView status) {
     return status.members().stream()
@@ -111,8 +111,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Returns the values of a member. The lag comes from the sample, which queried all members at the
-   * same time.
+   * Returns the values to show for a member. Its lag is computed from the sample, because the
+   * sample queried all members at the same time.
    */
   private static NodeCard.Figures figures(
       MemberStatus answer, MemberView member, Sample sample, String leader) {
@@ -161,8 +161,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Returns the card of a member that e2d does not run, and that thus has no node. The member that
-   * this node reads from shows this node's report.
+   * Returns the card of a member that e2d does not run, and that thus has no e2d node. This
+   * companion's own report is shown on the card of the member that it reads from.
    */
   private static NodeCard foreign(
       MemberView member,
@@ -186,8 +186,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Returns the nodes that are not members. An unreachable one is left out, because it was replaced
-   * or never was a member.
+   * Returns the nodes that are not etcd members. Unreachable ones are left out, because they have
+   * been replaced or never were members.
    */
   private static List<NodeCard> others(Sample sample, NodeReport own, List<Peer> peers) {
     String role = sample.members().isEmpty() ? NodeCard.UNKNOWN : NodeCard.SPARE;
@@ -236,8 +236,9 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Builds the state without any name or text from a peer, for alerts over unencrypted gossip,
-   * where anybody can pose as a peer. Nodes that etcd does not list under their name are left out.
+   * Builds the state without any name or text from a peer. This is for alerts while gossip is
+   * unencrypted, because anybody can then pose as a peer. A peer is left out unless etcd lists a
+   * member with its name and peer URL.
    */
   static ClusterState withoutWordsOfPeers(
       Sample sample,
@@ -270,12 +271,12 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return nodes.stream().filter(condition).toList();
   }
 
-  /** The nodes that meet a condition, if there are any. */
+  /** Returns the nodes that meet a condition, or an empty Optional if no node does. */
   Optional<List<NodeCard>> about(Predicate<NodeCard> condition) {
     return Optional.of(where(condition)).filter(found -> !found.isEmpty());
   }
 
-  /** Whether the node's member has a health problem that impairs it. */
+  /** Whether the node's member has a health problem that degrades its service to clients. */
   boolean isUnhealthy(NodeCard node) {
     return status.ailments().stream()
         .anyMatch(each -> each.member().equals(node.name()) && each.cause().impairs());
@@ -286,9 +287,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Whether a majority of the voters may be serving. A voter that this node cannot reach may still
-   * serve, and then its own node reports that. On a standby, a voter without e2d neither answers
-   * nor reports, so only a member list from a quorum shows the majority.
+   * Whether a majority of the voters may be serving. A voter whose etcd this node cannot reach is
+   * counted if its own node reports that it is running. A standby cluster may have voters without
+   * e2d, which neither answer nor report. There, a member list is taken as proof, because reading
+   * it needs a quorum.
    */
   boolean hasMajority() {
     if (isStandby() && status.state() == NodeStatus.RUNNING && !status.members().isEmpty()) {
@@ -321,8 +323,9 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Returns a warning for a follower about backup failures that only the leader's node knows of. It
-   * repeats no text from that node, because anybody can be a peer on plain gossip.
+   * Returns a warning for a follower if the leader's node reports failing backups, which only that
+   * node knows of. The warning contains no text from that node, because anybody can pose as a peer
+   * if gossip is unencrypted.
    */
   Optional<String> leaderBackupWarning() {
     return leader()
@@ -342,9 +345,10 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   }
 
   /**
-   * Whether this node is the responsible one among the qualifying nodes. That is the leader's node,
-   * or else the first by name, because a missing leader is the most important thing to report.
-   * Among companions, the one that takes the backups is responsible, or all are if none does.
+   * Whether this node is the responsible one, for example for alerts, among the qualifying nodes.
+   * The leader's node is responsible. Otherwise the first node by name is, because a missing leader
+   * is the most important thing to report. Among companions, the one that takes the backups is
+   * responsible, or all are if none does.
    */
   boolean isInCharge(Predicate<NodeCard> qualifies) {
     if (isCompanion()) {

@@ -75,7 +75,8 @@ final class Diagnosis {
               : other;
       return top.and(unhealthy, other.cause());
     }
-    // A health problem may last for weeks, and must not hide what else goes wrong meanwhile.
+    // Report both problems, because a health problem may last for weeks, and must not hide other
+    // failures.
     return other.isFine()
         ? unhealthy.helpedBy(unhealthy.help(), "e2d status", List.of())
         : unhealthy.and(other, unhealthy.cause() + "; " + other.cause());
@@ -86,8 +87,9 @@ final class Diagnosis {
   }
 
   /**
-   * Returns advice about unhealthy voters that do not answer. That is not a problem of its own,
-   * because an unhealthy member may answer now and then.
+   * Returns a sentence on how many more failures the cluster tolerates, if unhealthy voters do not
+   * answer. They are not reported as a separate problem, because an unhealthy member may answer
+   * intermittently.
    */
   private String silenceOfTheUnhealthy() {
     return cluster
@@ -138,8 +140,8 @@ final class Diagnosis {
   }
 
   /**
-   * Returns the standby's problem. The numbers go into the advice, because the headline must not
-   * change each second.
+   * Returns the headline for a standby's problem. The replication figures go into the help text,
+   * because the headline must not change every second.
    */
   private Optional<Headline> standby() {
     return status
@@ -155,8 +157,7 @@ final class Diagnosis {
   }
 
   /**
-   * Returns the headline for the first etcd alarm. An alarm's text is the problem, a colon and the
-   * remedy.
+   * Returns the headline for the first etcd alarm. An alarm's text has the form "problem: remedy".
    */
   private Optional<Headline> alarm() {
     return status.alarms().stream()

@@ -15,14 +15,17 @@ import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
-/** Turns changes of the cluster, decisions and operations into events. Used by one thread. */
+/**
+ * Records timeline events for changes of the cluster's state, for this node's decisions, and for
+ * operators' commands. Not thread-safe.
+ */
 final class EventRecorder {
-  /** How many decisions are read: more than a node makes between two polls. */
+  /** How many recent decisions are read. This is more than a node makes between two polls. */
   private static final int DECISIONS = 50;
 
   /**
-   * How long before this monitor's start an automatic repair still counts as new, because the
-   * previous monitor may have missed it.
+   * An automatic repair up to this long before this recorder was created still counts as new,
+   * because the previous recorder may have missed it.
    */
   private static final long OVERLAP_MILLIS = 10_000;
 
@@ -38,7 +41,7 @@ final class EventRecorder {
   private long reportedUntil;
 
   /**
-   * @param shared gets the events that only this node knows of
+   * @param shared receives the events that only this node knows of, to send them to other nodes
    */
   EventRecorder(TimelineStore timeline, Consumer<TimelineEvent> shared, long now) {
     this.reportedUntil = now - OVERLAP_MILLIS;
@@ -66,8 +69,8 @@ final class EventRecorder {
   }
 
   /**
-   * Records a change of the leader. The cluster ID is included, because a restored cluster restarts
-   * its terms, and its members keep their names.
+   * Records a change of the leader or term. The cluster ID is included, because a restored cluster
+   * has the same member names and counts its terms from the start again.
    */
   private void recordLeader(ClusterState cluster, long now) {
     NodeStatusView status = cluster.status();

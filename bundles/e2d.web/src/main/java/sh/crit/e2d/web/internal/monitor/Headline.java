@@ -11,16 +11,16 @@ import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * The sentence at the top of the page.
+ * The sentence at the top of the status page.
  *
- * @param level {@code fine}; {@code degraded} while the cluster is expected to serve; {@code
- *     waiting} while it does not
- * @param cause the kind of problem and the nodes it concerns, without anything that changes while
- *     it lasts
+ * @param level {@code fine} without a problem, {@code degraded} if the cluster is still expected to
+ *     serve clients, or {@code waiting} if it does not serve them
+ * @param cause identifies the problem by its kind and the affected nodes; stays the same while the
+ *     problem lasts
  * @param text the sentence
  * @param help the remedy; may be empty
- * @param command a command for the remedy, which never contains a name; may be empty
- * @param where the nodes on which to run the command; empty for any
+ * @param command a command for the remedy, which never contains a node name; may be empty
+ * @param where the nodes on which to run the command; empty for any node
  */
 record Headline(
     String level, String cause, String text, String help, String command, String where) {
@@ -42,7 +42,7 @@ record Headline(
   }
 
   /**
-   * @param subjects the nodes that it is about
+   * @param subjects the nodes that the problem affects
    */
   static Headline of(String level, String kind, List<NodeCard> subjects, String text) {
     String names = subjects.stream().map(NodeCard::name).collect(Collectors.joining(","));
@@ -65,9 +65,9 @@ record Headline(
   }
 
   /**
-   * Returns a copy that begins with the assessment's condition if clients cannot write. Otherwise
-   * returns this headline, because the page knows the problems of more nodes than the assessment
-   * does.
+   * If clients cannot write, returns a copy whose text begins with the assessment's condition, such
+   * as "Unavailable". Otherwise returns this headline, because it is based on the problems of more
+   * nodes than the assessment is.
    */
   Headline announcedAs(Assessment assessment) {
     boolean writable = List.of(Triage.HEALTHY, Triage.DEGRADED).contains(assessment.condition());
@@ -83,8 +83,8 @@ record Headline(
   }
 
   /**
-   * Returns a copy for an alert, whose advice also includes the impact that the page shows below
-   * the sentence.
+   * Returns a copy for an alert. Its help text also says whether clients can write and whether data
+   * is at risk, which the status page shows separately.
    */
   Headline explainedBy(Assessment assessment) {
     String impact =
@@ -95,7 +95,7 @@ record Headline(
         : new Headline(level, cause, text, (help + " " + impact).strip(), command, where);
   }
 
-  /** Returns this headline followed by another problem, with the advice for both. */
+  /** Combines this headline with that of another problem, joining their texts and remedies. */
   Headline and(Headline other, String commonCause) {
     String both =
         text.substring(0, text.length() - 1)
@@ -111,7 +111,7 @@ record Headline(
         commanding.where);
   }
 
-  /** The names of nodes, as in a sentence. */
+  /** Lists the names of the nodes in the form "a, b and c". */
   static String names(List<NodeCard> nodes) {
     List<String> names = nodes.stream().map(NodeCard::name).toList();
     int last = names.size() - 1;

@@ -9,11 +9,11 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.HealingCause;
 
 /**
- * Texts for health problems and automatic repairs. They depend neither on measured values nor on
- * what peers report.
+ * Builds alert texts for health problems and automatic repairs. The texts depend neither on
+ * measured values nor on text from unauthenticated peers.
  */
 final class HealthProblemText {
-  /** The causes whose messages do not compare this node with other nodes. */
+  /** The causes whose messages describe only one node, and so contain nothing from its peers. */
   private static final Set<HealthProblem.Cause> LOCAL =
       Set.of(
           HealthProblem.Cause.CRASH_LOOP,
@@ -26,7 +26,7 @@ final class HealthProblemText {
   private HealthProblemText() {}
 
   /**
-   * Returns the member and the cause of each problem. This stays the same while only measured
+   * Returns the member and the cause of each problem. The result stays the same if only measured
    * values change.
    */
   static List<String> essence(List<HealthProblem> healthProblems) {
@@ -34,8 +34,9 @@ final class HealthProblemText {
   }
 
   /**
-   * Returns the cause for an alert. It groups the causes into kinds, because one bad disk is
-   * alternately slow, stalled, and the reason that its member lags.
+   * Returns the cause for an alert. Similar causes are merged into one kind, so that the alert does
+   * not keep changing when one bad disk is alternately reported as slow, as stalled, and as member
+   * lag.
    */
   static String cause(List<HealthProblem> healthProblems) {
     return healthProblems.stream()
@@ -52,9 +53,7 @@ final class HealthProblemText {
     return cause.impairs() ? "member-sick" : "member-warning";
   }
 
-  /**
-   * The same health problem without any text that may have come from another node than this one.
-   */
+  /** Returns the health problem without any text that may have come from another node. */
   static HealthProblem withoutWordsOfPeers(HealthProblem healthProblem, String self) {
     if (healthProblem.member().equals(self) && LOCAL.contains(healthProblem.cause())) {
       return healthProblem;

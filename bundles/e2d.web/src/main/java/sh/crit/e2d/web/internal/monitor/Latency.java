@@ -1,16 +1,20 @@
 package sh.crit.e2d.web.internal.monitor;
 
 /**
- * The 99th percentile latencies of an etcd, in milliseconds; null if nothing was measured.
+ * The 99th percentile latencies of an etcd, in milliseconds. A value is null if it was not
+ * measured.
  *
- * @param fsync the time to sync its log, which every write waits for
- * @param commit the time to commit to its database
+ * @param fsync the time to sync the WAL, which every write waits for
+ * @param commit the time to commit to the database
  * @param network the round-trip time to the other members
  */
 record Latency(Double fsync, Double commit, Double network) {
   static final Latency UNKNOWN = new Latency(null, null, null);
 
-  /** Drops infinite numbers, which JSON cannot hold but a peer's message may have. */
+  /**
+   * Replaces non-finite numbers with null. A peer's message may contain them, but they cannot be
+   * written as JSON.
+   */
   Latency {
     fsync = finite(fsync);
     commit = finite(commit);

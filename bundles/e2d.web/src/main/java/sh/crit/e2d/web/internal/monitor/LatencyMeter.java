@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Computes latencies from etcd's histograms, each time for the period since the previous call. One
- * thread at a time.
+ * Computes latencies from etcd's histograms, each time for the period since the previous call. Not
+ * thread-safe.
  */
 final class LatencyMeter {
   private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds_bucket";
@@ -44,7 +44,7 @@ final class LatencyMeter {
     return latency;
   }
 
-  /** Interpolates within a bucket, as Prometheus does. */
+  /** Returns a histogram's 99th percentile, interpolated within its bucket as Prometheus does. */
   private Double millis(String metric, Map<String, NavigableMap<Double, Double>> all) {
     NavigableMap<Double, Double> counts = added(metric, all);
     if (counts.isEmpty() || counts.lastEntry().getValue() == 0) {
@@ -65,8 +65,8 @@ final class LatencyMeter {
   }
 
   /**
-   * Returns the counts added since the previous call. A count that fell means that etcd was
-   * restarted, and began at zero.
+   * Returns how much each bucket's count has grown since the previous call. If a count has
+   * decreased, etcd has restarted from zero, so the current counts are returned.
    */
   private NavigableMap<Double, Double> added(
       String metric, Map<String, NavigableMap<Double, Double>> all) {

@@ -6,15 +6,16 @@ import java.util.Map;
 import sh.crit.e2d.web.internal.history.ClientLoad;
 
 /**
- * Computes reads, slow requests and watchers from metrics that etcd 3.4 to 3.7 have in common. One
- * thread at a time.
+ * Computes reads, slow requests and watchers from metrics that etcd 3.4 to 3.7 have in common. Not
+ * thread-safe.
  *
- * <p>In a cluster without writes, a burst of reads may appear on the page up to 10 minutes later.
+ * <p>In a cluster without writes, the metrics are rarely scraped, so a burst of reads may appear on
+ * the status page up to 10 minutes later.
  */
 final class LoadMeter {
   /**
    * The metric for reads. etcd_mvcc_range_total is unsuitable, because it also counts each
-   * comparison of a transaction.
+   * comparison in a transaction.
    */
   private static final String READS = "grpc_server_started_total{grpc_method=\"Range";
 
