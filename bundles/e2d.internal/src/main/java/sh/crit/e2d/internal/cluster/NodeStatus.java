@@ -2,7 +2,7 @@ package sh.crit.e2d.internal.cluster;
 
 /** What a node is doing, as reported to its peers and its operator. */
 public enum NodeStatus {
-  /** What a node is doing, as reported to its peers and its operator. */
+  /** Reading the current state; nothing is decided yet. */
   STARTING,
   /** Cannot continue at the moment; the reason says what the node waits for. */
   WAITING,
