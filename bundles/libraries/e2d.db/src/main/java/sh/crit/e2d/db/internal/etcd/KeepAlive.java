@@ -23,14 +23,14 @@ public final class KeepAlive {
   private KeepAlive() {}
 
   /**
-   * Renews a lease.
+   * Renews a lease, and checks that its key still exists.
    *
    * @param key a key bound to the lease, which no other client writes
    * @param createRevision the revision at which the key was created
    * @return the lease's TTL in seconds, counted from when the request was sent; 0 if the lease or
    *     the key no longer exists
-   * @throws StreamBrokenException if this member did not answer in time; the next attempt goes to
-   *     another member
+   * @throws StreamBrokenException if the current member did not answer in time; the next attempt
+   *     goes to another member
    */
   public static long renewAndCheckKey(
       Etcd etcd, long lease, ByteString key, long createRevision, long timeoutMillis)

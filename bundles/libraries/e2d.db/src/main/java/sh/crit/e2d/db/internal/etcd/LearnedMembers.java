@@ -108,8 +108,8 @@ final class LearnedMembers {
   }
 
   /**
-   * Fetches the member list from a member. Any user may list the members, whereas their status
-   * requires the root role.
+   * Fetches the member list from a member. Any etcd user may make this request, whereas a status
+   * request requires the root role.
    */
   private MemberListResponse members(ManagedChannel channel) {
     return etcd.asUser(

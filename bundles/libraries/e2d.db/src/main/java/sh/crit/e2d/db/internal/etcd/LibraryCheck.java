@@ -38,7 +38,8 @@ public final class LibraryCheck {
   private LibraryCheck() {}
 
   /**
-   * Refuses libraries with which no call can succeed, and warns of those with which some fail.
+   * Throws if a library is so old that every call to etcd would fail, and logs a warning if only
+   * some calls would fail.
    *
    * @param defaultCodec whether rows are stored with Jackson
    * @throws E2dbException BAD_CONFIGURATION
@@ -143,7 +144,7 @@ public final class LibraryCheck {
   }
 
   /**
-   * Returns what is wrong with a library; empty if it works.
+   * Returns an error message if a library is missing or too old; empty if it works.
    *
    * @param anyClass a class that all versions of the library have
    */

@@ -6,8 +6,8 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
- * Thrown when a write may have been applied, or may still be. There was no response, or the
- * response does not show the outcome.
+ * Thrown when a write may have been applied, or may still be applied later. Either etcd did not
+ * respond, or its response does not show the outcome.
  */
 public final class OutcomeUnknown extends Exception {
   private static final long serialVersionUID = 1L;
@@ -20,8 +20,8 @@ public final class OutcomeUnknown extends Exception {
   }
 
   /**
-   * Returns the exception to throw if the write was not applied. Empty if there was no response, in
-   * which case the write may still be applied.
+   * Returns the exception to throw if the write turns out not to have been applied. Empty if etcd
+   * did not respond, in which case the write may still be applied later.
    */
   public Optional<E2dbException> refusal() {
     return Optional.ofNullable(refusal);

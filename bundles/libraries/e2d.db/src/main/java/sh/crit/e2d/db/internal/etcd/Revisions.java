@@ -2,7 +2,7 @@ package sh.crit.e2d.db.internal.etcd;
 
 import io.etcd.jetcd.api.ResponseHeader;
 
-/** Recognizes a restore in the headers of etcd's responses. */
+/** Detects from the headers of etcd's responses that the cluster was restored from a backup. */
 public final class Revisions {
   /**
    * The smallest jump in revision that is taken as a restore. When e2d restores a cluster, it
@@ -13,17 +13,19 @@ public final class Revisions {
   private Revisions() {}
 
   /**
-   * Whether one revision can follow another without a restore. etcdutl and e2d recover can keep the
-   * cluster ID, so only the jump in revision reveals the restore. If the revision really grows that
-   * much while a table is idle, the table is reopened unnecessarily.
+   * Whether the later revision can follow the earlier one without a restore. etcdutl and {@code e2d
+   * recover} can keep the cluster ID, so only a jump in revision reveals their restores. If
+   * ordinary writes cause such a jump while an e2db table is idle, the table is reopened
+   * unnecessarily.
    */
   public static boolean isContinuous(long earlier, long later) {
     return later >= earlier && later - earlier < RESTORE_JUMP;
   }
 
   /**
-   * Whether two linearizable responses show no sign of a restore. A member that has just caught up
-   * can also report an older term, which only causes a needless check.
+   * Whether two linearizable responses show no sign of a restore between them. A lower Raft term
+   * counts as such a sign. A member that has just caught up can also report one, but that false
+   * alarm only causes an extra check.
    */
   static boolean isContinuous(ResponseHeader earlier, ResponseHeader later) {
     return later.getClusterId() == earlier.getClusterId()

@@ -3,7 +3,7 @@ package sh.crit.e2d.db.internal.etcd;
 import io.grpc.StatusException;
 import sh.crit.e2d.transport.GrpcStatusText;
 
-/** Thrown when a stream has ended for a reason that may only concern this member. */
+/** Thrown when a gRPC stream to an etcd member has failed, but another member may work. */
 public final class StreamBrokenException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -23,7 +23,7 @@ public final class StreamBrokenException extends Exception {
     this.silence = silence;
   }
 
-  /** Whether the member did not respond for too long, but might have responded later. */
+  /** Whether the member was only too slow to respond, so that a longer timeout might help. */
   public boolean isSilence() {
     return silence;
   }

@@ -23,8 +23,9 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /**
- * Watches a range at one member until the connection breaks. One thread reads; any thread may close
- * the stream. Unread responses stay at the member, because gRPC requests one at a time.
+ * Watches a key range on one etcd member until the connection breaks. One thread reads; any thread
+ * may close the stream. Unread responses stay on the member, because gRPC requests them one at a
+ * time.
  */
 public final class WatchStream implements AutoCloseable {
   /**
@@ -82,9 +83,10 @@ public final class WatchStream implements AutoCloseable {
   }
 
   /**
-   * Makes a range unique by extending it with keys that never exist. etcd's gRPC proxy merges
-   * watches of the same range. It then omits the cluster ID, and after a compaction or a restore,
-   * it attaches new watches to a watch that has stopped, so that they never get an event.
+   * Returns a unique end for a range, which adds only keys that never exist. This stops etcd's gRPC
+   * proxy from merging watches of the same range. When the proxy merges watches, it omits the
+   * cluster ID. After a compaction or a restore, it also attaches new watches to a stopped one, so
+   * that they never get an event.
    */
   private static ByteString unique(ByteString to) {
     return KeyBytes.after(to).concat(ByteString.copyFromUtf8(UUID.randomUUID().toString()));
@@ -159,14 +161,15 @@ public final class WatchStream implements AutoCloseable {
     }
   }
 
-  /** Whether the last read received a response, even if only to a probe. */
+  /** Whether the last read received a response. The response to a probe also counts. */
   public boolean hasAnswered() {
     return !asked && silent == 0;
   }
 
   /**
-   * Probes the member by creating a second watch that never reports an event, which all versions of
-   * etcd confirm at once. A progress request would be answered too early, or not at all.
+   * Probes the member by creating a second watch that never reports an event. All versions of etcd
+   * confirm a new watch at once, whereas they may answer a progress request too early, or not at
+   * all.
    */
   private void sendProbe() throws StreamBrokenException, InterruptedException {
     if (asked) {

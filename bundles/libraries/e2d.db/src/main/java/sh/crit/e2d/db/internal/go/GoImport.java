@@ -63,8 +63,8 @@ public final class GoImport {
   /**
    * Reads all rows.
    *
-   * @param rows receives them as objects
-   * @return their number
+   * @param rows receives each row as a Java object
+   * @return the number of rows
    * @throws E2dbException NOT_FOUND if there is no such table; BAD_DATA, BAD_VALUE, WRONG_SECRET
    */
   public long read(Etcd etcd, Consumer<Object> rows) {
@@ -151,8 +151,8 @@ public final class GoImport {
   }
 
   /**
-   * Derives the table key as the Go library does: appends the hash of an empty input to the given
-   * key, and takes the first bytes.
+   * Derives the table's encryption key as the Go library does: appends the hash of an empty input
+   * to the configured key, and takes the first 32 bytes.
    */
   private byte[] tableKey() {
     byte[] given = given(source.tableKey(), "withTableKey");

@@ -165,8 +165,8 @@ final class GobReader {
   }
 
   /**
-   * Decodes a Go string, which can contain any bytes. Bytes that are not valid UTF-8 are returned
-   * unchanged.
+   * Decodes a Go string, which can contain any bytes. Returns a String if they are valid UTF-8, and
+   * otherwise the byte array.
    */
   private static Object text(byte[] bytes) {
     Optional<String> text = Parts.ofUtf8(bytes);
@@ -210,7 +210,7 @@ final class GobReader {
       }
       Field field = type.fields().get(at);
       Object value = value(field.type());
-      // An embedded struct can only be recognized by a field that has the same name as its type.
+      // gob does not flag embedded structs. The only sign is that the field is named like its type.
       boolean embedded =
           types.get(field.type()) instanceof Type.Struct inner && inner.name().equals(field.name());
       values.put(field.name(), embedded ? new PlainValues.Embedded((Map<?, ?>) value) : value);
@@ -219,8 +219,8 @@ final class GobReader {
   }
 
   /**
-   * Returns the zero value of a type. In gob a pointer has the type of its target; its zero value
-   * is null.
+   * Returns the value of a field that the stream omits, which is Go's zero value. An omitted struct
+   * becomes null, because gob does not distinguish a struct from a pointer to it.
    */
   private Object zero(int type) {
     return switch (type) {

@@ -30,8 +30,8 @@ public final class KeyBytes {
   }
 
   /**
-   * Whether the bytes could be a key made of parts. An encoded row can also pass this check, unless
-   * it is JSON.
+   * Whether the bytes could be a key made of parts. A serialized row can also pass this check,
+   * unless it is in JSON.
    */
   public static boolean isKey(ByteString bytes) {
     for (int i = 0; i < bytes.size(); i++) {
@@ -47,7 +47,7 @@ public final class KeyBytes {
     return parts.isEmpty() ? ByteString.EMPTY : join(parts).concat(SEPARATOR_BYTES);
   }
 
-  /** Returns the first key after all that begin with the prefix. */
+  /** Returns the range end for a prefix: the first key after all keys that begin with it. */
   public static ByteString endOf(ByteString prefix) {
     for (int i = prefix.size() - 1; i >= 0; i--) {
       int last = prefix.byteAt(i) & 0xff;

@@ -21,8 +21,8 @@ public record Layout(String root) {
   }
 
   /**
-   * Returns the prefix of the idempotency tokens of running transactions. The tokens are useless in
-   * a backup, so e2d clears them after a restore.
+   * Returns the legacy prefix of a session's idempotency tokens, which show whether a transaction
+   * has committed. The tokens are useless in a backup, so e2d clears them after a restore.
    */
   public static ByteString marks(String session) {
     return key(VOLATILE_ROOT + "mark/" + session + "/");
@@ -58,7 +58,7 @@ public record Layout(String root) {
     return key(root + "/data/" + table + "/unique/" + unique + "/");
   }
 
-  /** Returns the prefix of the index entries whose values are hashed with the given secret. */
+  /** Returns the prefix of the index entries whose values are hashed with the secret of this ID. */
   public static ByteString ofSecret(ByteString index, String secret) {
     return index.concat(key("@" + secret + "/"));
   }
@@ -69,14 +69,14 @@ public record Layout(String root) {
   }
 
   /**
-   * The key that is written whenever a row or an index entry is deleted, because etcd's range
-   * compares do not detect deletions.
+   * Returns the key that is written whenever a row or an index entry is deleted. Transactions
+   * compare this key, because etcd's range compares do not detect deletions.
    */
   public ByteString removals(String table) {
     return key(root + "/data/" + table + "/removals");
   }
 
-  /** Returns the prefix for the clocks of the clients that have written expiry times. */
+  /** Returns the prefix under which the clients that write expiry times publish their clocks. */
   public ByteString clocks(String table) {
     return key(root + "/data/" + table + "/clock/");
   }

@@ -22,9 +22,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Converts values to parts of keys: bytes that sort like the values, readable where possible.
- * {@code docs/reference/e2db-format.md} describes them. A change here makes existing data
- * unreadable.
+ * Encodes field values as parts of etcd keys. The bytes sort like the values, and are
+ * human-readable where possible. {@code docs/reference/e2db-format.md} describes the encoding.
+ * Changing it makes existing data unreadable.
  */
 public final class Parts {
   /** The encoding of null, which sorts before every value. */
@@ -44,7 +44,7 @@ public final class Parts {
   }
 
   /**
-   * Returns the text after checking it for unpaired surrogates. They have no UTF-8 form, so
+   * Returns the text after checking it for unpaired surrogates. These have no UTF-8 form, so
    * different texts would get the same key.
    *
    * @throws IllegalArgumentException if the text has an unpaired surrogate
@@ -128,8 +128,8 @@ public final class Parts {
   }
 
   /**
-   * Encodes a number of any size: sign, exponent and digits. Numbers that only differ in scale are
-   * equal.
+   * Encodes a number of any size as its sign, exponent and digits. Numbers that differ only in
+   * scale, such as 1.0 and 1.00, get the same encoding.
    */
   public static ByteString decimal(BigDecimal value) {
     if (value.signum() == 0) {
@@ -144,7 +144,7 @@ public final class Parts {
   }
 
   /**
-   * Encodes a floating point number as 16 hex digits. Positive and negative zero are equal.
+   * Encodes a floating point number as 16 hex digits. 0.0 and -0.0 get the same encoding.
    *
    * @throws IllegalArgumentException for NaN
    */

@@ -7,7 +7,10 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.lock.Leadership;
 
-/** A held lock or leadership, represented by the ticket that is first in its queue. */
+/**
+ * A lock or leadership that this client holds. Clients queue for it with tickets, which are keys
+ * with a lease, and this class wraps the ticket that is first in the queue.
+ */
 public final class HeldTicket implements Leadership {
   private final String name;
   private final LockTicket ticket;
@@ -52,7 +55,7 @@ public final class HeldTicket implements Leadership {
     }
   }
 
-  /** Returns the exception for the use of a lost lock. */
+  /** Returns the exception to throw when a lock is used after it was lost. */
   public static E2dbException lost(String name) {
     return new E2dbException(
         Reason.LOCK_LOST, name, "the lock is no longer held; acquire it again");

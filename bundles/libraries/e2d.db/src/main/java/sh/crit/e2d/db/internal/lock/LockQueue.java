@@ -55,7 +55,7 @@ final class LockQueue {
           ticket.close();
         }
       }
-      // A ticket whose lease has expired must join the queue again.
+      // If the ticket's lease has expired, join the queue again with a new ticket.
     } while (end - System.nanoTime() > 0);
     return Optional.empty();
   }
@@ -64,7 +64,8 @@ final class LockQueue {
     while (ticket.isKept()) {
       RangeResponse last = readTickets(ticket.token(), SortOrder.DESCEND, 2);
       if (last.getKvsCount() == 0 || !last.getKvs(0).getKey().equals(ticket.key())) {
-        // A restore has removed the ticket, and no renewal has detected that yet.
+        // A restore of the cluster has removed the ticket, and no lease renewal has detected that
+        // yet.
         return false;
       }
       if (last.getKvsCount() == 1) {
@@ -107,7 +108,7 @@ final class LockQueue {
   /**
    * Reads tickets from one end of the queue.
    *
-   * @param newest considers only tickets created up to this revision; 0 for all
+   * @param newest the highest create revision to include; 0 for no limit
    */
   private RangeResponse readTickets(long newest, SortOrder order, int limit) {
     return etcd.range(
@@ -126,7 +127,7 @@ final class LockQueue {
     return readTickets(0, SortOrder.ASCEND, 1);
   }
 
-  /** Watches the queue after a revision. */
+  /** Watches the queue for changes after the given revision. */
   Feed feed(long after) {
     return new Feed(etcd, new KeyRange(prefix, KeyBytes.endOf(prefix)), after);
   }

@@ -15,7 +15,7 @@ import sh.crit.e2d.db.internal.etcd.StreamBrokenException;
 final class LockRenewer {
   private static final Logger LOGGER = LoggerFactory.getLogger(LockRenewer.class);
 
-  /** How often a lease is renewed within its time to live. */
+  /** The number of times that a lease is renewed within its time to live. */
   private static final int RENEWALS = 3;
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -40,7 +40,7 @@ public final class LockService implements AutoCloseable {
   }
 
   /**
-   * Creates locks with this time to live.
+   * Returns an API for locks whose leases have this time to live.
    *
    * @throws E2dbException BAD_CONFIGURATION
    */
@@ -100,7 +100,8 @@ public final class LockService implements AutoCloseable {
   }
 
   /**
-   * An election: the first ticket of the queue is the leader, and its key has the leader's value.
+   * An election. Candidates queue as they do for a lock: the oldest key in the queue belongs to the
+   * leader, and holds the leader's value.
    */
   private final class NamedElection implements Election {
     private final String name;

@@ -40,17 +40,16 @@ final class LockTicket implements AutoCloseable {
   private String loss;
 
   /**
-   * Joins the end of a queue.
+   * Adds a new ticket to the end of a queue.
    *
-   * @param queue the prefix of its keys
+   * @param queue the prefix of the queue's keys
    */
   LockTicket(Etcd etcd, ByteString queue, ByteString value, Duration timeToLive) {
     this.etcd = etcd;
     long asked = System.nanoTime();
     LeaseGrantResponse granted = etcd.grant(timeToLive.plusNanos(ALMOST_SECOND).toSeconds());
     this.lease = granted.getID();
-    // The same key format as the lock and elect commands of etcdctl, so that they can join the
-    // queue.
+    // Use the key format of etcdctl lock and etcdctl elect, so that they can join the same queue.
     this.key = queue.concat(ByteString.copyFromUtf8(Long.toHexString(lease)));
     this.token = join(value);
     this.keeper =
@@ -86,8 +85,8 @@ final class LockTicket implements AutoCloseable {
   }
 
   /**
-   * Replaces the value; returns false if the ticket is lost. Each request compares the key's mod
-   * revision, so that a delayed copy of it cannot bring back an old value.
+   * Replaces the key's value; returns false if the ticket is lost. Each request compares the key's
+   * mod revision, so that a delayed duplicate of the request cannot bring back an old value.
    */
   boolean write(ByteString value) {
     boolean written = false;
@@ -165,9 +164,9 @@ final class LockTicket implements AutoCloseable {
   }
 
   /**
-   * Releases the ticket, and reports it as lost.
+   * Gives up the ticket, and reports it to the callbacks as lost.
    *
-   * @param ask whether to revoke the lease in etcd, in one attempt
+   * @param ask whether to revoke the lease in etcd, without retrying
    * @return false if the revocation was not requested or has failed
    */
   boolean evict(String cause, boolean ask) {
@@ -188,8 +187,8 @@ final class LockTicket implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes the key, so that the next ticket need not wait. Without its
-   * lease, a delayed copy of the request that joined the queue cannot create the key again.
+   * Revokes the lease, which deletes the key, so that the next ticket need not wait. Once the lease
+   * is gone, a delayed duplicate of the request that created the key cannot create it again.
    */
   @Override
   public void close() {

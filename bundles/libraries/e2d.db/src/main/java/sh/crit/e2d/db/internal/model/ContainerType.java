@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.db.internal.key.Parts;
 
-/** Types that contain values of another type. */
+/** The type of a field that contains other values: an Optional, a collection or a map. */
 sealed interface ContainerType extends ValueType {
   /** Returns the type of the contained values. */
   ValueType held();
@@ -35,8 +35,8 @@ sealed interface ContainerType extends ValueType {
   }
 
   /**
-   * The classes of unmodifiable collections, including the copies that a record's constructor
-   * makes.
+   * The classes of the JDK's unmodifiable collections, including those that {@code copyOf} returns,
+   * which a record's constructor may call.
    */
   Set<Class<?>> UNMODIFIABLE =
       Stream.of(
@@ -57,7 +57,7 @@ sealed interface ContainerType extends ValueType {
     return held().objects();
   }
 
-  /** An optional; omitted from the document when empty. */
+  /** An Optional. An empty one is omitted from the stored row. */
   record OfOptional(ValueType held) implements ContainerType {
     @Override
     public String describe() {
@@ -96,7 +96,7 @@ sealed interface ContainerType extends ValueType {
     }
   }
 
-  /** A list, set or collection; read as unmodifiable. */
+  /** A List, Set or Collection. Values that are read from etcd are unmodifiable. */
   record OfCollection(ValueType held, boolean set) implements ContainerType {
     @Override
     public String describe() {
@@ -126,9 +126,10 @@ sealed interface ContainerType extends ValueType {
     }
 
     /**
-     * Copies the fields that the model lacks from the old elements to the new ones. Only unchanged
-     * elements can be matched. If several elements differ only in such fields, a list matches them
-     * by their order, and a set keeps all of them.
+     * Preserves stored fields that the elements' Java type lacks, by copying them from the old
+     * elements to the new ones. This only works for elements that are otherwise unchanged. If
+     * several old elements differ only in such fields, a list matches them in order, and a set
+     * keeps all of them.
      */
     @Override
     public Object complete(Object before, Object after, String place, Set<String> others) {
@@ -170,7 +171,7 @@ sealed interface ContainerType extends ValueType {
     }
   }
 
-  /** A map with text keys; read as unmodifiable. */
+  /** A Map with String keys. Values that are read from etcd are unmodifiable. */
   record OfMap(ValueType held) implements ContainerType {
     @Override
     public String describe() {

@@ -23,7 +23,7 @@ public final class ConvertedTypes {
     if (!type.isEnum() && Scalars.of(type).isPresent()) {
       throw bad(type, "is stored by e2db itself; convert a type of your own that contains it");
     }
-    // InetAddress is refused, because its stored form depends on the field.
+    // InetAddress is refused, because its stored form differs between primary key and other fields.
     if (Scalars.of(stored).isEmpty() || stored == InetAddress.class) {
       throw bad(
           type,

@@ -13,9 +13,9 @@ import sh.crit.e2d.db.Index;
 import sh.crit.e2d.db.TableInfo;
 
 /**
- * Builds the model of a table from its description in etcd, so that documents can be read without
- * the class. It omits indexes of encrypted fields and of types that only a newer e2db knows, and
- * does not mark fields as encrypted.
+ * Builds the model of a table from its description in etcd, so that rows can be read without their
+ * Java class. The model omits indexes on encrypted fields and on types that only a newer e2db
+ * knows, and does not mark any field as encrypted.
  */
 public final class DescribedModel {
   private static final Pattern INDEX = Pattern.compile("(unique|index)\\(([^)]*)\\)( of keys)?");
@@ -49,8 +49,8 @@ public final class DescribedModel {
   }
 
   /**
-   * Returns the fields below a prefix. The description lists fields of embedded objects by their
-   * paths.
+   * Returns the struct of the fields directly below a path prefix. The description lists the fields
+   * of embedded objects by their dotted paths.
    */
   private Struct struct(String prefix) {
     List<FieldModel> fields = new ArrayList<>();

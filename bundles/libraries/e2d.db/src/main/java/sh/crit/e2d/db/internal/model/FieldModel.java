@@ -5,8 +5,8 @@ import java.lang.reflect.Field;
 /**
  * A field of a record or class.
  *
- * @param required whether the field is never null, because it is annotated, part of the key, or
- *     primitive
+ * @param required whether the field is never null, because it has {@code @Required}, is part of the
+ *     primary key, or is primitive
  * @param nonZero whether zero, false and empty values are refused
  */
 public record FieldModel(

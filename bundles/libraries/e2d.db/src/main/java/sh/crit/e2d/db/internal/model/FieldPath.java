@@ -9,12 +9,12 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.key.Parts;
 
 /**
- * A field, or a field of an embedded object.
+ * The path to a field of a row, or to a field of an object that is embedded in the row.
  *
- * @param owner the type or table, for messages
- * @param name the names of the fields joined by dots
+ * @param owner the name of the row's type or table, for messages
+ * @param name the names of the fields on the path, joined by dots
  * @param leaf the type of the last field, with any Optional unwrapped
- * @param nullable whether rows may have no value
+ * @param nullable whether a row may have no value at this path
  * @param encrypted whether the first field is encrypted; for a path in an index, also true if whole
  *     rows are encrypted
  */
@@ -26,8 +26,8 @@ public record FieldPath(
     boolean nullable,
     boolean encrypted) {
   /**
-   * The key part that stands for every value of a type without an order. Such values can only be
-   * compared with null.
+   * The placeholder for a value whose type has no sort order, and so no key part (the sortable
+   * encoding used in etcd keys). Such values can only be compared with null.
    */
   private static final ByteString SOMETHING = Parts.text("");
 
@@ -66,15 +66,17 @@ public record FieldPath(
   }
 
   /**
-   * Returns the type that is compared: the field's, or for a collection that of its elements; empty
-   * if it cannot be compared.
+   * Returns the type of the field, or of its elements if it is a collection. Empty if values of
+   * that type cannot be compared.
    */
   public Optional<Scalar> scalar() {
     ValueType type = leaf instanceof ContainerType.OfCollection many ? many.held() : leaf;
     return type instanceof Scalar scalar ? Optional.of(scalar) : Optional.empty();
   }
 
-  /** Returns the stored value from a document, null if there is none. */
+  /**
+   * Returns the field's value in a document, which is a row in stored form; null if it has none.
+   */
   public Object in(Map<?, ?> document) {
     return in(document, steps);
   }
@@ -155,7 +157,10 @@ public record FieldPath(
     }
   }
 
-  /** Returns the parts of a collection's distinct elements; for any other field its single part. */
+  /**
+   * Returns the key parts of a collection's distinct elements, or the one key part of any other
+   * field.
+   */
   public List<ByteString> parts(Map<?, ?> document) {
     if (!collection()) {
       return List.of(part(document));

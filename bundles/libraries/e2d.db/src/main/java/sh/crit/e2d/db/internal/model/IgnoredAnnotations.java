@@ -30,9 +30,9 @@ public final class IgnoredAnnotations {
   }
 
   /**
-   * Checks a model.
+   * Checks a model for annotations that have no effect.
    *
-   * @param stored returns the fields of a table in etcd; empty if there is no such table
+   * @param stored given a table's name, returns its fields in etcd; empty if there is no such table
    * @throws sh.crit.e2d.db.E2dbException BAD_MODEL
    */
   public static void check(TableModel model, Function<String, Optional<Set<String>>> stored) {
@@ -78,7 +78,7 @@ public final class IgnoredAnnotations {
         || type.getDeclaredAnnotationsByType(Unique.class).length > 0;
   }
 
-  /** Finds indexes on the interfaces of a type. */
+  /** Reports indexes that are declared on the interfaces of a type, where they have no effect. */
   private void interfaces(String path, Class<?> java) {
     for (Class<?> at : lineage(java).filter(t -> t.isInterface() && hasIndex(t)).toList()) {
       found(
@@ -126,7 +126,7 @@ public final class IgnoredAnnotations {
   }
 
   /**
-   * Finds indexes that have no effect, because they are declared on the type of a collection's
+   * Reports indexes that have no effect, because they are declared on the type of a collection's
    * elements, on a scalar type, or on an interface.
    *
    * @param inMany whether the value is in a collection or map

@@ -12,7 +12,7 @@ import sh.crit.e2d.db.internal.key.Parts;
 /** An index or a unique constraint. */
 public record IndexModel(String name, boolean unique, List<FieldPath> fields, Index.Holds holds) {
 
-  /** Replaces the parts of encrypted fields by hashes. */
+  /** Replaces the value of an encrypted field with a hash, for use in an index key. */
   public interface FieldHasher {
     ByteString hide(FieldPath field, ByteString part);
   }
@@ -22,12 +22,12 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
     return fields.stream().anyMatch(FieldPath::encrypted);
   }
 
-  /** Whether a row may have several entries. */
+  /** Whether the index is on a collection, so that a row may have several entries. */
   public boolean many() {
     return fields.get(0).collection();
   }
 
-  /** Returns the definition. When it changes, the entries must be rebuilt. */
+  /** Returns the index's definition as text. When it changes, the entries must be rebuilt. */
   public String describe() {
     return (unique ? "unique(" : "index(")
         + fields.stream().map(FieldPath::name).collect(Collectors.joining(","))
@@ -36,8 +36,9 @@ public record IndexModel(String name, boolean unique, List<FieldPath> fields, In
   }
 
   /**
-   * Returns the key prefixes of a row's entries: the row's values, each followed by a separator.
-   * Empty if a unique constraint does not apply to the row.
+   * Returns the key prefix of each index entry of a row. A prefix consists of the indexed values,
+   * each followed by a separator. A unique constraint has no entry for a row with a null in its
+   * fields.
    */
   public List<ByteString> values(Map<String, Object> document, FieldHasher hiding) {
     if (many()) {

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Finds the fields that a class initializes: by an initializer, a default value in Kotlin, or
- * Lombok's {@code @Builder.Default}.
+ * Finds the fields to which a class gives an initial value: with an initializer, a default value in
+ * Kotlin, or Lombok's {@code @Builder.Default}.
  *
- * <p>These values are never used for a field that a row lacks. A null is stored by omitting the
- * field, and filters, indexes and other applications see only what is stored.
+ * <p>e2db never uses the initial value when it reads a row that lacks the field. The field may be
+ * absent because it was null, and filters, indexes and other applications see only what is stored.
  */
 public final class InitialValues {
   private InitialValues() {}

@@ -149,7 +149,7 @@ public final class ModelReader {
   }
 
   /**
-   * Returns the field of the row that has this annotation.
+   * Returns the row's field that has this annotation, and refuses a second such field.
    *
    * @param types the types that the field may have
    * @param needed a description of those types, for the error message
@@ -178,8 +178,8 @@ public final class ModelReader {
     found.addAll(ofType("", type));
     annotated("", struct, false, found);
     inherited("", struct, found);
-    // The expiry field needs an index of its own. An index with more fields omits rows, or sorts
-    // them differently.
+    // Add an index on the expiry field alone, unless there is one. An index with more fields would
+    // omit rows, or sort them differently.
     expires()
         .map(FieldModel::name)
         .filter(time ->
@@ -196,10 +196,11 @@ public final class ModelReader {
   }
 
   /**
-   * Adds the indexes of single fields, including fields of embedded objects. If an embedded object
-   * is a row of another table, its annotations apply only to that table.
+   * Adds the indexes that are declared on fields, including fields of embedded objects. If an
+   * embedded object is a row of another table, its annotations apply only to that table.
    *
-   * @param inMap whether the object is in a map, so that its path would refer to a single entry
+   * @param inMap whether the object is a value in a map, where {@code @Unique} is refused because a
+   *     path would refer to a single map entry
    */
   private void annotated(String place, Struct of, boolean inMap, List<IndexModel> found) {
     for (FieldModel field : of.fields()) {
@@ -223,7 +224,7 @@ public final class ModelReader {
         }
         own.add(single(path, unique.name(), true, unique.fields(), unique.holds()));
       }
-      // The index of an embedded field may also be declared on the type, so skip duplicates.
+      // An index on an embedded field may also be declared on the row's class, so skip duplicates.
       found.addAll(place.isEmpty() ? own : own.stream().filter(i -> !found.contains(i)).toList());
       Optional<Struct> inner = field.type().objects().filter(type -> !isRow(type));
       if (inner.isPresent()) {

@@ -9,7 +9,7 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.key.Parts;
 
-/** Converts the values that callers compare fields with to the encoding used in keys. */
+/** Encodes the values in queries as key parts, the sortable form that fields have in etcd keys. */
 public final class Operands {
   private Operands() {}
 
@@ -18,7 +18,8 @@ public final class Operands {
    *
    * @param value the value, or null for no value; an int is accepted for a long, and an Optional is
    *     unwrapped
-   * @throws E2dbException BAD_QUERY if the field cannot be compared, or not with this value
+   * @throws E2dbException BAD_QUERY if the field does not support comparisons, or the value does
+   *     not fit the field
    */
   public static ByteString part(TableModel table, FieldPath field, Object value) {
     Object plain = value instanceof Optional<?> optional ? optional.orElse(null) : value;
@@ -59,8 +60,8 @@ public final class Operands {
   }
 
   /**
-   * Returns the key parts for all stored forms of a value: the current form and, for an IP address,
-   * the form with a network interface that older rows have.
+   * Returns the key parts for all forms in which a value may be stored. An IP address can have a
+   * second form, because older rows include its network interface.
    */
   public static List<ByteString> parts(TableModel table, FieldPath field, Object value) {
     ByteString part = part(table, field, value);
@@ -89,8 +90,8 @@ public final class Operands {
   }
 
   /**
-   * Converts a number to the field's type. Integers of any width have the same order, so literals
-   * need no suffix.
+   * Converts a number to the field's type, so that callers can write 1 instead of 1L, for example.
+   * Integers of all widths sort the same way.
    */
   private static Object fitted(Scalar scalar, Object value) {
     if (!(value instanceof Number number) || scalar.java().isInstance(value)) {

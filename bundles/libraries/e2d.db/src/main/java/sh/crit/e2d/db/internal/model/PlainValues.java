@@ -23,7 +23,7 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.key.Parts;
 
-/** Converts values that another application stored in its own types to e2db's stored form. */
+/** Converts values that e2db for Go has written to the stored form that this library uses. */
 public final class PlainValues {
   /** The year of Go's zero time, which means that no time is set. */
   private static final int NO_YEAR = 1;
@@ -36,16 +36,13 @@ public final class PlainValues {
 
   private PlainValues() {}
 
-  /**
-   * A struct whose type has the same name as its field, which is how Go represents an embedded
-   * struct.
-   */
+  /** The fields of an embedded Go struct, which is recognized by a field named like its type. */
   public record Embedded(Map<?, ?> values) {}
 
   /**
-   * Returns the values with the fields of embedded structs moved to the top level, unless the type
-   * has a field for that struct. A field that is hidden by an outer one is prefixed with the name
-   * of its struct.
+   * Returns the values with the fields of embedded Go structs moved to the top level, unless the
+   * Java type has a field for the struct itself. If an outer field has the same name, the moved
+   * field is prefixed with the name of its struct.
    */
   public static Map<String, Object> promoted(Struct type, Map<?, ?> values) {
     Map<String, Object> all = new LinkedHashMap<>();
@@ -62,7 +59,7 @@ public final class PlainValues {
   }
 
   /**
-   * Converts a row. Names of fields are compared without regard to case and {@code _}.
+   * Converts a Go row to its stored form. Field names are matched ignoring case and underscores.
    *
    * @throws E2dbException BAD_VALUE if a value does not fit the type of its field
    */
@@ -139,7 +136,7 @@ public final class PlainValues {
       return time.getYear() == NO_YEAR ? null : time(wanted, time);
     }
     if (value instanceof byte[] bytes) {
-      // A pointer to a time arrives as bytes, because its type has no name.
+      // A Go *time.Time arrives as undecoded bytes, because its type has no name in the gob stream.
       return TIMES.contains(wanted) ? scalar(type, time(bytes)) : bytes(wanted, bytes);
     }
     if (value instanceof List<?> elements) {

@@ -6,11 +6,11 @@ import java.util.function.Function;
 /**
  * The type of a single, sortable value.
  *
- * @param name the type's name for messages, which distinguishes an application's own type from its
- *     stored form
+ * @param name the type's name for messages; for a type with a converter, the name of the
+ *     application's class rather than of the stored type
  * @param java the class of the values
- * @param order converts the stored form to the part of a key
- * @param missing zero for primitive types, else null
+ * @param order converts a stored value to its sortable encoding in etcd keys
+ * @param missing the value of a field that a row lacks: zero for primitive types, otherwise null
  */
 public record Scalar(
     String describe,
@@ -41,15 +41,15 @@ public record Scalar(
     return java != byte[].class && Scalars.of(java).isPresent();
   }
 
-  /** Converts the stored form to the part of a key, which sorts like the value. */
+  /** Converts a stored value to its encoding in etcd keys, which sorts like the value. */
   public ByteString partOfStored(Object stored) {
     return order.apply(stored);
   }
 
   /**
-   * Parses the text form of a value in a document.
+   * Parses a value from the text of its stored form.
    *
-   * @throws RuntimeException if it is invalid
+   * @throws RuntimeException if the text is invalid
    */
   public Object ofText(String text) {
     return reader.apply(

@@ -37,7 +37,7 @@ final class Scalars {
 
   private Scalars() {}
 
-  /** Returns the scalar of a class, empty if there is none. */
+  /** Returns the scalar type for a Java class; empty if the class is not a supported scalar. */
   static Optional<Scalar> of(Class<?> type) {
     if (type.isEnum()) {
       return Optional.of(ofEnum(type));
@@ -127,8 +127,8 @@ final class Scalars {
   }
 
   /**
-   * Returns the key part of a stored address. An address with a network interface is not parsed,
-   * because that interface may exist only on the machine that stored it.
+   * Encodes a stored IP address for use in an etcd key. An address with a network interface is not
+   * parsed, because that interface may exist only on the machine that stored the address.
    */
   private static ByteString part(String address) {
     return Parts.text(address.indexOf('%') > 0 ? address : address(address).getHostAddress());
@@ -162,8 +162,8 @@ final class Scalars {
   }
 
   /**
-   * Removes the network interface from a link-local address, because it has a meaning only on the
-   * local machine.
+   * Removes the network interface, such as {@code %eth0}, from a link-local address, because the
+   * interface is meaningful only on the local machine.
    */
   private static String withoutInterface(String address) {
     return address.replaceFirst("%.*", "");
@@ -175,7 +175,8 @@ final class Scalars {
     ofText("time", LocalTime.class, LocalTime::parse, Parts::time);
     ofTime("datetime", LocalDateTime.class, LocalDateTime::parse, Parts::dateTime);
     ofText("duration", Duration.class, Duration::parse, Parts::duration);
-    // These sort by the instant first. The same instant in two zones is two different values.
+    // These two types sort by the instant first. The same instant in two zones is two different
+    // values.
     ofTime(
         "offset-datetime",
         OffsetDateTime.class,
@@ -238,8 +239,8 @@ final class Scalars {
           }
           return constant;
         };
-    // Sort by the stored name without parsing it, because only the application that stored a
-    // constant may know it.
+    // Sort by the stored name without looking up the constant, because another application may have
+    // stored a constant that this enum lacks.
     return new Scalar(
         "enum",
         "enum",
@@ -251,8 +252,8 @@ final class Scalars {
   }
 
   /**
-   * Registers a time type. Writing a value that has no sort key fails, because every later query
-   * that came across it would fail.
+   * Registers a time type. Its writer refuses a value that cannot be encoded in an etcd key, such
+   * as a year after 9999, because every later query that came across the value would fail.
    */
   private static <V> void ofTime(
       String name, Class<V> type, Function<String, V> parse, Function<V, ByteString> order) {

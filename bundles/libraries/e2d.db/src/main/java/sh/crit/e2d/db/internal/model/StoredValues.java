@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Looks up a field in a document, even if the model lacks the field or it is inside a collection.
- */
+/** Looks up a field in a stored row, even if the model lacks the field or it is in a collection. */
 public final class StoredValues {
   private StoredValues() {}
 
   /**
-   * Returns whether the field has a value, once for each object in the document that can hold it.
+   * Returns whether the field has a value. The list has one element for each object in the row that
+   * could have the field, such as each element of a collection.
    *
-   * @param path as in the table's description; the model must have all its parts except the last
+   * @param path the field's dotted path, as in the table's description; only its last segment may
+   *     be unknown to the model
    */
   public static List<Boolean> present(Struct row, Map<String, Object> document, String path) {
     return presentIn(row, document, path).toList();

@@ -152,8 +152,9 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
   }
 
   /**
-   * Returns a hint for the error message that lists the missing fields. A record that rejects null,
-   * as Kotlin's do, cannot read rows that are older than a field.
+   * Returns a hint that lists the missing fields, to be appended to an error message. A record that
+   * rejects null, as Kotlin records do, cannot read rows that were written before a field was
+   * added.
    */
   private String nullHint(Object[] values) {
     List<String> absent =

@@ -42,7 +42,7 @@ public record TableModel(
     return struct.java() == Map.class ? name : struct.java().getSimpleName();
   }
 
-  /** Returns the key of a row, without its prefix. */
+  /** Returns the encoded primary key of a row, without the table's key prefix. */
   public ByteString keyOf(Map<String, Object> document) {
     List<ByteString> parts = new ArrayList<>(key.size());
     for (FieldPath field : key) {
@@ -51,7 +51,7 @@ public record TableModel(
     return KeyBytes.join(parts);
   }
 
-  /** Returns the values of a row's key for messages. */
+  /** Returns the values of a row's primary key as text, for messages. */
   public String keyText(Map<String, Object> document) {
     return key.stream()
         .map(field -> String.valueOf(field.in(document)))
@@ -71,9 +71,9 @@ public record TableModel(
   }
 
   /**
-   * Returns the key of a row from the values of its key fields.
+   * Returns the encoded primary key for these values of the key fields.
    *
-   * @throws E2dbException BAD_QUERY if their number or types are wrong
+   * @throws E2dbException BAD_QUERY if the number or the types of the values are wrong
    */
   public ByteString keyOf(Object... values) {
     // Use one cheap check for all errors, because building the error messages costs more than
@@ -110,7 +110,7 @@ public record TableModel(
         "the argument is null; pass its value; keys have no null");
   }
 
-  /** Returns the key of an object that was read. */
+  /** Returns the encoded primary key of a row, given as the Java object that was read. */
   public ByteString keyOfRow(Object row) {
     return keyOf(
         key.stream().map(field -> struct.field(field.name()).orElseThrow().get(row)).toArray());
@@ -136,9 +136,9 @@ public record TableModel(
   }
 
   /**
-   * Stores zero in the indexed primitive fields that a row lacks because it was written before they
-   * were added, so that the row is sorted correctly in those indexes. Fields of a unique constraint
-   * are skipped, because a constraint only applies to stored values.
+   * Stores zero in each indexed primitive field that a row lacks, so that the indexes sort the row
+   * correctly. A row lacks the fields that were added after it was written. Fields of a unique
+   * constraint are skipped, because a constraint only applies to stored values.
    *
    * @return whether the row lacked any such field
    */

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Converts values of a Java type to their stored form. Never called with null, because null fields
- * are omitted.
+ * Converts the values of a Java type to and from their stored form, which is the value in a row's
+ * document. The conversions are never called with null, because null fields are omitted.
  */
 public sealed interface ValueType permits Scalar, ContainerType, Struct {
   /** Returns the name of the type in the table's description. */
@@ -17,7 +17,7 @@ public sealed interface ValueType permits Scalar, ContainerType, Struct {
   }
 
   /**
-   * Returns the type of the embedded objects, even inside a collection; empty if there are none.
+   * Returns the type of the objects that this type is or contains; empty if it has only scalars.
    */
   default Optional<Struct> objects() {
     return Optional.empty();
@@ -29,16 +29,16 @@ public sealed interface ValueType permits Scalar, ContainerType, Struct {
   /**
    * Converts the stored form to a value.
    *
-   * @throws RuntimeException if {@link #toDocument} cannot have written it
+   * @throws RuntimeException if the argument is not something that {@link #toDocument} returns
    */
   Object fromDocument(Object stored);
 
   /**
-   * Copies the fields that this type lacks from the stored form of the old value to that of the new
-   * value.
+   * Preserves the stored fields that this Java type lacks when a value is updated, by copying them
+   * from the old stored form to the new one.
    *
-   * @param place the path of the value, followed by a dot
-   * @param others the paths of those fields
+   * @param place the path of the value in the row, followed by a dot
+   * @param others the paths of the fields to preserve
    */
   default Object complete(Object before, Object after, String place, Set<String> others) {
     return after;

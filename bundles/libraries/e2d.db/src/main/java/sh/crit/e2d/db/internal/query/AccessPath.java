@@ -11,16 +11,16 @@ import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
- * The key ranges from which rows are read: ranges of the rows themselves, or of an index.
+ * The key ranges that a query reads: ranges of the rows themselves, or of an index.
  *
- * @param index empty if the rows are read directly
- * @param ranges ascending, without overlap
+ * @param index the index that is read; empty if the rows are read directly
+ * @param ranges the ranges, in ascending order and without overlap
  * @param gaps the check for rows that the index misplaces or omits; if there are any, the index
  *     cannot be used
  */
 record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps gaps) {
 
-  /** Returns the fields that the keys consist of. */
+  /** Returns the fields of the index, or those of the primary key if no index is given. */
   static List<FieldPath> fields(OpenTable table, Optional<IndexModel> index) {
     return index.map(IndexModel::fields).orElse(table.model().key());
   }
@@ -30,8 +30,8 @@ record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps g
   }
 
   /**
-   * Returns the position that a row which is not yet in etcd would have in these ranges; empty if
-   * it is in none.
+   * Returns the etcd key that an uncommitted row, or its index entry, would have in these ranges;
+   * empty if it would be outside of them.
    */
   Optional<ByteString> place(
       OpenTable table, String secret, ByteString key, Map<String, Object> document) {

@@ -15,7 +15,7 @@ import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.Operands;
 import sh.crit.e2d.db.internal.model.TableModel;
 
-/** Resolves and checks filters for a table. */
+/** Binds filters to a table: resolves their field names, and checks and encodes their values. */
 public final class Binder {
   private static final Set<Comparison> FOR_ENCRYPTED =
       EnumSet.of(Comparison.EQ, Comparison.NE, Comparison.IN, Comparison.CONTAINS);

@@ -10,14 +10,16 @@ import sh.crit.e2d.db.internal.key.Parts;
 import sh.crit.e2d.db.internal.model.FieldPath;
 
 /**
- * A filter that is bound to a table: its fields are resolved, and its values are encoded as key
- * parts.
+ * A filter that is bound to a table: its field names are resolved, and its values are encoded as
+ * key parts, the sortable form that they have in etcd keys.
  */
 public sealed interface BoundFilter {
   /** Whether a row matches. */
   boolean matches(Map<String, Object> document);
 
-  /** A text that is the same for equal conditions, in every process. */
+  /**
+   * Returns a text that identifies the filter. Equal filters have the same text in every process.
+   */
   String identity();
 
   /** A comparison. */
@@ -30,7 +32,7 @@ public sealed interface BoundFilter {
           : accepts(field.part(document));
     }
 
-    /** Whether a single value matches. */
+    /** Whether one encoded field value satisfies this comparison. */
     boolean accepts(ByteString part) {
       return switch (comparison) {
         case EQ, IN, CONTAINS -> parts.contains(part);

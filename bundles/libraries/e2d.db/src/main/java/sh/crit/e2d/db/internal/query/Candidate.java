@@ -30,9 +30,10 @@ final class Candidate {
   private List<KeyRange> ranges;
 
   /**
-   * Rates an index.
+   * Finds the key ranges to read for a query's filter terms, in an index or in the primary key.
    *
-   * @param secret the secret under which the encrypted indexes have an entry for every row
+   * @param secret the ID of the secret under which the encrypted indexes have an entry for every
+   *     row
    */
   Candidate(OpenTable table, String secret, Optional<IndexModel> index, List<BoundFilter> terms) {
     this.table = table;
@@ -49,7 +50,7 @@ final class Candidate {
     }
   }
 
-  /** Whether rows may lack this primitive field because they are older than the field. */
+  /** Whether the index may have rows that were written before this primitive field was added. */
   private boolean mayLack(FieldPath field) {
     return index.isPresent()
         && !field.unset().equals(Parts.NULL)
@@ -57,8 +58,9 @@ final class Candidate {
   }
 
   /**
-   * Records the range of index entries of rows that lack the field, if the terms treat zero and
-   * null differently.
+   * Rows that lack a primitive field read as zero, but are indexed as null. If the terms treat zero
+   * and null differently, records the range of those index entries, which must be empty for the
+   * index to be usable.
    */
   private void noteNulls(FieldPath field, List<BoundFilter.Compare> terms) {
     if (mayLack(field)
@@ -134,7 +136,9 @@ final class Candidate {
     return found.stream().filter(range -> !range.isEmpty()).toList();
   }
 
-  /** Whether the key ends with a part of this field, without a separator after it. */
+  /**
+   * Whether this field is the last part of the etcd key, so that no separator follows its value.
+   */
   private boolean ends(FieldPath field) {
     return index.isEmpty() && field.equals(fields.get(fields.size() - 1));
   }
@@ -183,8 +187,9 @@ final class Candidate {
     if (nulls.isEmpty() || !index.get().unique()) {
       return nulls.isEmpty() ? IndexGaps.NONE : new IndexGaps(nulls, List.of());
     }
-    // Skip the gap check for a constraint on several fields, because rows with a null in another
-    // field have no entry either.
+    // Rows that a unique constraint omits are detected by comparing the numbers of rows and
+    // entries. Skip that check if the constraint has several fields, because rows with a null in
+    // another field have no entry either.
     return fields.size() > 1
         ? IndexGaps.NONE
         : new IndexGaps(
@@ -213,7 +218,9 @@ final class Candidate {
     return !encrypted && wanted.equals(rest);
   }
 
-  /** Whether every matching row has an entry: unique indexes omit rows with a null. */
+  /**
+   * Whether the index has an entry for every matching row. Unique indexes omit rows with a null.
+   */
   boolean complete() {
     return index.isEmpty()
         || !(index.get().unique() || index.get().many())

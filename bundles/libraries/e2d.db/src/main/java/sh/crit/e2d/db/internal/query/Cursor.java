@@ -11,14 +11,15 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 
 /**
- * The position where a page ended.
+ * The position where a page of a query ended. Callers receive it as a page token.
  *
  * @param revision the revision at which all pages are read
- * @param description the revision of the table's description, because after a change the same query
- *     may use another index
+ * @param description the revision of the table's description; after the description changes, the
+ *     same query may use another index
  * @param query a fingerprint that distinguishes the query from others
  * @param rows the count and hash of the rows up to this position
- * @param connections the IDs of the connections that have read or verified these rows
+ * @param connections the IDs of the etcd connections that have read or verified these rows. Any
+ *     other connection must verify them, because the cluster may have been restored
  * @param place the position of the last row
  */
 record Cursor(
@@ -29,8 +30,8 @@ record Cursor(
     List<Integer> connections,
     ByteString place) {
   /**
-   * The version of the token format. Tokens of earlier versions cannot be verified, and e2db 1.0.0
-   * refuses this version.
+   * The version of the token format. Tokens in earlier formats cannot be verified, and e2db 1.0.0
+   * refuses tokens in this format.
    */
   private static final byte FORM = 3;
 
@@ -91,7 +92,8 @@ record Cursor(
   }
 
   /**
-   * Rejects a token from another revision, because a transaction reads everything at one revision.
+   * Rejects this cursor unless it is at the given revision, because a transaction reads everything
+   * at one revision.
    */
   void mustBeAt(long now) {
     if (revision != now) {

@@ -113,21 +113,22 @@ public final class Execution {
 
   private Stream<Placed> withoutIndexes(ByteString after, long wanted) {
     Planner.Plan rows = planner.withoutIndexes(condition);
-    // When resuming, keep sorting in memory, because a later page checks for index gaps only if it
-    // continues an in-memory sort.
+    // If the query was resumed from an earlier page, keep sorting in memory. The next page checks
+    // again whether the index misplaces or omits rows only if it continues an in-memory sort.
     plan = resumed ? rows.sorted() : rows;
     return execute(after, wanted);
   }
 
   /**
-   * Streams the rows in key order. It reads no further than the caller consumes, so that a
-   * transaction depends on no other rows.
+   * Streams the rows in key order. Rows are read only as the caller consumes them, so that changes
+   * to later rows do not make a transaction conflict.
    */
   private Stream<Placed> ordered(
       Map<ByteString, Map<String, Object>> pending, ByteString after, long wanted) {
     AccessPath all = plan.accesses().get(0);
     AccessPath access = after == null ? all : all.after(after, spec.reverse());
-    // Read one extra row for each pending write, which may replace a row in etcd.
+    // Read one extra row for each uncommitted write of the transaction, because each may replace a
+    // row in etcd.
     long most = Math.min(wanted, Long.MAX_VALUE - pending.size()) + pending.size();
     long needed = plan.exact() ? most : Long.MAX_VALUE;
     Scan scan = new Scan(table, reader, access, spec.reverse(), needed);

@@ -23,7 +23,7 @@ public final class GetterNames {
         }
       };
 
-  /** The expected argument, for error messages. */
+  /** Describes a valid field argument, for error messages. */
   public static final String GIVE =
       "a field as a reference to its method, like User::email, or by its name as a string";
 
@@ -82,10 +82,11 @@ public final class GetterNames {
 
   /**
    * Returns the name of a Kotlin property. Kotlin wraps a property reference in a lambda that
-   * captures it, and the same lambda class may capture other references.
+   * captures it. The name is not cached, because one lambda class may capture different references.
    */
   private static String ofKotlin(Object reference) throws ReflectiveOperationException {
-    // Throws unless the object is a property reference. Other objects with a name lack this method.
+    // Throws unless the object is a property reference: other objects may have getName, but not
+    // getSignature.
     reference.getClass().getMethod("getSignature");
     return (String) reference.getClass().getMethod("getName").invoke(reference);
   }

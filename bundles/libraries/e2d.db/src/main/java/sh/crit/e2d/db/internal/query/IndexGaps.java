@@ -9,12 +9,12 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Detects rows that an index has at the wrong position, or omits. These rows have no value in a
- * primitive field, which reads as zero. An index sorts them as null, and a unique constraint has no
- * entry for them. Applications with an older model write such rows.
+ * Detects gaps in an index: rows that it has at the wrong position, or omits. An application with
+ * an older model writes rows that lack a newer primitive field. The field reads as zero, but an
+ * index sorts such rows as null, and a unique constraint has no entry for them.
  *
- * @param nulls the ranges with the entries of such rows
- * @param equal ranges that have the same number of keys if there are no such rows
+ * @param nulls the index ranges that would contain the entries of such rows
+ * @param equal ranges that all have the same number of keys if there are no such rows
  */
 record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
   static final IndexGaps NONE = new IndexGaps(List.of(), List.of());
@@ -35,10 +35,11 @@ record IndexGaps(List<KeyRange> nulls, List<KeyRange> equal) {
   }
 
   /**
-   * Whether the index misplaces or omits any row. If not, a transaction can commit only as long as
-   * that stays true.
+   * Whether the answers show that the index misplaces or omits a row. If it does not, a transaction
+   * can commit only as long as there is still no such row.
    *
-   * @param requests must end with the requests for the gaps, in the same order as the answers
+   * @param requests the requests that were sent, in the order of the answers; the requests of this
+   *     check must come last
    */
   boolean found(
       OpenTable table,

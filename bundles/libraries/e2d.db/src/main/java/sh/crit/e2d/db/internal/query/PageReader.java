@@ -17,8 +17,8 @@ import sh.crit.e2d.db.internal.txn.Scope;
  * Reads the pages of a query, all at the revision of the first page.
  *
  * <p>A restored cluster can reuse that revision for other data. A restore closes all connections,
- * so each new connection that continues a query reads the earlier pages once and compares them with
- * the token.
+ * so when a query continues on a new connection, the earlier pages are read again once and compared
+ * with the hash in the page token.
  */
 record PageReader<T>(
     OpenTable table, Scope scope, QuerySpec spec, int size, Function<Row, T> object) {
@@ -37,8 +37,8 @@ record PageReader<T>(
           });
     }
     if (last.description() > table.state().revision()) {
-      // The token may come from an application that has seen a newer description. Any read
-      // refreshes the description.
+      // The page token may come from an application that has seen a newer description of the table.
+      // Read any key, which refreshes the description.
       scope.read(table, reader -> reader.keys(table, List.of(table.removals())));
     }
     return scope.readAt(table, last.revision(), reader -> readAndVerify(reader, last));

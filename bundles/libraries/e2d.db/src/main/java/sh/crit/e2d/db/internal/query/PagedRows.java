@@ -7,8 +7,9 @@ import java.security.NoSuchAlgorithmException;
 /**
  * The rows that a paged query has returned or skipped so far.
  *
- * @param hash a hash of their stored bytes, which are the same for every model. It is
- *     cryptographic, because applications hand tokens to their clients
+ * @param hash a hash of the rows' stored bytes, which do not depend on the application's model. The
+ *     hash is cryptographic, because it is part of the page token, which applications hand to their
+ *     clients
  */
 record PagedRows(long count, long hash) {
   static final PagedRows NONE = new PagedRows(0, 0);

@@ -10,7 +10,7 @@ import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
-/** Chooses where to read the rows of a query. */
+/** Chooses the indexes and key ranges from which a query reads its rows. */
 final class Planner {
   private final OpenTable table;
   private final TableState state;
@@ -20,7 +20,7 @@ final class Planner {
    * Creates a planner.
    *
    * @param state the state of the table for this read
-   * @param order empty for any order
+   * @param order the fields to sort by; empty if any order will do
    */
   Planner(OpenTable table, TableState state, List<FieldPath> order) {
     this.table = table;
@@ -40,16 +40,16 @@ final class Planner {
     return plan(terms, best);
   }
 
-  /** Returns the plan that reads the rows themselves. */
+  /** Returns a plan that reads the rows directly, without using an index. */
   Plan withoutIndexes(BoundFilter condition) {
     List<BoundFilter> terms = terms(condition);
     return plan(terms, candidate(Optional.empty(), terms));
   }
 
   /**
-   * Returns the plan that continues after a position, which may come from a model with other
-   * indexes. The position is the key of a row or of an index entry, unless the rows were sorted in
-   * memory.
+   * Returns the plan that continues after the position where a page ended. An application with
+   * other indexes may have read that page. The position is the key of a row or of an index entry,
+   * unless the rows were sorted in memory.
    */
   Plan resume(BoundFilter condition, ByteString place) {
     List<BoundFilter> terms = terms(condition);
@@ -123,9 +123,10 @@ final class Planner {
   /**
    * A plan for a query.
    *
-   * @param accesses one access, or several whose rows are merged without duplicates
-   * @param used the comparisons that the ranges cover
-   * @param left the comparisons that are evaluated for each row
+   * @param accesses the access paths to read; if there are several, their rows are merged without
+   *     duplicates
+   * @param used the comparisons that the key ranges already enforce
+   * @param left the remaining comparisons, which are evaluated for each row
    * @param sort whether the rows must be sorted in memory
    */
   record Plan(
@@ -134,7 +135,7 @@ final class Planner {
       return new Plan(accesses, used, left, true);
     }
 
-    /** Whether every row in the ranges matches. */
+    /** Whether the key ranges contain only matching rows, and each of them only once. */
     boolean exact() {
       return left.of().isEmpty() && accesses.size() == 1;
     }

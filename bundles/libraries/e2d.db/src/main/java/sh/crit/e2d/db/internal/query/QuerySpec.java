@@ -7,12 +7,12 @@ import sh.crit.e2d.db.Filter;
 /**
  * The definition of a query.
  *
- * @param order names of fields
- * @param limit negative for none
+ * @param order the names of the fields to sort by
+ * @param limit the maximum number of rows; negative for no limit
  */
 public record QuerySpec(
     Filter<?> filter, List<String> order, boolean reverse, long skip, long limit) {
-  /** Every row. */
+  /** The query that returns every row. */
   public static final QuerySpec ALL = new QuerySpec(Filter.and(), List.of(), false, 0, -1);
 
   public QuerySpec {

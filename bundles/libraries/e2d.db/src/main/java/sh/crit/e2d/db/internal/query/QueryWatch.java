@@ -26,7 +26,7 @@ import sh.crit.e2d.db.watch.Change.Updated;
 import sh.crit.e2d.db.watch.Changes;
 import sh.crit.e2d.db.watch.Watch;
 
-/** Converts changes of keys to changes of the rows that match a condition. */
+/** Watches a query: converts etcd's watch events to changes of the rows that match a condition. */
 public final class QueryWatch<T> implements Watch<T> {
   private final Etcd etcd;
   private final OpenTable table;
@@ -37,22 +37,23 @@ public final class QueryWatch<T> implements Watch<T> {
   private boolean lost;
 
   /**
-   * The sum of the checksums of the rows that the caller has received; meaningless until all rows
-   * have been read once.
+   * The sum of the hashes of the matching rows, as the caller has last received them. It is
+   * meaningless until all rows have been read once.
    */
   private long checksum;
 
   private boolean loaded;
   private volatile long revision;
 
-  /** All rows at a revision of a cluster. */
+  /** All matching rows at one revision of a cluster. */
   public record Snapshot<T>(long revision, long cluster, List<T> rows, long checksum) {}
 
   /**
    * Creates the watch.
    *
-   * @param after the revision after which it begins; negative to begin with all rows
-   * @param source reads the rows at a revision, 0 for the current one
+   * @param after the revision after which changes are reported; negative to report all current rows
+   *     first
+   * @param source reads the matching rows at a given revision, where 0 means the current one
    */
   public QueryWatch(
       Etcd etcd,

@@ -19,11 +19,11 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Reads key ranges in order, piece by piece. Several ranges are read at once, up to about a page of
- * rows.
+ * Reads key ranges in order, piece by piece. One request reads from several ranges, up to about a
+ * page of rows in total.
  */
 final class RangeReader implements Iterator<List<KeyValue>> {
-  /** The approximate size of a page. */
+  /** The approximate size of a page, which is the data that one request reads. */
   private static final int PAGE_BYTES = 2 << 20;
 
   private static final int MIN_ROWS = 16;
@@ -31,7 +31,10 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private static final int MAX_RANGES = 128;
   private static final long UNKNOWN = Long.MAX_VALUE;
 
-  /** The number of surplus rows in the tail of a range above which a shorter tail is cached. */
+  /**
+   * The tail of a range is the part that holds its last rows, and its start is cached between
+   * queries. If a tail has more than this many rows that were not needed, a later start is cached.
+   */
   private static final int MAX_UNWANTED = 32;
 
   private final OpenTable table;
@@ -40,7 +43,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   private final Deque<SubRange> ahead = new ArrayDeque<>();
   private final IndexGaps gaps;
 
-  /** The range of which only the last rows are wanted; null for other queries. */
+  /** The range of a reverse query that wants only the last rows of one range; otherwise null. */
   private final KeyRange ending;
 
   /** The part of {@code ending} before its tail, kept until it is needed; otherwise null. */
@@ -53,7 +56,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
    * A part of a range.
    *
    * @param rows the maximum number of rows in this part, if known
-   * @param answer null if the part has not been read
+   * @param answer etcd's response for this part; null if the part has not been read
    */
   private record SubRange(
       KeyRange range, long rows, RangeRequest.Builder request, RangeResponse answer) {
@@ -69,7 +72,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   /**
    * Creates a reader.
    *
-   * @param wanted how many rows will be read, as far as known
+   * @param wanted the number of rows that the caller expects to read; Long.MAX_VALUE if unknown
    */
   RangeReader(OpenTable table, Reader reader, AccessPath access, boolean reverse, long wanted) {
     this.table = table;
@@ -106,8 +109,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
   }
 
   /**
-   * Whether the index misplaces or omits rows, and so cannot be used. The check is part of the
-   * first request. Call this only once.
+   * Whether the index misplaces or omits rows, and so cannot be used. The check is sent together
+   * with the first request for rows. Call this only once.
    */
   boolean hasGaps() {
     if (!gaps.equals(IndexGaps.NONE)) {
@@ -124,7 +127,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     return !ahead.isEmpty() || rest != null;
   }
 
-  /** Returns the next piece, which may be empty. */
+  /** Returns the next batch of key-value pairs, which may be empty. */
   @Override
   public List<KeyValue> next() {
     if (ahead.isEmpty()) {
@@ -139,7 +142,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     List<KeyValue> found = new ArrayList<>();
     do {
       SubRange first = ahead.pop();
-      // The transaction does not depend on rows that were read but not returned.
+      // Make the transaction's commit depend on these rows only when they are returned, not when
+      // they are read ahead.
       reader.rely(table, first.request(), first.answer());
       found.addAll(first.answer().getKvsList());
       rememberEnd(first.answer());
@@ -176,7 +180,7 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     }
   }
 
-  /** Reads the first pieces, as many as fill a page. */
+  /** Reads the first of the unread subranges, as many as fill a page. */
   private List<SubRange> read(List<SubRange> unread, IndexGaps also) {
     long capacity = Math.max(MIN_ROWS, Math.min(MAX_ROWS, PAGE_BYTES / table.rowBytes()));
     long share = Math.max(1, capacity / Math.max(1, unread.size()));

@@ -13,9 +13,10 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * Finds where the last keys of a range begin. To return those keys, etcd would load and sort all
- * rows of the range, whereas to count keys it only needs its in-memory index. So the range is split
- * into pieces, their keys are counted, and the piece in which the last keys begin is split again.
+ * Finds the key at which the last N keys of a range begin. To return those keys directly, etcd
+ * would load and sort all rows of the range, whereas it can count keys with its in-memory index. So
+ * this class splits the range into pieces, counts their keys, and then repeats that for the piece
+ * in which the last N keys begin.
  */
 final class RangeTail {
   /** The number of rows that etcd can sort in the time that a few requests take. */
@@ -39,8 +40,8 @@ final class RangeTail {
   }
 
   /**
-   * Returns the start of a tail of the range that contains the wanted number of keys, and usually
-   * few others.
+   * Returns a key from which the rest of the range contains the wanted number of keys, and usually
+   * only a few more.
    */
   static ByteString begin(OpenTable table, Reader reader, KeyRange range, long wanted) {
     RangeTail tail = new RangeTail(table, reader, range, wanted);
@@ -56,8 +57,8 @@ final class RangeTail {
   }
 
   /**
-   * Returns cut points that group the keys by the length of the prefix that they share with the
-   * first key.
+   * Returns cut points that group the keys of the current piece by the length of the prefix that
+   * they share with its first key.
    */
   private Stream<ByteString> cutsAlongFirstKey() {
     ByteString first = counted.getKvs(0).getKey();
@@ -66,8 +67,8 @@ final class RangeTail {
   }
 
   /**
-   * Returns cut points that split a group of keys with a common prefix by the first byte in which
-   * they differ.
+   * Returns cut points that differ from the start of the current piece only in the last byte. They
+   * split keys with a common prefix by the byte that follows the prefix.
    */
   private Stream<ByteString> cutsByLastByte() {
     ByteString same = piece.from().substring(0, piece.from().size() - 1);

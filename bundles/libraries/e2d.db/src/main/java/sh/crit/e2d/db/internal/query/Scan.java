@@ -17,7 +17,10 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Row;
 
-/** The rows of an access path in the order of its keys, read page by page. */
+/**
+ * Iterates over the rows in the key ranges of a table or index, reading them page by page in key
+ * order.
+ */
 final class Scan implements Iterator<Row> {
   private final OpenTable table;
   private final Reader reader;
@@ -28,7 +31,7 @@ final class Scan implements Iterator<Row> {
   /**
    * Creates a scan.
    *
-   * @param wanted how many rows will be read, as far as known
+   * @param wanted the number of rows that the caller expects to read; Long.MAX_VALUE if unknown
    */
   Scan(OpenTable table, Reader reader, AccessPath access, boolean reverse, long wanted) {
     this.table = table;

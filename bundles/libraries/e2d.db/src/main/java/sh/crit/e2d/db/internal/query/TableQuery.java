@@ -131,8 +131,8 @@ public final class TableQuery<T> implements Query<T> {
             table,
             reader -> {
               Iterator<T> all = on(reader).rows().map(this::object).iterator();
-              // The first request also checks whether the known state of the table is current;
-              // later ones read the same revision.
+              // Send the first request here, because it also checks that the cached state of the
+              // table is current. Later requests read the same revision.
               return all.hasNext() ? all : Collections.emptyIterator();
             });
     return StreamSupport.stream(
@@ -214,18 +214,18 @@ public final class TableQuery<T> implements Query<T> {
     return new QueryWatch.Snapshot<>(reader.revision(), reader.cluster(), rows, checksum.sum());
   }
 
-  /** Returns the condition, without order and limits. */
+  /** Returns the query's filter, bound to the table. */
   public BoundFilter condition() {
     return new Binder(table.model()).bind(spec.filter());
   }
 
-  /** Returns the limit of rows. */
+  /** Returns the query's row limit, or Long.MAX_VALUE if it has none. */
   public long maxRows() {
     return spec.limit() < 0 ? Long.MAX_VALUE : spec.limit();
   }
 
   /**
-   * Returns the same query for another view of the table.
+   * Returns the same query for another instance of the same table, in the given scope.
    *
    * @throws E2dbException BAD_QUERY if the query belongs to another table
    */
