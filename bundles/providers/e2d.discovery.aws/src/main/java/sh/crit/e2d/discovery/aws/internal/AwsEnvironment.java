@@ -16,7 +16,7 @@ import software.amazon.awssdk.regions.PartitionMetadata;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 
-/** Credentials and region of this process, by Amazon's standard rules. */
+/** Finds the AWS credentials, region and service endpoints, by Amazon's standard rules. */
 final class AwsEnvironment {
   private final Map<String, String> environment;
   private final Metadata metadata;
@@ -50,7 +50,7 @@ final class AwsEnvironment {
     credentials.forget();
   }
 
-  /** Returns the region from the environment, the profile, or this instance. */
+  /** Returns the region from the environment, the AWS profile, or the instance metadata. */
   String region() throws E2dException {
     Optional<String> set =
         Stream.of("AWS_REGION", "AWS_DEFAULT_REGION")
@@ -79,7 +79,7 @@ final class AwsEnvironment {
     return metadata;
   }
 
-  /** Returns the ID of this instance. */
+  /** Returns the ID of the EC2 instance that this process runs on. */
   String instanceId() throws E2dException {
     return metadata.instanceId();
   }

@@ -12,10 +12,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The meaning of an error from Amazon, and its remedy.
+ * An error response from Amazon, translated into an e2d error code and a message.
  *
  * @param code the error code for the caller
- * @param words the text that follows the service's name in the message
+ * @param words the message, with any remedy, to be appended to the service's name
  * @param isOfCredentials whether other credentials may help
  */
 record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
@@ -49,10 +49,10 @@ record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
       Set.of("RequestExpired", "ExpiredToken", "ExpiredTokenException", "RequestTimeTooSkewed");
 
   /**
-   * Reads an answer with an error.
+   * Translates an error response.
    *
-   * @param answer empty if it cannot be parsed
-   * @param date the {@code Date} header of the answer
+   * @param answer the response body; empty if it cannot be parsed
+   * @param date the {@code Date} header of the response
    */
   static AwsErrors of(int status, Optional<Xml> answer, Optional<String> date, Instant now) {
     String code = answer.flatMap(xml -> xml.first("Code")).orElse("");
@@ -99,7 +99,7 @@ record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
     return e.getCause() instanceof Code code && "ValidationError".equals(code.getMessage());
   }
 
-  /** Carries Amazon's name for an error, as the cause of a failure. */
+  /** Carries Amazon's error code as its message. It is attached to a failure as the cause. */
   static final class Code extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -118,8 +118,8 @@ record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
   }
 
   /**
-   * Returns a hint if the clock is off. Amazon rejects signatures whose time differs by some
-   * minutes, and reports that as wrong credentials.
+   * Returns a hint if this machine's clock differs from Amazon's. Amazon rejects signatures whose
+   * time is off by several minutes, but reports the error as invalid credentials.
    */
   private static Optional<String> clock(Optional<String> date, Instant now) {
     try {

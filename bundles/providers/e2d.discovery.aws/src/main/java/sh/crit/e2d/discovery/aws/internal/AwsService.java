@@ -26,7 +26,7 @@ enum AwsService {
     return version;
   }
 
-  /** Returns the variable that overrides the endpoint, as in Amazon's own tools. */
+  /** Returns the environment variable that overrides the endpoint, as in Amazon's own tools. */
   String endpointVariable() {
     return endpointVariable;
   }

@@ -17,12 +17,11 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Discovers the running instances that have all the configured tags. EC2 compares keys and values:
- * they are case-sensitive, and in values {@code *} matches any characters, and {@code ?} any single
- * one.
+ * Discovers the running EC2 instances that have all the configured tags. EC2 does the matching,
+ * which is case-sensitive.
  *
- * <p>In a tag, \* is a literal asterisk, an empty value matches only empty values, and * matches
- * any value.
+ * <p>In a value, {@code *} matches any characters, {@code ?} matches a single character, and {@code
+ * \*} is a literal asterisk. An empty value matches only empty values.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/tags")
 public final class AwsTags implements DiscoveryProvider {
@@ -34,8 +33,8 @@ public final class AwsTags implements DiscoveryProvider {
   private final LifecycleHooks hooks;
 
   /**
-   * Whether the last listing found instances but none in an autoscaling group, so that no lifecycle
-   * hook can hold them.
+   * Whether the last listing found instances, and none of them was in an autoscaling group. In that
+   * case no lifecycle hook can pause them.
    */
   private boolean ungrouped;
 

@@ -19,8 +19,8 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 import software.amazon.awssdk.utils.SystemSetting;
 
 /**
- * Amazon credentials from the variables {@code E2D_AWS_…}, or from the SDK's default chain, which
- * renews sessions of roles before they expire.
+ * Provides Amazon credentials from the environment variables {@code E2D_AWS_…}, or else from the
+ * SDK's default provider chain, which renews role sessions before they expire.
  */
 final class DiscoveryCredentials {
   private static final String KEY = "E2D_AWS_ACCESS_KEY";
@@ -118,7 +118,7 @@ final class DiscoveryCredentials {
     }
   }
 
-  /** Returns the reason without the server's text, which may contain secrets. */
+  /** Describes a failure without the server's error message, which may contain secrets. */
   private static String words(RuntimeException e) {
     if (e instanceof AwsServiceException answer) {
       String code = answer.awsErrorDetails() == null ? "" : answer.awsErrorDetails().errorCode();

@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
 /** Checks the autoscaling group of this instance for one run of {@code e2d doctor}. */
 final class GroupAdvice {
-  /** The shortest advisable hook timeout, because no heartbeats are sent while a machine boots. */
+  /** The shortest advisable launch hook timeout. e2d sends no heartbeats while a machine boots. */
   private static final int BOOT_SECONDS = 120;
 
   private final AutoScalingApi api;
@@ -66,8 +66,8 @@ final class GroupAdvice {
         .ifPresent(group -> checkHealthChecks(self, group.healthChecks()));
     Optional<List<Hook>> hooks = ask(AutoScalingApi.HOOKS, () -> api.hooks(self.group()));
     hooks.ifPresent(found -> checkHooks(self, found));
-    // Test the permissions with a signal to a hook that does not exist, which changes nothing. Auto
-    // Scaling has no dry run.
+    // Auto Scaling has no dry run, so test the permissions by completing and extending a hook that
+    // does not exist, which changes nothing.
     String absent = "e2d-doctor-" + UUID.randomUUID();
     for (String action : List.of(AutoScalingApi.COMPLETE, AutoScalingApi.HEARTBEAT)) {
       ask(action, () -> api.signal(action, self, absent));

@@ -3,9 +3,9 @@ package sh.crit.e2d.discovery.aws.internal;
 import javax.xml.stream.XMLStreamException;
 
 /**
- * An instance as its autoscaling group sees it.
+ * An EC2 instance as its autoscaling group reports it.
  *
- * @param state for example {@code Pending:Wait}
+ * @param state the lifecycle state, for example {@code Pending:Wait}
  */
 record GroupInstance(String id, String group, String zone, String state) {
   static GroupInstance of(Xml item, String group) throws XMLStreamException {
@@ -32,19 +32,19 @@ record GroupInstance(String id, String group, String zone, String state) {
     return state.startsWith("Terminating") || state.equals("Terminated");
   }
 
-  /** Whether a hook currently holds the instance. */
+  /** Whether a lifecycle hook is currently pausing the instance. */
   boolean waits() {
     return state.endsWith(":Wait");
   }
 
-  /** Whether launch hooks hold the instance, or are about to. */
+  /** Whether the instance is in a state in which launch hooks pause it, or are about to. */
   boolean meetsLaunchHooks() {
     return state.matches("(Warmed:)?Pending(:Wait)?");
   }
 
   /**
-   * Whether termination hooks hold the instance, or are about to. They also hold an instance that
-   * returns to a warm pool.
+   * Whether the instance is in a state in which termination hooks pause it, or are about to. These
+   * hooks also pause an instance that returns to a warm pool.
    */
   boolean meetsTerminationHooks() {
     return state.matches("(Terminating|Warmed:Terminating|Warmed:Pending)(:Wait)?");

@@ -14,7 +14,7 @@ import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 
-/** Reads instances from EC2. */
+/** Reads instances from EC2, and collects them over several requests. */
 final class Instances {
   private final AwsCalls calls;
   private final Map<String, Instance> found = new LinkedHashMap<>();
@@ -24,12 +24,12 @@ final class Instances {
   }
 
   /**
-   * An instance.
+   * An EC2 instance.
    *
-   * @param name its tag Name; empty if it has none
-   * @param state for example {@code running}
-   * @param address the private address of its first interface, or its IPv6 address if that is the
-   *     only one; empty if it has none
+   * @param name the value of its Name tag; empty if it has none
+   * @param state the EC2 state, for example {@code running}
+   * @param address the private IPv4 address of its first interface, or else its IPv6 address; empty
+   *     if it has neither
    * @param grouped whether it has the tag that an autoscaling group gives to its instances
    */
   private record Instance(
@@ -80,14 +80,14 @@ final class Instances {
     }
   }
 
-  /** Reads all instances of a selection and adds them. */
+  /** Reads and collects all instances that match the given DescribeInstances parameters. */
   void read(Map<String, String> selection) throws E2dException {
     calls.pages(AwsService.EC2, "DescribeInstances", selection, this::page);
   }
 
   /**
-   * Adds those of these instances that EC2 knows. It uses a filter, because a request by IDs fails
-   * as a whole if one of them is unknown.
+   * Reads and collects the instances with these IDs, skipping any that EC2 does not know. The
+   * request uses a filter, because a request by IDs fails as a whole if one ID is unknown.
    */
   private void readKnown(Stream<String> ids) throws E2dException {
     List<String> missing =
@@ -139,8 +139,8 @@ final class Instances {
   }
 
   /**
-   * Describes the instances that were read, the members of groups, and any unresponsive instances
-   * that are terminated.
+   * Describes the collected instances, the given autoscaling group members, and those unresponsive
+   * instances that EC2 reports as terminated. Instances in a warm pool are left out.
    */
   List<CloudMachine> machines(List<GroupInstance> members, Set<String> unresponsive)
       throws E2dException {
@@ -166,7 +166,10 @@ final class Instances {
     return List.copyOf(machines.values());
   }
 
-  /** Returns the state of any instance of this account and region, unless it is in a warm pool. */
+  /**
+   * Returns the state of an instance in this account and region; empty if it is unknown or in a
+   * warm pool.
+   */
   Optional<State> state(String id, LifecycleHooks hooks) throws E2dException {
     readKnown(Stream.of(id));
     return machines(hooks.states(new AutoScalingApi(calls), grouped()), Set.of()).stream()

@@ -5,9 +5,9 @@ import java.util.List;
 import sh.crit.e2d.discovery.aws.internal.AutoScalingApi.Hook;
 
 /**
- * Decides when a node that cannot join lets its launch hook time out. Otherwise, heartbeats could
- * hold the launch for 100 times the hook's timeout, and the cancellation of an instance refresh
- * would wait that long.
+ * Decides when a node that cannot join the cluster stops extending its Auto Scaling launch hook, so
+ * that the hook times out. Otherwise, heartbeats could pause the launch for 100 times the hook's
+ * timeout, and the cancellation of an instance refresh would wait that long.
  */
 final class LaunchDeadline {
   /**
@@ -27,9 +27,9 @@ final class LaunchDeadline {
   private LaunchDeadline() {}
 
   /**
-   * Whether another heartbeat would extend the hook beyond the time to join. A hook whose default
-   * result is CONTINUE has no deadline, because an instance refresh would go on to terminate a
-   * healthy member.
+   * Whether another heartbeat would extend a launch hook beyond TIME_TO_JOIN. A hook whose default
+   * result is CONTINUE has no deadline: if it timed out, an instance refresh would go on to
+   * terminate a healthy member.
    */
   static boolean isReached(Hook hook, Duration waited) {
     return hook.launch()
@@ -39,9 +39,9 @@ final class LaunchDeadline {
   }
 
   /**
-   * Whether the deadline applies, which requires that most other instances are in service.
-   * Otherwise this node may be restoring a backup or waiting for an operator, and its replacement
-   * would only start over.
+   * Whether the deadline applies, which requires that most other instances of the group are in
+   * service. If they are not, this node may be restoring a backup or waiting for an operator, and a
+   * replacement instance would only start over.
    */
   static boolean appliesTo(GroupInstance self, List<GroupInstance> group) {
     List<GroupInstance> others =

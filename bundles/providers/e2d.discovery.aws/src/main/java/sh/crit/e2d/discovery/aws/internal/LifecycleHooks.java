@@ -14,7 +14,10 @@ import sh.crit.e2d.discovery.aws.internal.AutoScalingApi.Hook;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 
-/** Completes the lifecycle hooks that hold this instance, or extends them. One call at a time. */
+/**
+ * Completes or extends the Auto Scaling lifecycle hooks that pause this EC2 instance's launch or
+ * termination. Calls must not overlap.
+ */
 final class LifecycleHooks {
   private static final Logger LOG = LoggerFactory.getLogger(LifecycleHooks.class);
 
@@ -33,23 +36,23 @@ final class LifecycleHooks {
   private final OptionalRequest group;
   private Stage stage;
 
-  /** When this node first saw the instance in its current state. */
+  /** When this node first saw its instance in the current lifecycle state. */
   private long enteredNanos;
 
   /**
-   * When the time allowed for joining began. It restarts on progress, and when other instances are
-   * lost.
+   * When the time allowed for joining the cluster began. It restarts when the node makes progress
+   * in copying data, or if too few other instances are in service when it runs out.
    */
   private long joiningNanos;
 
   private boolean warned;
 
   /**
-   * The hook state that is cached while the instance stays in one lifecycle state. It expires,
-   * because hooks can be changed, and a state can be left and entered again between two calls.
+   * The cached hooks of the instance's current lifecycle state. The cache expires, because hooks
+   * can be changed, and the instance can leave and re-enter a state between two calls.
    *
    * @param open the hooks that this node has not completed
-   * @param sentNanos when each signal was last sent
+   * @param sentNanos when each heartbeat or completion request was last sent
    */
   private record Stage(
       GroupInstance instance, long sinceNanos, List<Hook> open, Map<Signal, Long> sentNanos) {}
@@ -68,8 +71,8 @@ final class LifecycleHooks {
   }
 
   /**
-   * Returns the state of these instances in their groups; an empty list if Auto Scaling cannot be
-   * queried at all.
+   * Returns the state of these instances in their autoscaling groups. The list is empty if the
+   * permission is missing, or if Auto Scaling has never been reachable.
    */
   List<GroupInstance> states(AutoScalingApi api, List<String> ids) throws E2dException {
     return ids.isEmpty()
@@ -77,7 +80,9 @@ final class LifecycleHooks {
         : state.ifAvailable(() -> api.instances(ids)).orElse(List.of());
   }
 
-  /** Completes or extends e2d's hooks. Returns whether one holds this instance, or is about to. */
+  /**
+   * Completes or extends e2d's hooks. Returns whether a hook pauses this instance, or is about to.
+   */
   boolean answer(Query query, String byAddress, Readiness readiness) throws E2dException {
     Optional<String> id = own.id(byAddress);
     if (id.isEmpty()) {
@@ -92,7 +97,8 @@ final class LifecycleHooks {
 
   private boolean answer(AutoScalingApi api, GroupInstance self, Readiness readiness)
       throws E2dException {
-    // The group's API can lag behind the instance metadata, and reports a spot interruption late.
+    // Expect a termination even if Auto Scaling does not report one yet: its API can lag behind the
+    // instance metadata, and reports a spot interruption late.
     boolean ending =
         (own.hasNotice() || readiness == Readiness.DISPENSABLE)
             && self.state().matches("InService|Pending.*");
@@ -129,8 +135,8 @@ final class LifecycleHooks {
   }
 
   /**
-   * Completes a hook. Returns whether that must be retried, because the hook may not have begun
-   * yet.
+   * Tries to complete a hook. Returns whether to try again, which is needed if the hook has not
+   * started to pause the instance yet.
    */
   private boolean complete(AutoScalingApi api, Hook hook) throws E2dException {
     Optional<Boolean> done = send(api, completion, new Signal(AutoScalingApi.COMPLETE, hook));
@@ -143,8 +149,8 @@ final class LifecycleHooks {
   }
 
   /**
-   * Extends a hook, unless it is overdue. Returns whether the hook still needs a response that this
-   * node is permitted to send.
+   * Extends a hook with a heartbeat, unless the deadline for joining the cluster is reached.
+   * Returns false if this node lacks the permission to send heartbeats.
    */
   private boolean extend(AutoScalingApi api, Hook hook) throws E2dException {
     if (!isOverdue(api, hook)) {
@@ -191,8 +197,8 @@ final class LifecycleHooks {
   }
 
   /**
-   * Sends a signal if it is due. Returns whether it was sent and accepted; empty if the permission
-   * is missing.
+   * Sends a heartbeat or completion request, unless the same one was sent within the heartbeat
+   * interval. Returns whether it was sent and accepted; empty if the permission is missing.
    */
   private Optional<Boolean> send(AutoScalingApi api, OptionalRequest request, Signal signal)
       throws E2dException {

@@ -19,8 +19,8 @@ import software.amazon.awssdk.imds.Ec2MetadataClientException;
 import software.amazon.awssdk.imds.Ec2MetadataRetryPolicy;
 
 /**
- * The metadata service of this instance, with sessions (IMDSv2) only. The region and the ID are
- * cached, because they cannot change while this process runs.
+ * A client for the EC2 instance metadata service, which uses only IMDSv2. The region and the
+ * instance ID are cached, because they cannot change while this process runs.
  */
 final class Metadata {
   static final String DISABLED = "AWS_EC2_METADATA_DISABLED";
@@ -35,15 +35,15 @@ final class Metadata {
   private final boolean disabled;
 
   /**
-   * The client, which is kept for its IMDSv2 session and need not be closed; null without a
-   * session.
+   * The SDK's client, which is reused for its IMDSv2 session and need not be closed. Null before
+   * the first request and after a failure.
    */
   private volatile Ec2MetadataClient session;
 
   /**
    * Creates the metadata client.
    *
-   * @param endpoint empty for the default, which the environment may change
+   * @param endpoint the service's URL; empty for the default, which the environment can override
    */
   Metadata(Optional<URI> endpoint, boolean disabled) {
     this.disabled = disabled;
@@ -60,7 +60,10 @@ final class Metadata {
     return INSTANCE.matcher(text).matches();
   }
 
-  /** Reads a metadata item that only exists while an event is announced; empty if there is none. */
+  /**
+   * Reads a metadata item that announces an event, such as a spot interruption; empty if the item
+   * does not exist.
+   */
   Optional<String> announcement(String item) throws E2dException {
     return read("/latest/meta-data/" + item, "whether it will be terminated");
   }

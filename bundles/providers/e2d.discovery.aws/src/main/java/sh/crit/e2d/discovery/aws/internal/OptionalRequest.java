@@ -9,8 +9,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A request that a node can work without, because it may lack the permission or a route to the
- * service. In that case the request is only rarely retried. Thread-safe.
+ * An AWS request that a node can work without, since the node may lack the permission or a network
+ * route to the service. In those cases the request is retried only rarely. Thread-safe.
  */
 final class OptionalRequest {
   private static final Logger LOG = LoggerFactory.getLogger(OptionalRequest.class);
@@ -56,8 +56,8 @@ final class OptionalRequest {
   }
 
   /**
-   * Returns the response; empty if the permission is missing or the service has never responded.
-   * Once it has responded, an unreachable service is a failure.
+   * Returns the response; empty if the permission is missing, or if the service is unreachable and
+   * has never responded. If it has responded before, an unreachable service causes an exception.
    */
   synchronized <T> Optional<T> ifAvailable(Sender<T> sender) throws E2dException {
     if (pauses()) {

@@ -6,8 +6,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.MachineNotice;
 
 /**
- * This instance as the metadata service describes it, if there is such a service. Safe for several
- * threads.
+ * The EC2 instance that this process runs on, as the instance metadata service describes it, if
+ * that service is available. Thread-safe.
  */
 final class OwnInstance {
   private final Metadata metadata;
@@ -20,8 +20,8 @@ final class OwnInstance {
   }
 
   /**
-   * Returns the instance ID that was found by this node's address, or else the ID from the
-   * metadata.
+   * Returns the instance ID that the caller has found by looking up this node's address, if that ID
+   * is valid, or else the ID from the metadata service.
    */
   Optional<String> id(String byAddress) throws E2dException {
     return Metadata.isInstanceId(byAddress)
@@ -55,8 +55,8 @@ final class OwnInstance {
   }
 
   /**
-   * Converts the target lifecycle state to a notice. Standby and Detached are not notices: an
-   * operator uses them to keep an instance running.
+   * Converts Auto Scaling's target lifecycle state to a notice. The states Standby and Detached
+   * yield no notice, because an operator uses them to keep an instance running.
    */
   private static MachineNotice ofTarget(String state) {
     return switch (state) {

@@ -12,8 +12,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * An element of an XML response, with local names and without attributes. Unused elements are
- * skipped with their content, because most of EC2's response is not needed.
+ * An element of an AWS XML response, without namespaces and attributes. Elements that are not in
+ * KNOWN are skipped with their content, because most of EC2's response is not needed.
  */
 final class Xml {
   private static final int DEEPEST = 64;
@@ -185,7 +185,7 @@ final class Xml {
     return new XMLStreamException("its <" + name + "> lacks <" + wanted + ">");
   }
 
-  /** Returns the first text of an element with this name, at any depth. */
+  /** Returns the first non-empty text of a descendant element with this name. */
   Optional<String> first(String wanted) {
     return descendants()
         .filter(x -> x.name.equals(wanted) && !x.content.isEmpty())

@@ -28,7 +28,7 @@ record Droplet(
   /** A data center. */
   record Region(String slug) {}
 
-  /** The addresses by kind. */
+  /** The droplet's IPv4 and IPv6 addresses. */
   record Networks(List<Network> v4, List<Network> v6) {}
 
   /**
@@ -81,8 +81,8 @@ record Droplet(
   }
 
   /**
-   * Returns the private address if there is one, because traffic to the public one costs money and
-   * may be blocked.
+   * Returns the droplet's address. The private one is preferred, because traffic to the public one
+   * costs money and may be blocked.
    */
   Optional<String> address() {
     return of("private", true).or(() -> of("public", true)).or(() -> of("public", false));

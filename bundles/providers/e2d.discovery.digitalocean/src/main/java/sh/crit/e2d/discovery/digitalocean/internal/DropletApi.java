@@ -21,16 +21,16 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Proxies;
 import sh.crit.e2d.spi.http.Reply;
 
-/** The droplets of DigitalOcean's API, version 2. */
+/** A client that reads droplets from version 2 of DigitalOcean's API. */
 final class DropletApi implements AutoCloseable {
-  /** The variable that overrides the API server, as in DigitalOcean's own tools. */
+  /** The environment variable that overrides the API server, as in DigitalOcean's own tools. */
   static final String API_URL = "DIGITALOCEAN_API_URL";
 
   private static final String DEFAULT_API = "https://api.digitalocean.com";
 
   /**
-   * The variables that may hold the token; the first that is set is used. The Go version's
-   * release-1.0 reads the last one.
+   * The environment variables that may hold the API token; the first that is set is used.
+   * ACCESS_TOKEN is the one that release-1.0 of e2d's Go version reads.
    */
   private static final List<String> TOKENS =
       List.of(
@@ -47,7 +47,7 @@ final class DropletApi implements AutoCloseable {
   /**
    * Creates the client.
    *
-   * @param environment variables by name; empty ones count as not set
+   * @param environment the environment variables; blank ones are treated as not set
    */
   DropletApi(Map<String, String> environment) {
     this.environment = new LinkedHashMap<>(environment);
@@ -85,10 +85,10 @@ final class DropletApi implements AutoCloseable {
 
   /**
    * Returns all droplets with the tag, whatever their state. If the list changes between two pages,
-   * a droplet may be missing from both, so the reported total must stay the same and match the
-   * number of droplets received.
+   * a droplet can be skipped. The call therefore fails unless every page reports the same total,
+   * and that many droplets are received.
    *
-   * @param deadline for all pages together
+   * @param deadline the time limit for all pages together
    */
   Collection<Droplet> tagged(String tag, Duration deadline) throws E2dException {
     long endNanos = System.nanoTime() + deadline.toNanos();
@@ -112,8 +112,8 @@ final class DropletApi implements AutoCloseable {
   }
 
   /**
-   * Fails if the API hides tags from this token, which is evident when droplets that were found by
-   * a tag have none.
+   * Returns the droplets, but fails if the API hides their tags from this token. They were found by
+   * a tag, so missing tags prove that the API hides them.
    */
   private static Collection<Droplet> withTags(Collection<Droplet> found) throws E2dException {
     boolean hidden =
@@ -127,7 +127,7 @@ final class DropletApi implements AutoCloseable {
     return found;
   }
 
-  /** Whether the API says that the account has no droplet with this number. */
+  /** Whether the API reports that the account has no droplet with this numeric ID. */
   boolean denies(String number, Duration deadline) throws E2dException {
     return number.matches("[0-9]+") && droplet(number, deadline).isEmpty();
   }
@@ -154,8 +154,8 @@ final class DropletApi implements AutoCloseable {
   }
 
   /**
-   * Returns a value that identifies the account, since the token may not read the account itself:
-   * the droplet's VPC, or else a short hash of the token.
+   * Returns a value that stands for the account in machine IDs: the droplet's VPC, or else a short
+   * hash of the token. The token may lack the permission to read the account itself.
    */
   String scope(Droplet droplet) throws E2dException {
     if (droplet.hasVpc()) {

@@ -8,20 +8,21 @@ import java.util.Set;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 
 /**
- * Translates the machine IDs that were made with another token.
+ * Translates machine IDs that were created with another API token into IDs for the current token.
  *
- * <p>An ID is {@code NUMBER@SCOPE}, and the scope may be a hash of the token. The API also reports
- * a droplet as missing to a token of another team, so an old scope counts only if it provably
- * belongs to this team. A droplet's number is unique and the droplet never changes its team, so two
- * scopes belong to one team if the same number appears with both.
+ * <p>An ID is {@code NUMBER@SCOPE}, where the scope is the droplet's VPC or a hash of the token.
+ * The API reports the droplets of other DigitalOcean teams as missing, so an ID is translated only
+ * if its scope provably belongs to the current token's team. A droplet's number is unique and its
+ * team never changes, so two scopes belong to the same team if the same number appears with both.
  */
 final class DropletIds {
   private DropletIds() {}
 
   /**
-   * Maps each ID that belongs to this team to one with the scope of a listed droplet.
+   * Maps each ID that provably belongs to the current token's team to the same droplet's ID in a
+   * current scope. Other IDs are left out.
    *
-   * @param listed the IDs of the droplets that the current token lists
+   * @param listed the IDs of the droplets that the API lists for the current token
    */
   static Map<String, String> translate(Set<String> ids, List<String> listed) {
     List<String> valid = ids.stream().filter(DropletIds::isValid).toList();

@@ -30,8 +30,8 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=digitalocean/tags")
 public final class DropletTags implements DiscoveryProvider {
   /**
-   * A token is allowed 5,000 requests an hour. At this interval, a waiting node uses 200 of them
-   * for lists.
+   * DigitalOcean allows 5,000 requests an hour per token. At this interval, a node that waits for
+   * its peers uses 200 of them to list droplets.
    */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(18);
 
@@ -41,7 +41,7 @@ public final class DropletTags implements DiscoveryProvider {
   private final DropletApi api;
   private final MachineCensus census;
 
-  /** The regions in which matching machines were listed. */
+  /** The regions in which matching droplets have been found. */
   private final Set<String> regions = new HashSet<>();
 
   /** Uses the environment of this process. */
@@ -134,7 +134,8 @@ public final class DropletTags implements DiscoveryProvider {
     NavigableSet<String> tags = tags(search.matches());
     Collection<Droplet> droplets = api.tagged(tags.first(), search.left());
     if (droplets.isEmpty() && !search.matches().containsKey(tags.first())) {
-      // Give a hint, because the Go version ignores the value of a match.
+      // The tag was built as key:value. Give a hint, because e2d's Go version ignores the value and
+      // matches the key alone.
       search.leaveOut(
           "all droplets",
           "none has the tag " + tags.first() + "; to match a key alone, set its value to ''");

@@ -12,8 +12,8 @@ import org.xbill.DNS.Resolver;
 import org.xbill.DNS.TSIG;
 
 /**
- * A resolver with one deadline for all queries. A name is tried in several search domains, and each
- * query would otherwise have its own timeout.
+ * A DNS resolver with one deadline for all its queries. A lookup tries a name in several search
+ * domains, and each of these queries would otherwise get the full timeout.
  */
 final class DeadlineResolver implements Resolver {
   private final Resolver resolver;

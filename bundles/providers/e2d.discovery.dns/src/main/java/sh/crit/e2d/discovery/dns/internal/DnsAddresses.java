@@ -16,8 +16,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * The addresses of a name, all with the same port: round-robin DNS, or a headless service of
- * Kubernetes.
+ * Discovers peers from the A and AAAA records of a DNS name, as in round-robin DNS or a Kubernetes
+ * headless service. All peers have the same port.
  */
 @Component(service = DiscoveryProvider.class, property = DiscoveryProvider.TYPE_PROPERTY + "=dns/a")
 public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
@@ -43,8 +43,9 @@ public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
   }
 
   /**
-   * Looks up A and AAAA records. The name only counts as unknown if neither is found, because some
-   * servers, such as Podman's, report an unknown name if it has no address of the requested type.
+   * Looks up A and AAAA records. An "unknown name" error is ignored if the other lookup finds
+   * records, because some servers, such as Podman's, also return that error for a name that merely
+   * has no address of the requested type.
    */
   private static List<Record> records(DnsQuestion question) throws E2dException {
     List<Record> records = new ArrayList<>();
@@ -65,9 +66,7 @@ public final class DnsAddresses implements DiscoveryProvider, AutoCloseable {
     return records;
   }
 
-  /**
-   * Returns the address of an A or AAAA record; empty for the aliases that a response may contain.
-   */
+  /** Returns the address of an A or AAAA record; empty for other records, such as aliases. */
   private static Optional<InetAddress> address(Record found) {
     if (found instanceof ARecord a) {
       return Optional.of(a.getAddress());

@@ -24,8 +24,9 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
 /**
- * DNS queries for discovery. A name without such records is a valid answer; an unknown name, or no
- * answer, is a failure. The JDK's resolver does not distinguish these.
+ * Looks up the configured DNS name for discovery. A name without records of the requested type
+ * yields an empty result, whereas an unknown name or a missing response is a failure. The JDK's
+ * resolver cannot distinguish these cases.
  */
 final class DnsQuestion {
   private static final int DNS_PORT = 53;
@@ -76,8 +77,8 @@ final class DnsQuestion {
   }
 
   /**
-   * Stops the thread that receives responses; the next query starts a new one. A concurrent query
-   * may keep it running, so this does not wait long.
+   * Stops the DNS client's thread; the next query starts a new one. A concurrent query may keep the
+   * thread running, so this method waits only briefly.
    */
   static void end() {
     Thread closing = new Thread(NioClient::close, "dns-closing");
@@ -96,9 +97,9 @@ final class DnsQuestion {
   }
 
   /**
-   * Returns the records of a type, also through aliases; empty if the name has none.
+   * Returns the name's records of a type, following aliases; empty if it has none.
    *
-   * @throws E2dException NOT_FOUND if there is no such name; UNREACHABLE without an answer
+   * @throws E2dException NOT_FOUND if there is no such name; UNREACHABLE if no server answers
    */
   List<Record> ask(int type) throws E2dException {
     Lookup lookup = lookup(type, resolver);
@@ -131,7 +132,7 @@ final class DnsQuestion {
   private Lookup lookup(int type, Resolver servers) {
     Lookup lookup = new Lookup(name, type);
     lookup.setResolver(servers);
-    // No cache: the caller decides when to ask again.
+    // Bypass caching by using an empty cache, because the caller decides when to query again.
     lookup.setCache(new Cache(DClass.IN));
     // Skip the hosts file: it has only one address for a name, often that of this machine.
     lookup.setHostsFileParser(null);

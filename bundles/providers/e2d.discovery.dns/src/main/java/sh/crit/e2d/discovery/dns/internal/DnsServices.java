@@ -12,8 +12,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * The hosts and gossip ports of a service's SRV records. Host names are not resolved here, because
- * a host that cannot be resolved at the moment is still a peer.
+ * Discovers the peers' hosts and gossip ports from DNS SRV records. Host names are not resolved
+ * here, because a host that cannot be resolved at the moment is still a peer.
  */
 @Component(
     service = DiscoveryProvider.class,

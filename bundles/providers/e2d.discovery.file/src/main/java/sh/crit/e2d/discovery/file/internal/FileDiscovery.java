@@ -16,8 +16,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
- * Peers from a file: {@code host:port} or a host on each line, {@code #} begins a comment. The file
- * is watched for changes.
+ * Discovers peers from a file, and watches the file for changes. Each line has a host or {@code
+ * host:port}, and {@code #} begins a comment.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=file")
 public final class FileDiscovery implements DiscoveryProvider {
@@ -33,17 +33,17 @@ public final class FileDiscovery implements DiscoveryProvider {
   private final Duration interval;
   private volatile List<HostPort> last = List.of();
 
-  /** Uses the default times; tests use shorter ones. */
+  /** Creates the provider with the default durations; tests use shorter ones. */
   @Activate
   public FileDiscovery() {
     this(REST, LONG_REST, INTERVAL);
   }
 
   /**
-   * Creates the provider with other times.
+   * Creates the provider with the given durations.
    *
-   * @param rest as in {@link PeerFile}
-   * @param longRest as in {@link PeerFile}
+   * @param rest how long the file must be unchanged before it is read; see {@link PeerFile}
+   * @param longRest the same duration for a file whose last line has no line break
    * @param interval the time between two checks for changes
    */
   FileDiscovery(Duration rest, Duration longRest, Duration interval) {
@@ -78,7 +78,7 @@ public final class FileDiscovery implements DiscoveryProvider {
     }
   }
 
-  /** Logs removed peers. */
+  /** Logs the peers that have been removed from the file since it was last read. */
   private void logRemoved(Path file, List<HostPort> peers) {
     List<HostPort> gone = last.stream().filter(peer -> !peers.contains(peer)).toList();
     if (!gone.isEmpty()) {

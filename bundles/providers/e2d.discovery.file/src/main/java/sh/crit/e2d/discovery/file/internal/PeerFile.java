@@ -16,24 +16,25 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.SavedText;
 
 /**
- * A peer file, to which another program may be writing. It is read after it has been unchanged for
- * a moment, or for longer if its last line has no line break and may be incomplete.
+ * A file that lists peers. Another process may be writing to it, so it is read only after it has
+ * been unchanged for a while.
  *
  * @param path the file
- * @param rest how long a file must be unchanged if it looks complete
- * @param longRest how long a file must be unchanged if its last line has no line break
+ * @param rest how long the file must be unchanged if it looks complete
+ * @param longRest how long it must be unchanged if its last line has no line break, and so may be
+ *     incomplete
  */
 record PeerFile(Path path, Duration rest, Duration longRest) {
   private static final int LARGEST = 1 << 20;
   private static final long POLL_MILLIS = 100;
 
   /**
-   * A fingerprint that changes when a file is replaced or written to. Links are followed, so a
-   * changed link counts as another file.
+   * A fingerprint that changes when a file is replaced or written to. Symbolic links are followed,
+   * so it also changes when a link points to another file.
    *
    * @param key the file key; null if the file system has none
    * @param modified when the file was last written
-   * @param size in bytes
+   * @param size the size in bytes
    * @param isFile whether it is a regular file
    */
   record Stamp(Object key, Instant modified, long size, boolean isFile) {
@@ -45,9 +46,9 @@ record PeerFile(Path path, Duration rest, Duration longRest) {
   }
 
   /**
-   * Reads the text, which must not be empty.
+   * Reads the file's text, and fails if it is blank.
    *
-   * @param timeout how long to wait until the file is unchanged
+   * @param timeout how long to wait for the file to stop changing
    */
   String text(Duration timeout) throws E2dException {
     try {
@@ -99,8 +100,8 @@ record PeerFile(Path path, Duration rest, Duration longRest) {
   }
 
   /**
-   * Whether the file has been unchanged for long enough, judged by its modification time or,
-   * because that may be wrong, by how long it has been observed.
+   * Whether the file has been unchanged for long enough. Either its modification time is old
+   * enough, or, since that time may be wrong, no change has been observed for long enough.
    */
   private boolean isRested(Stamp stamp, long watchedNanos, String text) {
     Duration wanted = text.endsWith("\n") || text.isBlank() ? rest : longRest;

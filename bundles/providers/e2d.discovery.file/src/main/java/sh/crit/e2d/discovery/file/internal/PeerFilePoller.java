@@ -45,7 +45,7 @@ final class PeerFilePoller implements Watching {
     before = now;
   }
 
-  /** Returns the file's identity; empty if it cannot be read. */
+  /** Returns the file's current fingerprint; empty if its attributes cannot be read. */
   private Optional<PeerFile.Stamp> currentStamp() {
     try {
       return Optional.of(PeerFile.Stamp.of(file));

@@ -15,7 +15,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
-/** Returns {@code discovery.initialPeers}; a change takes effect without a restart. */
+/** Provides the peers in {@code discovery.initialPeers}. Changes apply without a restart. */
 @Component(
     service = DiscoveryProvider.class,
     property = DiscoveryProvider.TYPE_PROPERTY + "=static",
@@ -64,7 +64,8 @@ public final class StaticDiscovery implements DiscoveryProvider {
 
   private static HostPort address(String peer, int defaultPort) throws E2dException {
     try {
-      // Users of the Go version write ":7981" for a second node on the same machine.
+      // Treat a missing host as this machine, because users of e2d's Go version write ":7981" for a
+      // second node on the same machine.
       String text = peer.trim();
       HostPort read =
           HostPort.parse(

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Removes incomplete files of killed processes. A writer holds a lock on its file until it
- * finishes, so a file that can be locked has no writer.
+ * Removes the incomplete files that killed processes have left behind. A writer holds a lock on its
+ * file until it finishes, so a file that can be locked has no writer.
  */
 final class AbandonedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedFiles.class);
@@ -35,8 +35,8 @@ final class AbandonedFiles {
       Pattern.compile("\\..+\\.[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\\" + END);
 
   /**
-   * The files that this process is writing. The process must not open them again, because closing
-   * the second handle would release the lock.
+   * The files that this process is writing. The process must not open them a second time, because
+   * closing the second handle would release the writer's file lock.
    */
   private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
 
@@ -64,7 +64,7 @@ final class AbandonedFiles {
     }
   }
 
-  /** Deletes an incomplete file and releases its lock. */
+  /** Deletes an incomplete file if it still exists, and releases its lock. */
   static void end(Path part, FileChannel channel) throws IOException {
     try (channel) {
       Files.deleteIfExists(part);
@@ -73,7 +73,7 @@ final class AbandonedFiles {
     }
   }
 
-  /** Removes all incomplete files without a writer from a directory. */
+  /** Removes from a directory all incomplete files that no process is writing. */
   static void sweep(Path directory) throws IOException {
     List<Path> parts;
     try (Stream<Path> all = Files.list(directory)) {
@@ -94,7 +94,8 @@ final class AbandonedFiles {
         FileLock lock = channel.tryLock()) {
       return lock != null;
     } catch (OverlappingFileLockException | NoSuchFileException | AccessDeniedException e) {
-      // A file that cannot be opened belongs to a command run by another user, such as root.
+      // Keep the file. If access is denied, it belongs to a command run by another user, such as
+      // root.
       return false;
     }
   }

@@ -16,12 +16,15 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Serves {@code file:///path/of/the/newest}. */
+/**
+ * Opens backup stores in local directories. The URL is that of the newest backup, as in {@code
+ * file:///path/of/the/newest}.
+ */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=file")
 public final class FileStorage implements StorageProvider {
   private final StoreDisk disk;
 
-  /** Used by the framework. */
+  /** Used by the OSGi framework. */
   @Activate
   public FileStorage(BundleContext context) {
     this.disk = new StoreDisk(Mounts.OF_MACHINE, NodeMemory.ofNode(context::getProperty));

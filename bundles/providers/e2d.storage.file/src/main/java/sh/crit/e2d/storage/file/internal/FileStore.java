@@ -32,7 +32,10 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Stores objects as files of one directory. Files whose names begin with a dot are not objects. */
+/**
+ * A backup store that keeps its objects as files under one directory. Files whose names begin with
+ * a dot are not objects.
+ */
 final class FileStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(FileStore.class);
   private static final Pattern DEVICE = Pattern.compile("dev=[^,]*,");
@@ -42,7 +45,7 @@ final class FileStore implements Store {
   private final StoreDisk disk;
   private final Set<FileUpload> uploads = ConcurrentHashMap.newKeySet();
 
-  /** The identity of the directory when its disk was last checked; empty until it exists. */
+  /** The directory's device and inode when its disk was last checked; empty until it exists. */
   private volatile Optional<Object> found = Optional.empty();
 
   FileStore(Path root, String newest, StoreDisk disk) {
@@ -68,8 +71,9 @@ final class FileStore implements Store {
   }
 
   /**
-   * Checks the directory. Before the first write it does not exist, and the store is empty. If its
-   * disk is not mounted, the store is unavailable, whatever is stored under the mount point.
+   * Fails if the store's directory is unavailable. Before the first write the directory need not
+   * exist, and the store is then empty. If the store's disk is not mounted, the store is
+   * unavailable even if there are files under the mount point.
    */
   private void requireRoot() throws E2dException {
     Optional<Object> there = identity();
@@ -119,8 +123,7 @@ final class FileStore implements Store {
   }
 
   /**
-   * Reports a parent directory that e2d may not enter, which would otherwise look like a missing
-   * disk.
+   * Fails if e2d may not enter a parent directory, which would otherwise look like a missing disk.
    */
   private void requireSearchable() throws E2dException {
     for (Path above = root.getParent(); above != null; above = above.getParent()) {
@@ -135,9 +138,9 @@ final class FileStore implements Store {
   }
 
   /**
-   * Returns the marker file next to the directory, which shows that the store was used even if the
-   * directory is lost. Its name contains that of the newest object, because several stores can
-   * share a directory.
+   * Returns the path of the marker file, which shows that the store was used. The file is next to
+   * the store's directory, so that it survives the loss of that directory. Its name includes the
+   * newest backup's file name, because several stores can share a directory.
    */
   private Path marker() {
     return root.resolveSibling("." + root.getFileName() + "." + newest + ".e2d");
@@ -168,8 +171,8 @@ final class FileStore implements Store {
   }
 
   /**
-   * Returns the object in a file. A link to a disk that is not mounted is an error, not a missing
-   * object.
+   * Describes the object at this path; empty if there is none. A broken symbolic link is an error
+   * rather than a missing object, because it may point to a disk that is not mounted.
    */
   Optional<StoredObject> storedAt(Path file) throws E2dException {
     try {
@@ -191,9 +194,9 @@ final class FileStore implements Store {
   }
 
   /**
-   * Describes a file as an object. The version changes with each replacement, even if the clock is
-   * stalled. It does not include the device number, which differs between nodes that share a
-   * network file system.
+   * Describes a file as an object. The object's version includes the inode, so it changes with each
+   * replacement even if the clock has not advanced. It omits the device number, which differs
+   * between nodes that share a network file system.
    */
   private StoredObject object(Path file, BasicFileAttributes found) {
     return new StoredObject(
@@ -220,14 +223,14 @@ final class FileStore implements Store {
   }
 
   /**
-   * Collects the objects with a prefix. Only directories with matching names are searched, because
-   * others may not belong to e2d.
+   * Collects the objects whose names start with the prefix. Only directories that match the prefix
+   * are searched, because others may not belong to e2d.
    */
   private void collect(Path directory, String prefix, Set<Path> visited, List<StoredObject> into)
       throws E2dException {
     try {
-      // Visit each directory only once: a link may lead to another disk, or back to a parent
-      // directory.
+      // Symbolic links are followed, because they may lead to another disk. Visit each directory
+      // only once, because a link may also lead back to a parent.
       if (!visited.add(directory.toRealPath())) {
         return;
       }
@@ -312,8 +315,8 @@ final class FileStore implements Store {
     }
     try {
       Files.deleteIfExists(file);
-      // Also remove abandoned files, because no other call would do so if nothing more is written
-      // here.
+      // Also remove the incomplete files of killed writers. Otherwise they would remain forever in
+      // a directory that receives no more writes.
       StoreLock.holding(
           root,
           () -> {

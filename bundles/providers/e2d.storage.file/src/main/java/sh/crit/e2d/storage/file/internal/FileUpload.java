@@ -19,7 +19,10 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Writes to a hidden file, which gets the object's name when it is complete. */
+/**
+ * An upload that writes to a hidden file, and renames that file to the object's name when it is
+ * complete.
+ */
 final class FileUpload implements Upload {
   private static final Logger LOG = LoggerFactory.getLogger(FileUpload.class);
 
@@ -52,8 +55,8 @@ final class FileUpload implements Upload {
     Path part = AbandonedFiles.name(target, UUID.randomUUID());
     try {
       makeDirectories(root, target.getParent());
-      // Create the temporary file under the store's lock, because until the file itself is locked,
-      // it looks abandoned.
+      // Create the temporary file under the store's lock. Until the file itself is locked, another
+      // process could mistake it for an abandoned one and delete it.
       FileChannel channel =
           StoreLock.holding(
               root,

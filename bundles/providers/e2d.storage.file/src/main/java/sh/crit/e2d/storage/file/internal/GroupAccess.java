@@ -21,8 +21,8 @@ final class GroupAccess {
   private GroupAccess() {}
 
   /**
-   * Gives the group access to a new file or directory. A file must not be locked yet, because this
-   * releases its locks.
+   * Gives the group access to a new file or directory, if its parent directory is shared. Call this
+   * before locking a file, because the call releases this process's locks on the file.
    */
   static void grant(Path root, Path entry) {
     Path directory = entry.getParent();
@@ -40,7 +40,8 @@ final class GroupAccess {
         Files.setAttribute(entry, MODE, mode & 0660, NOFOLLOW_LINKS);
       }
     } catch (IOException e) {
-      // The backup is still good, and a node that is denied access reports the owner and the mode.
+      // Do not fail, because the backup is still valid. If another node is denied access, its error
+      // message shows the owner and the mode.
       LOG.debug("{} cannot be shared with the group of its directory", entry, e);
     }
   }
@@ -49,14 +50,15 @@ final class GroupAccess {
     try {
       Files.setAttribute(directory, MODE, SETGID | mode, NOFOLLOW_LINKS);
     } catch (IOException e) {
-      // Retry without the setgid bit, because systemd's RestrictSUIDSGID forbids even keeping it.
+      // Retry without the setgid bit, because systemd's RestrictSUIDSGID rejects any mode with that
+      // bit, even if the directory already has it.
       Files.setAttribute(directory, MODE, mode, NOFOLLOW_LINKS);
     }
   }
 
   /**
-   * Whether a directory is shared with its group. A directory of the store may have lost the setgid
-   * bit, in which case it counts as shared if its parent is shared with the same group.
+   * Whether a directory is shared with its group, as shown by the setgid bit. A directory of the
+   * store may have lost that bit, so it is also shared if its parent is shared with the same group.
    */
   private static boolean isShared(Path root, Path directory) throws IOException {
     if ((number(directory, MODE) & SETGID) != 0) {

@@ -12,15 +12,16 @@ import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.machine.NodeMemory;
 
 /**
- * The disk of a store. A disk is expected to be mounted if the machine's mount tables list it, or
- * if the node has used the store on it. Thread-safe.
+ * Detects that the disk of a backup store is not mounted. A disk is expected to be mounted if fstab
+ * or a systemd unit lists it, or if the store was on that disk when the node last used it.
+ * Thread-safe.
  *
- * @param memory empty for a command that runs without a node
+ * @param memory the node's files that record the disk; empty for a command that runs without a node
  */
 record StoreDisk(Mounts mounts, Optional<NodeMemory> memory) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreDisk.class);
 
-  /** Describes an expected disk that is not mounted, with the remedy. */
+  /** Returns a message with a remedy if an expected disk is not mounted; otherwise empty. */
   Optional<String> missing(Path root, String newest) {
     Optional<NodeMemory.Fact> fact = memory.map(node -> node.storeDisk(root));
     List<Path> records = fact.map(NodeMemory.Fact::copies).orElse(List.of());
@@ -37,8 +38,7 @@ record StoreDisk(Mounts mounts, Optional<NodeMemory> memory) {
   }
 
   /**
-   * Records the disk that the store is currently on. No record is needed if a mount table lists the
-   * disk.
+   * Records which disk the store is currently on, unless fstab or a systemd unit lists that disk.
    */
   void remember(Path root) {
     if (memory.isEmpty()) {

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Allows one writer at a time in a directory, on this machine and, if the file system supports
- * locks, on others that use the same disk.
+ * Allows one writer at a time in a backup store's directory. If the file system supports locks,
+ * this includes writers on other machines that share the directory.
  */
 final class StoreLock {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLock.class);
@@ -50,8 +50,8 @@ final class StoreLock {
   }
 
   /**
-   * Creates the lock file for the directory's owner, so that a command run as root does not leave a
-   * file that the node cannot lock.
+   * Creates the lock file and gives it the same owner as the directory, so that a command run as
+   * root does not leave a file that the node cannot lock.
    */
   private static void createForOwner(Path root) {
     try {

@@ -1,2 +1,2 @@
-/** Backups in a directory. */
+/** Stores backups as files in a directory. */
 package sh.crit.e2d.storage.file.internal;

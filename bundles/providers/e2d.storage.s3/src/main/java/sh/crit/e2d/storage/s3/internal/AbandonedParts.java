@@ -16,9 +16,9 @@ import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
- * Removes the parts of multipart uploads that were never completed, which are invisible but cost
- * money. Only old uploads are removed, because a running upload looks the same. Only uploads to the
- * newest backup's key, or to folders named after that key, are considered.
+ * Removes the parts of multipart uploads that were never completed. These parts are invisible but
+ * cost money. Only old uploads are removed, because a running upload looks like an abandoned one.
+ * Only uploads to the newest backup's key, or to folders named after that key, are considered.
  */
 final class AbandonedParts {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedParts.class);
@@ -33,8 +33,8 @@ final class AbandonedParts {
   }
 
   /**
-   * Removes abandoned parts, at most once an hour. If that is not permitted or not supported, the
-   * write continues.
+   * Removes abandoned parts, at most once an hour. If the server denies or does not support the
+   * removal, this only logs a warning, so that the caller's write can continue.
    */
   void sweep(String key) throws E2dException {
     String newest = bucket.location().url(newest());

@@ -24,11 +24,11 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** Creates clients for Amazon's and other S3 servers. */
+/** Creates the SDK clients for Amazon S3 and for S3-compatible servers. */
 final class Clients {
   private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
 
-  // The region for signatures if the server has none; Spaces requires this one.
+  // The region to sign requests with if no other is known. DigitalOcean Spaces requires this one.
   private static final Region ANY = Region.US_EAST_1;
   private static final int ATTEMPTS = 5;
 
@@ -73,15 +73,16 @@ final class Clients {
             .credentialsProvider(credentials)
             .region(region)
             .forcePathStyle(settings.pathStyle())
-            // Send no newer checksums, which some servers do not support. Every part has an MD5,
-            // which all servers check.
+            // Disable the SDK's default checksums, which some servers do not support. Every
+            // uploaded part has an MD5 instead, which all servers check.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(c -> c.chunkedEncodingEnabled(false))
             .overrideConfiguration(overrides(location, settings, shared));
     endpoint.ifPresentOrElse(
         builder::endpointOverride,
-        // Finds buckets in other regions than this machine's.
+        // Without a custom endpoint, let the SDK find a bucket that is in another region than this
+        // machine.
         () -> builder.crossRegionAccessEnabled(true));
     return new LazyClient.Made(builder.build(), known.isEmpty());
   }
@@ -93,8 +94,8 @@ final class Clients {
             .retryStrategy(
                 AwsRetryStrategy.standardRetryStrategy().toBuilder()
                     .maxAttempts(ATTEMPTS)
-                    // After a long outage, the circuit breaker of a shared client would allow no
-                    // retries.
+                    // Disable the circuit breaker: the client is shared, so after a long outage the
+                    // breaker would allow no retries.
                     .circuitBreakerEnabled(false)
                     .build())
             .addExecutionInterceptor(new PresignedUrls())
@@ -105,7 +106,7 @@ final class Clients {
     return overrides.build();
   }
 
-  /** Discards refused credentials. */
+  /** An interceptor that discards the cached credentials when the server rejects them. */
   private record Refused(S3Connection shared) implements ExecutionInterceptor {
     @Override
     public void onExecutionFailure(Context.FailedExecution failed, ExecutionAttributes unused) {
@@ -117,8 +118,8 @@ final class Clients {
   }
 
   /**
-   * Returns the region for servers other than Amazon's: the one that the server has reported, else
-   * the configured one, but never that of this machine.
+   * Returns the region for a server other than Amazon's: the one that the server has reported, or
+   * else the one from the environment or the AWS profile. This machine's own region is never used.
    */
   private static Region elsewhere(S3Connection shared) {
     return shared

@@ -11,9 +11,9 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
- * Completes a conditional write. The server is asked to check the condition. This class also checks
- * it right before and after the write, because some servers ignore conditions. On those servers,
- * another write between two requests can go unnoticed.
+ * Completes a conditional write to S3. The server is asked to check the condition. This class also
+ * checks for other writers right before and after the write, because some servers ignore
+ * conditions. On those servers, another write between two requests can go unnoticed.
  *
  * <p>Ceph 16 ignores conditions for copies and for multipart uploads.
  */
@@ -31,18 +31,18 @@ final class Conditions {
     /**
      * Sends the request.
      *
-     * @param match for If-Match, or null
-     * @param noneMatch for If-None-Match, or null
+     * @param match the value of the If-Match header, or null
+     * @param noneMatch the value of the If-None-Match header, or null
      */
     void send(String match, String noneMatch) throws E2dException;
   }
 
   /**
-   * Finishes a write under the condition, and returns the new object.
+   * Finishes a write if the condition holds, and returns the new object.
    *
-   * @param writer identifies this write in the object's metadata
-   * @param operation S3's name of the last request, because a store may support conditions only for
-   *     some requests
+   * @param writer the ID of this write, which is stored in the object's metadata
+   * @param operation S3's name of the last request. Support for conditions is tracked per request
+   *     type, because a server may support them only for some
    */
   static StoredObject apply(
       S3Bucket bucket,
@@ -58,8 +58,8 @@ final class Conditions {
     try {
       send(bucket, condition, operation, withEitherTag(bucket, key, condition, finish));
     } catch (E2dException e) {
-      // A request whose response was lost is retried, and may then fail because it finds its own
-      // object.
+      // The write may have succeeded anyway. If a response is lost, the request is retried, and the
+      // retry can fail because the first attempt has already written the object.
       Optional<StoredObject> own = own(bucket, key, writer, e);
       if (own.isEmpty()) {
         throw versionWasDeleted(condition, e) ? S3Errors.changed(bucket.location(), key, e) : e;
@@ -70,10 +70,9 @@ final class Conditions {
   }
 
   /**
-   * Works around Ceph and Spaces, which compare a write's If-Match with the bare entity tag, and so
-   * refuse the correct tag in the quotation marks that HTTP requires. If a refused condition does
-   * hold, the request is sent again without the quotation marks, and later requests omit them from
-   * the start.
+   * Works around Ceph and DigitalOcean Spaces, which reject a correct If-Match entity tag if it has
+   * the quotation marks that HTTP requires. If the server rejects a condition that does hold, the
+   * request is sent again without the quotation marks, and later requests omit them from the start.
    */
   private static Finish withEitherTag(
       S3Bucket bucket, String key, Condition condition, Finish finish) {
@@ -136,8 +135,8 @@ final class Conditions {
       if (!isUnknown(e)) {
         throw e;
       }
-      // Warn only after the retry succeeds, because the server may instead lack another feature
-      // that the request uses, such as encryption.
+      // Retry without the condition, and warn only if that succeeds: the unsupported feature may be
+      // another one that the request uses, such as encryption.
       finish.send(null, null);
       if (bucket.shared().first(none)) {
         LOG.warn(
@@ -173,7 +172,7 @@ final class Conditions {
     return condition.version().isPresent() && e.code() == ErrorCode.NOT_FOUND;
   }
 
-  /** Whether the store does not support the request. */
+  /** Whether the server has responded that it does not implement the request. */
   static boolean isUnknown(E2dException e) {
     return e.getCause() instanceof AwsServiceException answer
         && (answer.statusCode() == NOT_IMPLEMENTED

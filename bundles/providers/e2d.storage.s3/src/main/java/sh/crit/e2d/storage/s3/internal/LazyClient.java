@@ -8,8 +8,9 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /**
- * The S3 client that all stores with the same settings share. It is created at the first request,
- * because finding the region may query the machine's metadata service. It need not be closed.
+ * Holds the S3 client that all stores with the same settings share. The client is created at the
+ * first request, because finding the region may query the machine's metadata service. It need not
+ * be closed.
  */
 final class LazyClient {
   private final Supplier<Made> maker;
@@ -17,10 +18,10 @@ final class LazyClient {
   private Made client;
 
   /**
-   * A client.
+   * A client that has been built.
    *
-   * @param provisional whether its region could not be determined, and is looked up again after a
-   *     failure
+   * @param provisional true if the region could not be determined. After a failure, such a client
+   *     is rebuilt, which looks up the region again
    */
   record Made(S3Client s3, boolean provisional) {}
 

@@ -13,13 +13,14 @@ import sh.crit.e2d.spi.storage.ObjectNames;
 import sh.crit.e2d.spi.storage.ObjectUrl;
 
 /**
- * The parts of a URL.
+ * The parts of the URL of a backup store in S3 or DigitalOcean Spaces.
  *
  * @param base the URL of the bucket, for messages, ending in a slash
- * @param folder the beginning of every key of the store: empty, or ending in a slash
+ * @param folder the prefix of every object key in the store: empty, or ending in a slash
  * @param newest the name of the newest backup in the folder
  * @param spaces the endpoint of DigitalOcean Spaces, empty for S3
- * @param query the {@link UrlSettings} as they are written; empty if the configured ones apply
+ * @param query the URL's raw query with the {@link UrlSettings}; empty if the settings from the
+ *     configuration apply
  */
 record Location(
     String base, String bucket, String folder, String newest, Optional<URI> spaces, String query) {

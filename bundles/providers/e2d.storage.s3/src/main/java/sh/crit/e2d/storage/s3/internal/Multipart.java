@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.UploadPartCopyRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
-/** An upload in parts, which is invisible until it is complete. */
+/** An S3 multipart upload. Its object is invisible until the upload is complete. */
 final class Multipart {
   private static final Logger LOG = LoggerFactory.getLogger(Multipart.class);
 
@@ -29,7 +29,7 @@ final class Multipart {
   private final List<CompletedPart> parts = new ArrayList<>();
   private final AtomicBoolean over = new AtomicBoolean();
 
-  /** Whether the requests after the first one have the headers for encryption too. */
+  /** Whether to send the encryption headers with every request, not only with the first. */
   private boolean repeatsEncryption;
 
   private Multipart(S3Bucket bucket, String key, String id) {
@@ -81,7 +81,7 @@ final class Multipart {
    * Copies a range of another object as the next part.
    *
    * @param from the version of the object that is copied
-   * @param end the first byte after the range
+   * @param end the exclusive end offset of the range
    */
   void copy(String fromKey, String from, long begin, long end) throws E2dException {
     UploadPartCopyRequest request =
@@ -102,9 +102,9 @@ final class Multipart {
   }
 
   /**
-   * Sends a request, and retries it with the encryption headers if it is denied. MinIO checks every
-   * request against a policy that requires encryption, whereas Amazon checks only the first, and
-   * refuses those headers in the others.
+   * Sends a request, and retries it with the encryption headers if it is denied. If a bucket policy
+   * requires encryption, MinIO expects these headers in every request of an upload. Amazon expects
+   * them only in the first request, and rejects them in the others.
    */
   private <T> T send(BiFunction<S3Client, AwsRequestOverrideConfiguration, T> request)
       throws E2dException {
@@ -143,12 +143,13 @@ final class Multipart {
     over.set(true);
   }
 
-  /** Deletes the parts, once, unless the upload is complete. */
+  /** Aborts the upload and deletes its parts, unless it is already complete or aborted. */
   void abort() {
     if (!over.compareAndSet(false, true)) {
       return;
     }
-    // An interrupt that stopped the upload must not prevent the deletion.
+    // Clear the interrupt flag temporarily, so that an interrupt that stopped the upload does not
+    // prevent the deletion.
     boolean interrupted = Thread.interrupted();
     try {
       bucket.call(

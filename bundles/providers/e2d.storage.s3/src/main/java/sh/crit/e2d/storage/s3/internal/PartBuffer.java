@@ -18,7 +18,7 @@ final class PartBuffer {
     return length;
   }
 
-  /** Copies as many bytes as fit into a part of that size, and returns their number. */
+  /** Appends as many bytes as still fit into a part of partSize bytes, and returns their number. */
   int take(byte[] from, int offset, int count, int partSize) {
     int taken = Math.min(count, partSize - length);
     if (length + taken > bytes.length) {
@@ -32,7 +32,7 @@ final class PartBuffer {
     return taken;
   }
 
-  /** Returns the part without copying it; it can be read again when the request is repeated. */
+  /** Returns the part as a request body, without copying it. A retry can read the body again. */
   RequestBody body() {
     return RequestBody.fromContentProvider(
         () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream");

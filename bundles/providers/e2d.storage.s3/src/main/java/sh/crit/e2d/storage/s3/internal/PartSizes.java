@@ -1,12 +1,12 @@
 package sh.crit.e2d.storage.s3.internal;
 
 /**
- * The sizes of an upload's parts. Some stores, such as Cloudflare's R2, require that all parts but
- * the last have the same size, and no store accepts more than 10,000 parts. So the first 9,000
- * parts have the same size. The remaining parts grow, in case an object is far larger than
- * announced.
+ * The part sizes of a multipart upload. Some servers, such as Cloudflare's R2, require that all
+ * parts but the last have the same size, and no server accepts more than 10,000 parts. So the first
+ * 9,000 parts have the same size. The remaining parts grow, in case an object is far larger than
+ * expected.
  *
- * @param size the size in bytes of the equal parts, which are held in memory
+ * @param size the size in bytes of each of the first 9,000 parts; a part is held in memory
  */
 record PartSizes(int size) {
   static final int MAX_PARTS = 10_000;
@@ -17,7 +17,7 @@ record PartSizes(int size) {
   /**
    * Calculates the sizes.
    *
-   * @param least the minimum part size in bytes; 8 MiB are enough for 70 GiB
+   * @param least the minimum part size in bytes; parts of 8 MiB suffice for an object of 70 GiB
    * @param expectedBytes the size of the object, 0 if unknown
    */
   static PartSizes of(int least, long expectedBytes) {
@@ -29,7 +29,7 @@ record PartSizes(int size) {
   /**
    * Returns the size of a part.
    *
-   * @param number of the part, starting at 1
+   * @param number the number of the part, starting at 1
    */
   int of(int number) {
     int doublings = number <= ALIKE ? 0 : (number - ALIKE - 1) / DOUBLED_EACH + 1;

@@ -18,15 +18,15 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /**
- * Pre-signs a URL with the address and region of a request that has just succeeded. The SDK's
- * presigner knows neither a bucket's redirect to its region nor a region that a server has
- * reported.
+ * Pre-signs a URL with the address and region of a HEAD request that has just succeeded. The SDK's
+ * presigner is not used, because it would miss a redirect to the bucket's region, or a region that
+ * the server has reported.
  */
 final class PresignedUrls implements ExecutionInterceptor {
 
   /**
-   * The validity of a URL, which is the maximum that S3 allows. A URL expires earlier if it was
-   * signed with temporary credentials that expire.
+   * How long a URL is valid: the maximum that S3 allows. A URL that is signed with temporary
+   * credentials stops working as soon as they expire.
    */
   private static final Duration LIFE = Duration.ofDays(7);
 
@@ -40,7 +40,10 @@ final class PresignedUrls implements ExecutionInterceptor {
     attributes.getOptionalAttribute(SENT).ifPresent(sent -> sent.set(context.httpRequest()));
   }
 
-  /** Returns a pre-signed URL for an object; empty if the bucket uses another kind of signature. */
+  /**
+   * Returns a pre-signed URL for an object; empty if the request to the bucket does not have a
+   * standard Signature Version 4 header.
+   */
   static Optional<URI> of(S3Client s3, String bucket, String key) {
     AtomicReference<SdkHttpRequest> sent = new AtomicReference<>();
     s3.headObject(r ->

@@ -12,15 +12,15 @@ import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
- * Trusts the CAs in a file. The system's CAs are trusted too, because assuming a role needs a
- * request to Amazon. Safe for several threads.
+ * Makes HTTPS connections trust the CAs in a file. The system's CAs are trusted too, because
+ * assuming an IAM role needs a request to Amazon. Thread-safe.
  */
 final class PrivateCa {
   private List<X509Certificate> trusted = List.of();
 
   /**
-   * Null without a CA file. The factory is cached, because the JDK reuses a connection only with
-   * the same factory.
+   * The socket factory that trusts the CAs; null without a CA file. It is cached, because the JDK
+   * reuses a connection only with the same factory.
    */
   private volatile SSLSocketFactory sockets;
 

@@ -12,10 +12,10 @@ import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
- * The JDK's HTTP client with two additions. A request fails after a timeout if the server stops
- * accepting its body (the JDK has a timeout only for reading), and an interrupt aborts a request
- * (the JDK's sockets ignore it). Each store has its own client, which counts and aborts only that
- * store's requests.
+ * The JDK's HTTP client with two additions. First, a request times out if the server stops
+ * accepting the request body; the JDK has a timeout only for reading. Second, an interrupt aborts a
+ * request; the JDK's sockets ignore interrupts. Each backup store has its own client, which counts
+ * and aborts only that store's requests.
  */
 final class ProgressHttpClient implements SdkHttpClient {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressHttpClient.class);
@@ -31,8 +31,8 @@ final class ProgressHttpClient implements SdkHttpClient {
   private volatile Runnable counter = () -> {};
 
   /**
-   * The HTTP client for the SDK clients that all stores share. It delegates to the client of the
-   * calling store.
+   * The HTTP client that is given to the SDK clients, which all stores share. It delegates to the
+   * ProgressHttpClient of the store that is making the call on the current thread.
    */
   static final class OfCaller implements SdkHttpClient {
     @Override
@@ -52,8 +52,8 @@ final class ProgressHttpClient implements SdkHttpClient {
   }
 
   /**
-   * Runs calls of a shared SDK client through this HTTP client. The SDK client sends its requests
-   * on the calling thread.
+   * Runs calls of a shared SDK client so that their requests go through this HTTP client. A
+   * thread-local suffices, because the SDK sends its requests on the calling thread.
    */
   <T> T during(Supplier<T> calls) {
     CURRENT.set(this);

@@ -18,9 +18,10 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.StsException;
 
 /**
- * Provides the credentials of a role session. The role is either the configured one, or the role
- * that the base credentials already have, assumed again with the user's session name, which Amazon
- * logs. If that role may not assume itself, the base credentials are used directly.
+ * Provides the credentials of an IAM role session. If a role is configured, it is assumed with the
+ * base credentials. Otherwise, the role that the base credentials already have is assumed again, so
+ * that Amazon logs the configured session name. If that role is not allowed to assume itself, the
+ * base credentials are used directly.
  */
 final class RoleSession implements AwsCredentialsProvider {
   private static final Logger LOG = LoggerFactory.getLogger(RoleSession.class);
@@ -30,7 +31,7 @@ final class RoleSession implements AwsCredentialsProvider {
   private static final Pattern ASSUMED =
       Pattern.compile("arn:([^:]+):sts::(\\d+):assumed-role/([^/]+)/.*");
 
-  /** Errors that concern the credentials of the request, not the role. */
+  /** The STS error codes that concern the base credentials rather than the role to be assumed. */
   private static final Set<String> OF_THE_ASKER =
       Set.of(
           "InvalidClientTokenId",
@@ -46,7 +47,7 @@ final class RoleSession implements AwsCredentialsProvider {
   private final Lease lease;
   private final InstantSource clock;
 
-  /** The last session, which later stores with the same role use too. */
+  /** The cached session, which is shared with stores that are opened later with the same role. */
   static final class Lease {
     private AwsCredentials current;
     private Instant renewal = Instant.MIN;

@@ -19,12 +19,12 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** Sends requests to one bucket, and translates failures. */
 final class S3Bucket implements AutoCloseable {
   /**
-   * The metadata field that identifies the write, so that a writer recognises its own object when
-   * the answer was lost.
+   * The object metadata field that holds the ID of the write. It lets a writer recognise its own
+   * object if the server's response was lost.
    */
   static final String WRITER = "e2d-writer";
 
-  /** The prefix of the versions of objects without an entity tag. */
+  /** The prefix of the substitute version that an object gets if it has no entity tag. */
   private static final String UNTAGGED = "of ";
 
   private static final int NOT_FOUND = 404;
@@ -101,8 +101,8 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Returns the object's head; empty only if the store confirms that the bucket exists and the
-   * object does not.
+   * Returns the response to a HEAD request for the object; empty only if the server confirms that
+   * the bucket exists and the object does not.
    */
   Optional<HeadObjectResponse> head(String key) throws E2dException {
     try {
@@ -110,9 +110,9 @@ final class S3Bucket implements AutoCloseable {
       shared.sawBucket(location, clock.instant());
       return Optional.of(head);
     } catch (S3Exception e) {
-      // A response to HEAD has no body, so it cannot distinguish a missing bucket from a missing
-      // object, or bad credentials from missing permissions. In case of doubt, send a GET, whose
-      // response has one.
+      // A HEAD response has no body, so it cannot distinguish a missing bucket from a missing
+      // object, or bad credentials from missing permissions. If in doubt, send a GET, whose
+      // response body has the error code.
       if (e.statusCode() / 100 == 5) {
         throw S3Errors.of(location, key, e);
       }
@@ -140,7 +140,7 @@ final class S3Bucket implements AutoCloseable {
       }
       throw e;
     }
-    // The object was written between the two requests.
+    // The GET succeeded, so the object was written after the HEAD request. Repeat the HEAD.
     return Optional.of(call(key, s3 -> s3.headObject(r -> r.bucket(name()).key(key))));
   }
 
@@ -157,14 +157,15 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Returns an object's version. Some servers put entity tags in quotation marks, others do not. A
-   * server that is backed by a directory has no tag for files that were put there directly.
+   * Returns an object's version: its entity tag without the quotation marks, which only some
+   * servers send. Without a tag, the modification time is used. A server that is backed by a
+   * directory has no tag for files that were put there directly.
    */
   static String version(String entityTag, Instant modified) {
     return entityTag == null ? UNTAGGED + modified.getEpochSecond() : entityTag.replace("\"", "");
   }
 
-  /** Returns the tag for conditions; null if the object has none. */
+  /** Converts a version to a quoted entity tag for If-Match; null if the object has no tag. */
   static String entityTag(String version) {
     return version.startsWith(UNTAGGED) ? null : "\"" + version + "\"";
   }

@@ -20,9 +20,9 @@ import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * The state that all stores with the same settings share. A store is opened for each task, which is
- * every few seconds during incremental backups, and must not build a client, fetch credentials or
- * test the server each time.
+ * The state that all S3 backup stores with the same settings share. Each task opens a new store,
+ * which happens every few seconds during incremental backups. Sharing avoids building a client,
+ * fetching credentials and testing the server each time.
  */
 final class S3Connection {
   private static final Duration BETWEEN_SWEEPS = Duration.ofHours(1);
@@ -53,7 +53,10 @@ final class S3Connection {
     return authority;
   }
 
-  /** Returns the client for S3, or for one region of Spaces. */
+  /**
+   * Returns the shared client for a location. There is one for S3, and one for each region of
+   * DigitalOcean Spaces.
+   */
   LazyClient client(Location location, Supplier<LazyClient> maker) {
     return clients.computeIfAbsent(location.spaces(), any -> maker.get());
   }
@@ -63,8 +66,8 @@ final class S3Connection {
   }
 
   /**
-   * Whether the bucket existed a moment ago. It is assumed to exist still, because only an empty
-   * bucket can be deleted.
+   * Whether the bucket was seen a moment ago. If so, callers assume that it still exists, because
+   * only an empty bucket can be deleted.
    */
   boolean knowsBucket(Location location, Instant now) {
     Instant seen = bucketsSeen.get(location.base());
@@ -76,19 +79,20 @@ final class S3Connection {
   }
 
   /**
-   * Returns credentials from the SDK's chain: properties, environment, web identity, profile,
-   * container, machine.
+   * Returns credentials from the SDK's default provider chain, which tries system properties,
+   * environment variables, the web identity, the profile, the container's role and the machine's
+   * role.
    */
   AwsCredentials ofEnvironment() {
-    // Resolve outside the lock, because credentials are renewed before they expire, which may take
-    // a while.
+    // Resolve outside the lock, because the call may renew expiring credentials, which takes a
+    // while.
     AwsCredentialsProvider asked = chain();
     try {
       return SdkClassLoader.with(asked::resolveCredentials);
     } catch (SdkClientException e) {
-      // Discard the chain: it only asks the source that answered first, but other sources may have
-      // credentials by now. An unreachable source is not replaced, because another one may have
-      // fewer permissions.
+      // Discard the chain: it sticks to the first source that provided credentials, but another
+      // source may have some by now. Keep the chain if its source is merely unreachable, because
+      // another source may have fewer permissions.
       if (!S3Errors.isOfNetwork(e)) {
         forget(asked);
       }
@@ -108,24 +112,30 @@ final class S3Connection {
     if (chain == null) {
       chain =
           DefaultCredentialsProvider.builder()
-              // Reload the file when it changes, because another program may renew its content.
+              // Reload the profile file when it changes, because another process may renew the
+              // credentials in it.
               .profileFile(ProfileFileSupplier.defaultSupplier())
               .build();
     }
     return chain;
   }
 
-  /** Discards refused credentials, because new ones may exist. */
+  /**
+   * Discards credentials that the server has rejected, so that the next request fetches new ones.
+   */
   void forgetCredentials() {
     synchronized (this) {
       chain = null;
     }
-    // Call this outside the lock: a thread that renews the session holds the session's lock and
-    // needs this one to get the chain.
+    // Call this outside the lock to avoid a deadlock: a thread that renews the role session holds
+    // the lease's lock, and needs this object's lock to get the chain.
     lease.forget();
   }
 
-  /** Records an event, and returns whether it is new. Used for messages that are logged once. */
+  /**
+   * Records a key, and returns whether it is new. Used to log a message only once, and to remember
+   * a server's quirks.
+   */
   boolean first(String what) {
     return logged.add(what);
   }
@@ -143,17 +153,17 @@ final class S3Connection {
     return due;
   }
 
-  /** Returns the region that a server requires in signatures. */
+  /** Returns the region that the server requires in signatures; empty until it has rejected one. */
   Optional<Region> region() {
     return region;
   }
 
   /**
-   * Reads the correct region from a response that refuses a request's region.
+   * If a response rejects a request's region, records the region that the server expects.
    *
-   * @param before the region of the refused request; another store may have learnt the right one
-   *     since
-   * @return whether the region has changed, so that the request should be retried
+   * @param before the region of the rejected request; another store may have recorded the right one
+   *     since that request was sent
+   * @return whether the recorded region differs from the request's, which should then be retried
    */
   boolean learnsRegion(AwsServiceException refusal, Region before, Region otherwise) {
     if (!OF_REGION.contains(S3Errors.code(refusal))) {

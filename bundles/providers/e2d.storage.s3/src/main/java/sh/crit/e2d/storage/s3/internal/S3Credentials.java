@@ -19,13 +19,13 @@ import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 
-/** Finds credentials. */
+/** Finds the credentials for S3 and for DigitalOcean Spaces. */
 final class S3Credentials {
   private static final Logger LOG = LoggerFactory.getLogger(S3Credentials.class);
 
   private S3Credentials() {}
 
-  /** Thrown if there are no credentials, or only half of them; the message says what to set. */
+  /** Thrown if credentials are missing or incomplete; the message says what to set. */
   static final class Missing extends SdkClientException {
     private static final long serialVersionUID = 1L;
 
@@ -34,7 +34,7 @@ final class S3Credentials {
     }
   }
 
-  /** Thrown if the service that provides credentials does not answer; the message names it. */
+  /** Thrown if the service that provides credentials is unreachable; the message says which one. */
   static final class Unreachable extends SdkClientException {
     private static final long serialVersionUID = 1L;
 
@@ -82,15 +82,15 @@ final class S3Credentials {
   }
 
   /**
-   * Uses only this profile, without a fallback, because the other sources of credentials are meant
-   * for another server.
+   * Returns a provider that uses only this AWS profile. It has no fallback, because the other
+   * sources of credentials are meant for another server.
    */
   private static AwsCredentialsProvider ofProfile(String name) {
     AtomicReference<AwsCredentialsProvider> known = new AtomicReference<>();
     return () -> {
       try {
-        // Create the provider again after a failure. The SDK reloads a file that changes, but does
-        // not pick up one that appears later.
+        // After a failure, the provider is discarded and created again here. The SDK reloads a
+        // profile file that changes, but does not pick up one that appears later.
         AwsCredentialsProvider profile = known.updateAndGet(p -> p == null ? profile(name) : p);
         return SdkClassLoader.with(profile::resolveCredentials);
       } catch (SdkException | IllegalArgumentException | IllegalStateException e) {
@@ -127,8 +127,8 @@ final class S3Credentials {
   }
 
   /**
-   * Warns about two sets of credentials. The Go version ignored e2d's own variables, so an outdated
-   * pair may still be set in them.
+   * Warns if both E2D_AWS_ACCESS_KEY and other AWS credentials are set. The Go version of e2d
+   * ignored the E2D_AWS variables, so they may still hold outdated credentials.
    */
   private static void warnAboutOthers(Map<String, String> environment, S3Connection shared) {
     if (environment.getOrDefault("E2D_AWS_ACCESS_KEY", "").isEmpty()) {

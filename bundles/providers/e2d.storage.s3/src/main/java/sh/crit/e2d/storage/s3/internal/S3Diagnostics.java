@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
 
-/** Tests where a server differs from Amazon S3, and reviews the bucket's lifecycle rules. */
+/** Tests how a server differs from Amazon S3, and checks the bucket's lifecycle rules. */
 record S3Diagnostics(S3Bucket bucket) implements StoreDiagnostics {
   private static final String WRONG_TAG = S3Bucket.entityTag("0".repeat(32));
   private static final String REMEDY = "exclude the backups from that rule";

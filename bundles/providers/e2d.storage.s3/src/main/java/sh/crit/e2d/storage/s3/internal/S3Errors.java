@@ -14,7 +14,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Translates a store's responses to errors with the URL and a remedy. The server's own message is
+ * Translates failed S3 requests into errors with the URL and a remedy. The server's own message is
  * omitted, because some servers echo the signed request in it.
  */
 final class S3Errors {
@@ -75,8 +75,8 @@ final class S3Errors {
   }
 
   /**
-   * Translates the failure of a write. A bucket that requires encryption denies a new object with
-   * the same error as for a missing permission.
+   * Translates the failure of a write. If access is denied, the message suggests two causes: a
+   * missing permission and a bucket policy that requires encryption produce the same error.
    */
   static E2dException ofCreation(Location at, String key, SdkException e, boolean encrypts) {
     String settings = at.setting("serverSideEncryption") + " or " + at.setting("kmsKeyId");
@@ -108,14 +108,14 @@ final class S3Errors {
         && !isOfKms(answer);
   }
 
-  /** Whether a denial concerns the KMS key. Amazon's message includes the missing permission. */
+  /** Whether access was denied to the KMS key, judging by the permission in Amazon's message. */
   private static boolean isOfKms(AwsServiceException e) {
     return e.awsErrorDetails() != null
         && String.valueOf(e.awsErrorDetails().errorMessage())
             .matches("(?s).*kms:(Decrypt|GenerateDataKey).*");
   }
 
-  /** Whether an error only concerns an object, so that the bucket itself was reached. */
+  /** Whether an error concerns only an object, which proves that the bucket itself was reached. */
   static boolean isAboutObject(SdkException e) {
     return e instanceof AwsServiceException answer
         && Set.of(404, 409, 412, 416).contains(answer.statusCode());
@@ -162,19 +162,19 @@ final class S3Errors {
     };
   }
 
-  /** Returns the server's error code, or an empty text. */
+  /** Returns the server's error code, or an empty string. */
   static String code(AwsServiceException e) {
     return e.awsErrorDetails() == null || e.awsErrorDetails().errorCode() == null
         ? ""
         : e.awsErrorDetails().errorCode();
   }
 
-  /** Whether other credentials might help. */
+  /** Whether the server has rejected the credentials, so that other credentials might help. */
   static boolean isOfCredentials(AwsServiceException e) {
     return OF_CREDENTIALS.contains(code(e));
   }
 
-  /** Whether a request got no answer. */
+  /** Whether a request failed with an I/O error, and so got no response. */
   static boolean isOfNetwork(SdkClientException e) {
     return Stream.iterate((Throwable) e, Objects::nonNull, Throwable::getCause)
         .anyMatch(IOException.class::isInstance);

@@ -11,9 +11,9 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.utils.AttributeMap;
 
 /**
- * The JDK's HTTP client with the proxies of the environment, which the SDK itself uses for {@code
- * http://} only. It is also registered as a service for parts of the SDK that create their own
- * client.
+ * Provides the JDK's HTTP client to the AWS SDK, with the proxies that are set in the environment.
+ * The SDK's own client would use those proxies only for {@code http://} URLs. This class is also
+ * registered as a service, for the parts of the SDK that create their own client.
  */
 public final class S3HttpService implements SdkHttpService {
   /** Used by the SDK. */

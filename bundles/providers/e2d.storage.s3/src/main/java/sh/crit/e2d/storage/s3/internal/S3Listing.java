@@ -16,11 +16,12 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Lists the objects with a prefix. If the server cannot page ListObjectsV2, as DigitalOcean
- * documents for Spaces, the listing starts again with version 1. Such servers may ignore {@code
- * start-after} too.
+ * Lists the objects with a prefix. If the server does not support pagination for ListObjectsV2, as
+ * DigitalOcean documents for Spaces, the listing starts over with the older ListObjects. Paging by
+ * {@code start-after} is no alternative, because such servers may ignore that too.
  *
- * <p>Keys are URL-encoded, because one control character would make its page unreadable.
+ * <p>The server is asked to URL-encode the keys, because a control character in one key would make
+ * the whole page unreadable.
  */
 record S3Listing(S3Bucket bucket, String prefix, int pageSize) {
   List<StoredObject> objects() throws E2dException {
@@ -88,7 +89,7 @@ record S3Listing(S3Bucket bucket, String prefix, int pageSize) {
     return new StoredObject(
         name(found),
         found.size(),
-        // Truncate the time, because a listing has more precise times than the response to HEAD.
+        // Truncate to seconds, so that the time matches the less precise one in a HEAD response.
         found.lastModified().truncatedTo(ChronoUnit.SECONDS),
         S3Bucket.version(found.eTag(), found.lastModified()));
   }

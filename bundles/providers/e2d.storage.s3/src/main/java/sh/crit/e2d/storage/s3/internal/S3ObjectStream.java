@@ -10,7 +10,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** One connection that reads an object. */
+/** The body of one GET response for an S3 object. */
 final class S3ObjectStream extends FilterInputStream {
   private final ResponseInputStream<GetObjectResponse> response;
 
@@ -20,9 +20,9 @@ final class S3ObjectStream extends FilterInputStream {
   }
 
   /**
-   * Reads one version of an object, over as many connections as it takes.
+   * Opens one version of an object. The stream reconnects and resumes if a connection breaks.
    *
-   * @param versionId empty for the current one
+   * @param versionId the S3 version ID; empty for the current version
    */
   static InputStream open(S3Bucket bucket, String key, Optional<String> versionId, long offset)
       throws E2dException {

@@ -10,8 +10,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Follows the pages of a listing. The SDK's paginators stop silently at a truncated page without a
- * token, and never stop if a token is repeated.
+ * Reads all pages of an S3 listing. The SDK's paginators are not used, because they stop silently
+ * at a truncated page without a continuation token, and never stop if a token is repeated.
  */
 final class S3Paging {
   /** The default and maximum page size of Amazon S3. */
@@ -20,9 +20,9 @@ final class S3Paging {
   private S3Paging() {}
 
   /**
-   * Where a page begins. Missing parts are null, as in the SDK.
+   * The position at which a page begins. Missing values are null, as in the SDK.
    *
-   * @param marker a continuation token or a key
+   * @param marker a continuation token or an object key
    * @param id the ID of a version or an upload with that key
    */
   record Cursor(String marker, String id) {
@@ -34,8 +34,8 @@ final class S3Paging {
     }
 
     /**
-     * Returns this cursor if it has both parts, and otherwise that of the page's last entry. A key
-     * without an ID would skip that key's other entries.
+     * Returns this cursor if it has both a marker and an ID, or else the cursor of the page's last
+     * entry. Continuing from a key without an ID would skip that key's remaining entries.
      */
     Cursor orAfter(Optional<Cursor> last) {
       return marker != null && id != null ? this : last.orElse(this);
@@ -59,7 +59,8 @@ final class S3Paging {
     do {
       Page<T> page = request.send(cursor);
       List<T> entries = page.entries();
-      // Empty pages are valid, for example within a long run of delete markers.
+      // Give up if the server repeats a page. Empty pages are exempt, because they are valid, for
+      // example within a long run of delete markers.
       if (!entries.isEmpty()
           && !bounds.add(List.of(entries.get(0), entries.get(entries.size() - 1)))) {
         return false;
@@ -74,9 +75,9 @@ final class S3Paging {
   }
 
   /**
-   * Whether more pages may follow. If the flag is missing, a full page counts as truncated, and so
-   * does an empty response without a bucket name, because the SDK parses any XML as such a
-   * response.
+   * Whether more pages may follow. If the server omits the IsTruncated flag, a full page is treated
+   * as truncated. So is an empty page without a bucket name, because the SDK parses any unrelated
+   * XML document as such a page.
    */
   static boolean isTruncated(Boolean flag, String bucket, int entries, Integer maxKeys) {
     if (flag != null) {

@@ -13,15 +13,15 @@ import sh.crit.e2d.api.error.ErrorCode;
 /**
  * The settings for access to buckets.
  *
- * @param region empty for the region of the environment or the machine
+ * @param region the bucket's region; empty to use that of the environment or the machine
  * @param endpoint the URL of an S3 server other than Amazon's
  * @param spacesEndpoint the URL of a Spaces server other than DigitalOcean's
  * @param pathStyle whether the bucket is in the path instead of the host name
- * @param role the role to assume first
+ * @param role the IAM role to assume before accessing a bucket
  * @param timeout the time without progress after which a request is retried
  * @param partSize the size of the first parts of an upload, in bytes; later ones may be larger
- * @param copyPart larger objects are copied in parts of this size, because a copy request sends
- *     nothing until it is done, and so must not take long
+ * @param copyPart the size in bytes above which an object is copied in parts of this size. A copy
+ *     request shows no progress until it is done, so a long one would time out
  */
 public record S3Settings(
     Optional<String> region,
@@ -34,9 +34,9 @@ public record S3Settings(
     int partSize,
     long copyPart) {
   /**
-   * The role to assume. None is assumed if both values are empty.
+   * The IAM role to assume. None is assumed if both values are empty.
    *
-   * @param arn empty for the role of the credentials
+   * @param arn the role's ARN; empty for the role that the credentials already have
    * @param session the name of the role's sessions
    */
   record Role(Optional<String> arn, Optional<String> session) {}

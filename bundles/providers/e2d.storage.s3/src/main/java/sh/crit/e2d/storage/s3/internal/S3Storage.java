@@ -19,16 +19,17 @@ import sh.crit.e2d.spi.storage.Store;
       StorageProvider.SCHEMES_PROPERTY + "=https"
     },
     configurationPid = "sh.crit.e2d.storage.s3",
-    // The configuration is required, because without it the component would call the wrong server.
+    // Require the configuration, because without it the component could start with the default
+    // endpoint and contact the wrong server.
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = S3Settings.Config.class)
 public final class S3Storage implements StorageProvider {
   private final S3Settings settings;
 
-  /** The shared connections, keyed by the query of the URL. */
+  /** The state that stores share, keyed by the URL's query, which holds a store's own settings. */
   private final Map<String, S3Connection> connections = new ConcurrentHashMap<>();
 
-  /** Called by the framework, and again whenever the configuration changes. */
+  /** Called by the OSGi framework at activation, and again whenever the configuration changes. */
   @Activate
   public S3Storage(S3Settings.Config config) throws E2dException {
     this(S3Settings.of(config));

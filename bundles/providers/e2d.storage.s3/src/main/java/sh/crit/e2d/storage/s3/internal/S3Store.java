@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** The objects in one folder of a bucket. An object's version is its entity tag. */
+/** A backup store in one folder of an S3 bucket. An object's version is its entity tag. */
 final class S3Store implements Store {
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
@@ -85,7 +85,8 @@ final class S3Store implements Store {
     try {
       return S3ObjectStream.open(bucket, key, Optional.empty(), offset);
     } catch (E2dException e) {
-      // The offset is at the end of the object, and S3 refuses an empty range.
+      // Return an empty stream if the offset is at the end of the object, because S3 rejects an
+      // empty range.
       if (e.getCause() instanceof AwsServiceException answer
           && answer.statusCode() == RANGE_NOT_SATISFIABLE) {
         return InputStream.nullInputStream();

@@ -13,8 +13,8 @@ import sh.crit.e2d.spi.storage.Upload;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Sends parts as they become full. An object that fits into one part is sent at the end, as a
- * whole.
+ * Uploads an object to S3, and sends each part as it becomes full. An object that fits into one
+ * part is sent at the end, in a single request.
  */
 final class S3Upload implements Upload {
   private final S3Bucket bucket;
@@ -62,7 +62,7 @@ final class S3Upload implements Upload {
     while (taken < count) {
       usable();
       int size = sizes.of(parts == null ? 1 : parts.next());
-      // A full part is only sent when more data follows, because the last one must not be empty.
+      // A full part is sent only when more data follows, because the last part must not be empty.
       if (buffer.length() == size) {
         send();
       } else {

@@ -27,9 +27,9 @@ import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 
-/** The versions in a bucket with versioning. */
+/** Lists, reads and erases the object versions in a bucket that has S3 versioning. */
 record S3Versions(S3Bucket bucket) implements OldVersions {
-  /** The ID of an object that was written while versioning was off. */
+  /** The version ID of an object that was written while versioning was off. */
   private static final String NO_ID = "null";
 
   @Override
@@ -62,7 +62,10 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
         new Cursor(page.nextKeyMarker(), page.nextVersionIdMarker()).orAfter(last));
   }
 
-  /** Merges versions and delete markers, which the SDK returns separately, with a stable sort. */
+  /**
+   * Merges versions and delete markers, which the SDK returns separately. They are sorted by name,
+   * newest first, and the sort is stable for equal times.
+   */
   private List<Version> versions(ListObjectVersionsResponse page) {
     return Stream.concat(
             page.versions().stream()
@@ -116,7 +119,8 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
             rules.stream()
                 .map(LifecycleRule::noncurrentVersionExpiration)
                 .filter(Objects::nonNull)
-                // MinIO also accepts a rule with a number of versions but no age.
+                // Treat a missing age as zero. MinIO accepts a rule that limits only the number of
+                // versions.
                 .map(expiry ->
                     Duration.ofDays(Objects.requireNonNullElse(expiry.noncurrentDays(), 0)))
                 .min(Comparator.naturalOrder()),
@@ -145,8 +149,12 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
     }
   }
 
-  /** Whether a rule applies to full or incremental backups, which have no tags. */
-  // Rules from before 2016, and those of some tools, have their prefix outside of a filter.
+  /**
+   * Whether a rule applies to full or incremental backups. A rule that filters by tags never does,
+   * because backups have no tags.
+   */
+  // The deprecated prefix() is needed, because rules from before 2016, and those of some tools,
+  // have their prefix outside of a filter.
   @SuppressWarnings("deprecation")
   private static boolean covers(LifecycleRule rule, String newest) {
     LifecycleRuleFilter filter =
@@ -160,7 +168,7 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
     return rule.status() == ExpirationStatus.ENABLED
         && !tags
         &&
-        // The names in these folders begin with the year.
+        // The names in these folders begin with the year, hence the 2.
         Stream.of(newest + ".history/2", newest + ".deltas/2")
             .anyMatch(names -> names.startsWith(prefix) || prefix.startsWith(names));
   }
@@ -177,7 +185,7 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
       bucket.call(key, s3 -> s3.deleteObject(r -> r.bucket(bucket.name()).key(key).versionId(id)));
       return Erasure.ERASED;
     } catch (E2dException e) {
-      // MinIO answers 400 for a version that is locked.
+      // Treat any rejection as a refused deletion, because MinIO answers 400 for a locked version.
       if (e.code() == ErrorCode.STORAGE_UNUSABLE && e.getCause() instanceof AwsServiceException) {
         return isMinio(head.orElseThrow()) ? Erasure.UNRELIABLE : Erasure.REFUSED;
       }
@@ -186,8 +194,8 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
   }
 
   /**
-   * Whether the server is MinIO, which supports forced deletion, and lets a writer choose the ID
-   * and the time of a version.
+   * Whether the server is MinIO, where a refused deletion does not prove that versions are safe.
+   * MinIO supports forced deletion, and lets a writer choose the ID and the time of a version.
    */
   private static boolean isMinio(HeadObjectResponse answer) {
     return answer.sdkHttpResponse().firstMatchingHeader("Server").orElse("").startsWith("MinIO");

@@ -11,8 +11,8 @@ import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Asks the server to encrypt each new object. Amazon refuses the encryption headers in any request
- * that does not start a new object.
+ * Asks the server to encrypt each new object. Only requests that start a new object get the
+ * encryption headers, because Amazon rejects them in all others.
  *
  * @param kind the value of {@code x-amz-server-side-encryption}
  */

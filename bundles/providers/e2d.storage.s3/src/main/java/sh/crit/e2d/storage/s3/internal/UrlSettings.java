@@ -10,9 +10,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Reads the settings in the query of an {@code s3://} URL. Such a URL takes no settings from the
- * configuration, because those are meant for another server. Messages never quote a value, because
- * people put secrets into URLs.
+ * Parses the settings in the query of an {@code s3://} URL. A URL with a query inherits no settings
+ * from e2d's configuration, because those are meant for another server. Error messages never quote
+ * a value, because people put secrets into URLs.
  */
 final class UrlSettings {
   private record Form(String pattern, String advice) {}

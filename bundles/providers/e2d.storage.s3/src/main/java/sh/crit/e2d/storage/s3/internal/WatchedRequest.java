@@ -29,14 +29,15 @@ final class WatchedRequest implements ExecutableHttpRequest {
       Consumer<WatchedRequest> ended) {
     this.started = started;
     this.ended = ended;
-    // Remove Expect, because the JDK waits five seconds for a response to it from servers that do
-    // not support it.
+    // Remove the Expect header. If a server does not support it, the JDK waits five seconds for a
+    // 100 Continue response.
     HttpExecuteRequest.Builder copy =
         HttpExecuteRequest.builder()
             .request(request.httpRequest().copy(r -> r.removeHeader("Expect")));
     request.metricCollector().ifPresent(copy::metricCollector);
     if (request.httpRequest().method() == SdkHttpMethod.PUT) {
-      // Without a body the JDK sends no Content-Length, and Ceph then refuses to copy a part.
+      // Give every PUT at least an empty body. Without a body the JDK sends no Content-Length, and
+      // Ceph then refuses to copy a part.
       copy.contentStreamProvider(InputStream::nullInputStream);
     }
     request
@@ -120,8 +121,9 @@ final class WatchedRequest implements ExecutableHttpRequest {
   }
 
   /**
-   * The answer's body. Reports when the body ends or is closed. The thread that reads the body may
-   * differ from the thread that made the request.
+   * The response body. Reports the end of the request when the body ends or is closed. Each read
+   * records its thread for the interrupt check, because it may differ from the thread that made the
+   * request.
    */
   private final class Received extends FilterInputStream {
     Received(InputStream in) {
