@@ -2,7 +2,10 @@ package sh.crit.e2d.doctor;
 
 import java.util.concurrent.TimeUnit;
 
-/** The bounds of how far another clock is ahead, in milliseconds; negative if it is behind. */
+/**
+ * Bounds on how far another clock is ahead of the local clock, in milliseconds. They are negative
+ * if the other clock is behind.
+ */
 public record ClockOffset(long least, long most) {
   /**
    * Computes the offset from the time in a response that has just arrived. The other clock may have

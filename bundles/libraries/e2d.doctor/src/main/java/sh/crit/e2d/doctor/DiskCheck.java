@@ -28,15 +28,15 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  * Measures how long the data directory's disk takes to sync. It leaves no file or directory behind.
  * Thread-safe.
  *
- * <p>An in-memory file system causes a warning. The check fails if the median is half of etcd's
- * heartbeat interval or more, or if the disk is not mounted, cannot be written, or is stalled.
+ * <p>An in-memory file system causes a warning. The check fails if the median sync time is at least
+ * half of etcd's heartbeat interval, or if the disk cannot be written or is stalled.
  */
 public final class DiskCheck {
   private static final int SYNCS = 200;
   private static final Duration MEASURING = Duration.ofSeconds(2);
   private static final long TIMEOUT_SECONDS = 8;
 
-  /** The 99th percentile of the sync time that etcd's documentation recommends. */
+  /** etcd's documentation recommends this limit for the 99th percentile of the sync time. */
   private static final double ADVISED_MILLIS = 10;
 
   private static final String FASTER =
@@ -123,7 +123,7 @@ public final class DiskCheck {
     try {
       return Set.of("tmpfs", "ramfs").contains(Files.getFileStore(place).type());
     } catch (IOException e) {
-      // Java does not find the mount in some containers.
+      // In some containers Java cannot find the mount, so assume a disk.
       return false;
     }
   }

@@ -13,7 +13,7 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 
-/** The text of {@code e2d doctor}, which the node and the command line both print. */
+/** Formats the output of {@code e2d doctor}, for both the node and the command line. */
 public final class DoctorText {
   private DoctorText() {}
 

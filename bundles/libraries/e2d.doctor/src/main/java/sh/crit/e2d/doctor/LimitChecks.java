@@ -13,10 +13,10 @@ import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * Checks the limits of memory and of open files.
+ * Checks a process's limits on memory and open files.
  *
  * @param proc a directory with the layout of /proc
- * @param pid the process ID of etcd, or of a stand-in process while etcd is not running
+ * @param pid the process ID of etcd, or of e2d while etcd is not running
  * @param subject the name of that process in the findings
  */
 public record LimitChecks(String node, Path proc, long pid, String subject) {
@@ -39,7 +39,8 @@ public record LimitChecks(String node, Path proc, long pid, String subject) {
   }
 
   /**
-   * Compares the memory with the quota of the database, which is {@link Long#MAX_VALUE} for none.
+   * Compares the memory limit with etcd's database quota, which is {@link Long#MAX_VALUE} if there
+   * is no quota.
    */
   public Finding memory(long quotaBytes) {
     ControlGroups.MemoryLimit limit = new ControlGroups(proc, pid).memory().orElse(null);
@@ -82,7 +83,7 @@ public record LimitChecks(String node, Path proc, long pid, String subject) {
             .formatted(HumanText.size(needed), EtcdQuota.FLAG));
   }
 
-  /** Checks that there are enough file descriptors, of which each client's connection takes one. */
+  /** Checks that there are enough file descriptors. Each client connection takes one. */
   public Finding files() {
     OptionalLong known = fileLimit();
     if (known.isEmpty()) {

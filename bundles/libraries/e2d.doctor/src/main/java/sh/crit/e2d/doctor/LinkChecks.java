@@ -25,9 +25,9 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  * <p>The shortest of five round trips causes a warning if it is at least half of the heartbeat
  * interval, and a failure if it exceeds a tenth of the election timeout.
  *
- * <p>Behind a TCP proxy, such as the sidecar of a service mesh, ports, round trips and packets are
- * checked only as far as the proxy. Behind a proxy or NAT, a warning about a rejected client shows
- * the address of the proxy.
+ * <p>If there is a TCP proxy, such as the sidecar of a service mesh, the checks of ports, round
+ * trips and packets only cover the path to the proxy. Behind a proxy or NAT, a warning about a
+ * rejected client shows the address of the proxy.
  *
  * @param node the name of this node
  * @param other the name of the other node; empty if it is not known

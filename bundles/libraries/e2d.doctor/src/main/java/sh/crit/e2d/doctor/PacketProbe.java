@@ -14,8 +14,8 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * Detects MTU black holes: paths that drop large packets without notifying the sender.
  *
  * <p>The probe writes more than its small send buffer holds. The socket becomes writable again when
- * the remote kernel has acknowledged the data, so the remote application need not respond. All
- * versions of gossip discard these bytes without a warning.
+ * the remote kernel has acknowledged the data, so the remote application need not respond. The
+ * probe is sent to a gossip port, where all versions of e2d discard these bytes without a warning.
  */
 final class PacketProbe {
   /** The probe's size: larger than a jumbo frame, and smaller than any receive window. */
@@ -24,8 +24,8 @@ final class PacketProbe {
   private static final int SEND_BUFFER = 2_048;
 
   /**
-   * Shorter than the two seconds after which gossip closes an idle connection, because that close
-   * must not count as a response.
+   * How long to wait for an acknowledgement. The gossip port closes an idle connection after two
+   * seconds, and the wait must end earlier, or the close would be mistaken for an acknowledgement.
    */
   private static final int WAIT_MILLIS = 1_500;
 

@@ -15,23 +15,26 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Measurements.Port;
 
 /**
- * One attempt to connect to a port, which the application behind the port does not notice.
+ * One attempt to connect to a port, made so that the listening application does not notice it.
  *
- * <p>etcd logs each connection to a TLS port that closes without a handshake, and handshakes are
- * expensive. So the probe delays the last packet of TCP's own handshake and resets the connection
- * instead. Only the two kernels take part, and a busy or hung application is as reachable as any
- * other.
+ * <p>etcd logs each connection to a TLS port that closes without a TLS handshake, and TLS
+ * handshakes are expensive. So the probe holds back the final ACK of the TCP handshake, and resets
+ * the connection instead. Only the two kernels take part, so the port of a busy or hung application
+ * also counts as open.
  *
- * <p>Without Linux's TCP_QUICKACK, etcd may log each probe, so the node then probes only every five
- * minutes.
+ * <p>This needs Linux's TCP_QUICKACK. Without it, etcd may log each probe, so the node then probes
+ * only every five minutes.
  *
- * <p>Connections are not kept open between probes, because they would pass a firewall that blocks
- * new ones.
+ * <p>Connections are not kept open between probes, because an established connection would still
+ * pass a firewall that blocks new connections.
  *
- * @param millis the round trip, if the port is open
+ * @param millis the round-trip time, if the port is open
  */
 public record PortProbe(HostPort address, Outcome outcome, long millis) {
-  /** Allows for one retransmission: Linux resends a lost first packet after one second. */
+  /**
+   * The connect timeout. It allows for one retransmission of the SYN, which Linux resends after one
+   * second.
+   */
   static final int TIMEOUT_MILLIS = 2_000;
 
   /** The result of an attempt. */
@@ -85,7 +88,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
   }
 
   private static boolean delaysAcknowledgements(Socket socket) throws IOException {
-    // On systems where TCP_QUICKACK has an effect, it is enabled on a new socket.
+    // Also check the option's value: where TCP_QUICKACK has an effect, a new socket has it enabled.
     boolean works =
         socket.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK)
             && socket.getOption(ExtendedSocketOptions.TCP_QUICKACK);
@@ -125,7 +128,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
     return !isOpen() && outcome != Outcome.UNTRIED;
   }
 
-  /** Describes a failure as a clause without a subject. The name of the node may be empty. */
+  /** Describes a failure as "cannot reach ...". The name of the other node may be empty. */
   public String problem(String node, Port port) {
     return "cannot reach the %s port%s at %s: %s"
         .formatted(word(port), node.isEmpty() ? "" : " of " + node, address, outcome.words);

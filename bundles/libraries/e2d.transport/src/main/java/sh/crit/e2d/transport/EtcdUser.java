@@ -25,13 +25,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Logs in as an etcd user, for the channels to all members of a cluster.
+ * Logs in as an etcd user, and adds the user's token to calls to all members of a cluster. No login
+ * happens while authentication is disabled.
  *
  * <p>etcd issues a token in exchange for name and password. It loses its tokens when it restarts,
  * and expires a token that was not used for some minutes. So a call that is refused because of its
- * token gets a new token and is retried, which is safe because etcd has not executed it. After a
- * restore, etcd waits for the revision that an old token refers to, so a call that times out
- * discards its token. No login happens while authentication is disabled.
+ * token gets a new token and is retried, which is safe because etcd has not executed the call.
+ *
+ * <p>The token is also discarded when a call times out, because after a restore etcd blocks a call
+ * with an old token while it waits for the revision that the token refers to.
  */
 public final class EtcdUser implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
@@ -42,8 +44,8 @@ public final class EtcdUser implements ClientInterceptor {
       List.of("invalid auth token", "revision of auth store is old");
 
   /**
-   * etcd's error messages for a call without a token. etcd may then have taken a user name from the
-   * client certificate.
+   * etcd's error messages for a call without a token. There are several, because etcd may take the
+   * user name from the client certificate instead.
    */
   private static final List<String> NO_TOKEN_ERRORS =
       List.of("user name is empty", "user name not found", "permission denied");
@@ -57,14 +59,15 @@ public final class EtcdUser implements ClientInterceptor {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * The number of consecutive login timeouts after which a login may exceed its call's deadline. On
-   * a busy CPU, etcd may never check a password within that deadline, and each attempt adds load.
+   * After this many consecutive login timeouts, a login may exceed its call's deadline. On a busy
+   * CPU, etcd may never manage to check a password within that deadline, and each attempt adds
+   * load.
    */
   private static final int HASTY_LOGINS = 3;
 
   private static final long PATIENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** With this header, a member without a leader refuses at once. */
+  /** With this header, a member that has no leader fails the call at once instead of blocking. */
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -78,8 +81,8 @@ public final class EtcdUser implements ClientInterceptor {
   private long forgottenNanos = System.nanoTime() - PAUSE_NANOS;
 
   /**
-   * The last refused login of each member. Refusals are kept per member, because a refusal also
-   * shows that this member has a quorum.
+   * The last refused login at each member. A refusal also shows that the member has a quorum, so it
+   * is not reused for other members.
    */
   private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
@@ -97,7 +100,8 @@ public final class EtcdUser implements ClientInterceptor {
   /**
    * Creates the user without logging in.
    *
-   * @param name empty for none; etcd may then use the name in the client's certificate
+   * @param name the user name, or empty to never log in; etcd may then use the name in the client's
+   *     certificate
    */
   public EtcdUser(String name, String password) {
     this(name, () -> password, false);
@@ -134,7 +138,7 @@ public final class EtcdUser implements ClientInterceptor {
     return token;
   }
 
-  /** Whether a refused call can succeed after a login, regardless of the kind of call. */
+  /** Whether a call was refused for a missing or outdated token, so that a login can help. */
   private boolean needsLogin(StatusRuntimeException failure, String used) {
     String text = String.valueOf(failure.getStatus().getDescription());
     List<String> reasons = used.isEmpty() ? NO_TOKEN_ERRORS : OUTDATED;
@@ -145,7 +149,8 @@ public final class EtcdUser implements ClientInterceptor {
    * Makes a call. If etcd requires a login, logs in and retries the call.
    *
    * @param channel the channel to the member that is called
-   * @param rpc sends the current token, and throws a StatusRuntimeException when it is refused
+   * @param rpc makes the call with the current token, and throws a StatusRuntimeException if etcd
+   *     refuses the call
    */
   public <T> T call(Channel channel, Supplier<T> rpc) {
     return call(channel, () -> LOGIN_NANOS, rpc);
@@ -153,9 +158,9 @@ public final class EtcdUser implements ClientInterceptor {
 
   /**
    * Makes a call, with a time limit for the login. A login blocks at a member without a quorum, and
-   * other members may have to be tried afterwards.
+   * the caller may still need time to try other members.
    *
-   * @param left the remaining time in nanoseconds
+   * @param left supplies the remaining time in nanoseconds
    */
   public <T> T call(Channel channel, LongSupplier left, Supplier<T> rpc) {
     String used = token;
@@ -239,7 +244,7 @@ public final class EtcdUser implements ClientInterceptor {
     // Allow only one long login. The member may be hung rather than busy, and the next calls must
     // then reach other members in time.
     timeouts.set(0);
-    // A token is hard to get at the moment, so keep it even if the next call times out.
+    // Logins are slow at the moment, so keep the new token even if the next call times out.
     forgottenNanos = System.nanoTime() + PATIENT_NANOS;
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
@@ -270,8 +275,8 @@ public final class EtcdUser implements ClientInterceptor {
   }
 
   /**
-   * Reports a login timeout as a missing leader: the member has just answered, but issuing a token
-   * needs a quorum.
+   * Reports a login timeout as a missing leader. The member is reachable, because it has just
+   * answered the call, but it needs a quorum to issue a token.
    */
   private StatusRuntimeException noLogin(StatusRuntimeException timeout) {
     return Status.UNAVAILABLE

@@ -6,7 +6,7 @@ import io.grpc.Status;
 public final class GrpcStatusText {
   private GrpcStatusText() {}
 
-  /** The member's message, or the problem of the connection. */
+  /** Returns the etcd member's error message, or a description of the connection problem. */
   public static String of(Status status) {
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return "no answer in time";

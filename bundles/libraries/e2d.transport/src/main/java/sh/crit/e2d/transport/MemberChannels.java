@@ -11,8 +11,8 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
- * gRPC channels to the members of a cluster. Memory limits, idle times and retries are up to the
- * clients.
+ * Builds gRPC channels to the members of a cluster. The callers are responsible for memory limits,
+ * idle timeouts and retries.
  */
 public final class MemberChannels {
   private static final int CONNECT_MILLIS = 3000;
@@ -22,7 +22,7 @@ public final class MemberChannels {
 
   /**
    * Creates an event loop with one daemon thread, which is enough for the channels to all members.
-   * The type is deprecated in Netty 4.2, but it is the only one that also exists in 4.1, which
+   * NioEventLoopGroup is deprecated in Netty 4.2, but its replacement does not exist in 4.1, which
    * applications that use e2db may depend on.
    */
   @SuppressWarnings("deprecation")
@@ -43,7 +43,7 @@ public final class MemberChannels {
         .eventLoopGroup(eventLoop)
         .channelType(NioSocketChannel.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        // Ignore the proxy from the environment variables: cluster members are never behind it.
+        // Ignore any proxy set in environment variables: cluster members are never behind it.
         .proxyDetector(address -> null)
         .disableServiceConfigLookUp()
         .disableRetry();

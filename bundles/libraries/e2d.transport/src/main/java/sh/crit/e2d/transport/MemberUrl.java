@@ -18,7 +18,7 @@ public record MemberUrl(String host, int port, boolean tls) {
 
   private static final int LARGEST_PORT = 65535;
 
-  /** Empty if the text is not {@code http[s]://HOST:PORT}. */
+  /** Parses a URL; returns empty if the text is not {@code http[s]://HOST:PORT}. */
   public static Optional<MemberUrl> parse(String text) {
     Matcher url = FORM.matcher(text);
     if (!url.matches()) {

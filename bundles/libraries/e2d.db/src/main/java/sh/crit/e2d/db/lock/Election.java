@@ -6,10 +6,10 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * An election, which has one leader at a time that every client can look up. Safe for use by
- * several threads.
+ * A leader election. It has at most one leader at a time, and every client can look up that leader.
+ * Safe for use by several threads.
  *
- * <p>The leader holds a lock with a value; the description of {@link Locks} applies to it.
+ * <p>The leader holds a lock with a value, so the documentation of {@link Locks} applies here too.
  */
 @ProviderType
 public interface Election {
@@ -17,7 +17,7 @@ public interface Election {
    * Waits to become the leader. Candidates are elected in the order of their calls.
    *
    * @param value the value that other clients see, for example an address
-   * @param timeout zero to try once
+   * @param timeout how long to wait; zero to try once
    * @return empty if another client was the leader until the timeout
    * @throws E2dbException UNAVAILABLE, CLOSED
    */

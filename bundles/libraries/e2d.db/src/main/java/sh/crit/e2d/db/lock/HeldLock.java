@@ -13,8 +13,9 @@ public interface HeldLock extends AutoCloseable {
   String name();
 
   /**
-   * Returns a fencing token, which is greater than those of all earlier holders. A system to which
-   * the holders write should refuse a token that is smaller than one it has seen.
+   * Returns a fencing token, which is greater than the tokens of all earlier holders. An external
+   * system that the holders write to should refuse a token that is smaller than one it has already
+   * seen.
    */
   long token();
 
@@ -24,17 +25,17 @@ public interface HeldLock extends AutoCloseable {
   boolean isHeld();
 
   /**
-   * Sets a callback for the loss of the lock, whatever the cause. It runs at once if the lock is
-   * already lost, and never if the lock is closed first.
+   * Sets a callback for the loss of the lock, whatever the cause. The callback runs at once if the
+   * lock is already lost, and never if the lock is closed first.
    *
-   * @param notice receives the reason, once, in a thread of the lock or in the thread that closes
-   *     the database
+   * @param notice is called once with the reason, in a background thread of the lock or in the
+   *     thread that closes the database
    */
   void onLoss(Consumer<String> notice);
 
   /**
-   * Releases the lock. If etcd does not answer within the timeout of an operation, the lock is
-   * released after its time to live.
+   * Releases the lock. If etcd does not respond within the operation timeout, the lock is released
+   * when its time to live expires.
    */
   @Override
   void close();

@@ -7,7 +7,7 @@ package sh.crit.e2d.db.watch;
  * @param <T> the row
  */
 public sealed interface Change<T> {
-  /** Returns the current row; for a deleted one its last state. */
+  /** Returns the row after the change, or the last state of a deleted row. */
   T row();
 
   /** A row that did not exist before. */

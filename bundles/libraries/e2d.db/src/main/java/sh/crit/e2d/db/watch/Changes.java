@@ -6,8 +6,8 @@ import java.util.List;
  * The changes of one transaction to the rows of a query, or all rows after a reset.
  *
  * @param revision etcd's revision, which is the same for all tables that the transaction wrote
- * @param reset whether everything known before must be discarded. The list then has all rows of
- *     this revision, as inserted
+ * @param reset whether the caller must discard all rows that it has received so far. The list then
+ *     contains all rows at this revision, as insertions
  * @param list the changes, in key order
  * @param <T> the row
  */

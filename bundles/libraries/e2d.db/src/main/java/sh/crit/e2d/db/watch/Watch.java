@@ -6,9 +6,8 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * Returns the changes of a query's rows, from {@link sh.crit.e2d.db.Query#watch()}. Each
- * transaction is delivered completely, once, and in order. Not thread-safe, except for {@link
- * #close}.
+ * A watch on the rows of a query, created by {@link sh.crit.e2d.db.Query#watch()}. Each transaction
+ * is delivered completely, once, and in order. Not thread-safe, except for {@link #close}.
  *
  * <p>After a broken connection the watch resumes where it stopped. If etcd has compacted the missed
  * changes, the next result is a {@link Changes#reset}. At most one response from etcd is read
@@ -19,19 +18,20 @@ import sh.crit.e2d.db.E2dbException;
 @ProviderType
 public interface Watch<T> extends AutoCloseable {
   /**
-   * Waits for the next changes. The call may exceed the timeout by a second if no member answers,
-   * and by the time needed to read the rows of a reset.
+   * Waits for the next changes. The call may exceed the timeout by a second if no etcd member
+   * answers, and by the time needed to read the rows of a reset.
    *
-   * @return empty if there were none in time, or no member of etcd could be reached
-   * @throws E2dbException CLOSED; REFUSED; SCHEMA_DIFFERS if a newer model has written a row
+   * @return empty if no changes arrived in time, or no etcd member could be reached
+   * @throws E2dbException CLOSED; REFUSED; SCHEMA_DIFFERS if an application with a newer model has
+   *     written a row
    */
   Optional<Changes<T>> next(Duration timeout);
 
   /**
-   * Returns the revision up to which all changes have been returned. {@link
-   * sh.crit.e2d.db.Query#watch(long)} can continue from here, also in another process. It is 0
-   * before the first changes. It also grows while nothing changes, but only about every ten
-   * minutes, depending on etcd's settings.
+   * Returns the revision up to which all changes have been returned, or 0 before the first changes.
+   * {@link sh.crit.e2d.db.Query#watch(long)} can resume from this revision, even in another
+   * process. While no row changes, the revision still advances, but only about every ten minutes,
+   * depending on etcd's settings.
    */
   long revision();
 

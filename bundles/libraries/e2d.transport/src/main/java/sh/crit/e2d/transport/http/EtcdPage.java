@@ -13,11 +13,11 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * One request for a page that etcd serves by HTTP/1, such as its health or its metrics. It uses no
- * proxy, follows no redirect and keeps no connection.
+ * One request for a page that etcd serves over HTTP/1, such as its health or its metrics. The
+ * request uses no proxy, follows no redirect and keeps no connection open.
  *
- * <p>The JDK's newer {@code HttpClient} refuses hosts with underscores, which etcd accepts. It also
- * has no timeout for a body.
+ * <p>The JDK's newer {@code HttpClient} is not used, because it refuses host names with
+ * underscores, which etcd accepts, and has no timeout for reading the body.
  */
 public final class EtcdPage implements AutoCloseable {
   private final HttpURLConnection connection;
@@ -67,7 +67,7 @@ public final class EtcdPage implements AutoCloseable {
     return new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
   }
 
-  /** Whether the answer has a header with this value, in upper or lower case. */
+  /** Whether the response has a header with this value, ignoring case. */
   public boolean hasHeader(String name, String value) {
     return value.equalsIgnoreCase(connection.getHeaderField(name));
   }

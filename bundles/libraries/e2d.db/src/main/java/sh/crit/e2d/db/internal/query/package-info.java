@@ -1,2 +1,2 @@
-/** Filters, plans and their execution. */
+/** Query filters, query plans, and the execution of those plans. */
 package sh.crit.e2d.db.internal.query;

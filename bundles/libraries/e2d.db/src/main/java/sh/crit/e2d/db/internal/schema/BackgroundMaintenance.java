@@ -31,13 +31,13 @@ public final class BackgroundMaintenance {
   private final Etcd etcd;
   private final TableMaintenance maintenance;
 
-  /** The latest maintenance task of each table, by the key of its description. */
+  /** The latest maintenance task of each table, by the etcd key of the table's description. */
   private final Map<ByteString, Work> tasks = new ConcurrentHashMap<>();
 
   /**
    * A maintenance task for a table.
    *
-   * @param row the class of its rows; another class may need further maintenance
+   * @param row the row class that the task uses; another row class may need further maintenance
    */
   private record Work(Class<?> row, CompletableFuture<Void> end) {}
 
@@ -106,11 +106,11 @@ public final class BackgroundMaintenance {
   }
 
   /**
-   * Waits until etcd confirms that a table needs no maintenance. A restore can undo finished
-   * maintenance.
+   * Waits until etcd confirms that a table needs no maintenance. A finished task is not proof
+   * enough, because a restore can undo its work.
    *
    * @return false if the maintenance does not finish in time
-   * @throws RuntimeException the failure of the maintenance
+   * @throws RuntimeException if the maintenance has failed
    */
   public boolean await(OpenTable table, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.awaitMigration");

@@ -12,16 +12,18 @@ import sh.crit.e2d.db.internal.txn.Attempt;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
- * Restarts the build of a unique constraint when an application that does not declare the
- * constraint adds a duplicate, because a running build may already be past that row.
+ * Restarts the build of a unique constraint's index when an application that does not declare the
+ * constraint writes a duplicate row, because a running build may already have passed that row.
  *
- * <p>That application adds a marker with a revision to the list of incomplete indexes in the
- * table's description. No version of e2db completes a build if that list has changed, and every
- * version removes the marker together with the index.
+ * <p>The application adds a marker to the list of incomplete indexes in the table's description
+ * (its schema in etcd). A marker is a string with the index name and a revision. No version of e2db
+ * completes a build if that list has changed, and every version removes the marker together with
+ * the index.
  *
  * <p>Changing the description makes all concurrent calls retry, so further duplicates do not change
- * it again until a build begins. A build announces itself by replacing the marker. A build by e2db
- * 1.0.0 records its progress only after its first page of rows.
+ * it again until a build begins. A build announces that it has begun by replacing the marker. A
+ * build by e2db 1.0.0 is only visible once it has recorded progress, after its first page of rows,
+ * so a duplicate in that page always changes the description.
  */
 public final class BuildRestart {
   private static final String DUPLICATE = " has a duplicate after revision ";
@@ -31,8 +33,8 @@ public final class BuildRestart {
   private BuildRestart() {}
 
   /**
-   * Returns the description to write along with new duplicates; empty if no build can already be
-   * past them.
+   * Returns the description to write along with new duplicate rows; empty if no build can have
+   * passed those rows yet.
    *
    * @param row the lowest key of the duplicate rows
    */
@@ -64,8 +66,8 @@ public final class BuildRestart {
   }
 
   /**
-   * Returns the description that announces a build of the model's indexes; empty if no announcement
-   * is needed.
+   * Returns the description with markers that announce a build of the model's indexes; empty if
+   * none of those indexes has a marker for a duplicate.
    */
   static Optional<Description> announcement(Schemas.Stored at, TableModel model) {
     List<String> indexes =

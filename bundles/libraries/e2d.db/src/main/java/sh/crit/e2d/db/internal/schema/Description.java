@@ -22,18 +22,19 @@ import sh.crit.e2d.db.internal.model.Struct;
 import sh.crit.e2d.db.internal.model.TableModel;
 
 /**
- * A table's description as stored in etcd. It is always JSON, whatever the codec of the rows.
+ * A table's description (its schema and migration state) as stored in etcd. It is always JSON,
+ * whatever the codec of the rows.
  *
  * @param fields the field types by name; fields of embedded objects, including those in
  *     collections, are listed by path
  * @param required names of fields that are never null
  * @param encrypted names of encrypted fields; {@code *} for whole rows
- * @param secrets the IDs of the secrets in use: one, followed by the new one during a rotation;
- *     none without encryption
+ * @param secrets the ID of the encryption secret, followed by the new secret's ID during a
+ *     rotation; empty without encryption
  * @param indexes the indexed fields by name of the index
  * @param building indexes that are not complete yet, and the markers of {@link BuildRestart}
- * @param dropping the keys of indexes whose entries are being deleted
- * @param migrating the key after which rows may have an older version; empty if no row has one
+ * @param dropping the key prefixes of indexes whose entries are being deleted
+ * @param migrating the row key after which rows may have an older version; empty if no row does
  * @param dropped whether the whole table is being deleted
  */
 record Description(
@@ -128,13 +129,14 @@ record Description(
         dropping, migrating, dropped);
   }
 
-  /** Starts the rotation to another secret. */
+  /** Returns a copy in which the rotation to the given secret has started. */
   Description rotating(String next) {
     return withSecrets(List.of(secrets.get(0), next)).with(building, dropping, Optional.of(""));
   }
 
   /**
-   * Completes the rotation, and schedules the old secret's entries in these indexes for deletion.
+   * Returns a copy in which the rotation is complete, and the old secret's entries in the given
+   * encrypted indexes are scheduled for deletion.
    */
   Description rotated(List<IndexModel> hidden) {
     String previous = secrets.get(0);
@@ -144,8 +146,8 @@ record Description(
   }
 
   /**
-   * Returns this description with the progress of a pass over the rows. Returns empty if the
-   * description has changed since the pass began, so that the rows require other work.
+   * Returns a copy that records that a pass over the rows has reached the given key. Returns empty
+   * if no pass is pending, or if the required work has changed since the pass began.
    */
   Optional<Description> reached(Description begun, String key) {
     return migrating.isPresent() && requiresSameWork(begun)
@@ -163,7 +165,7 @@ record Description(
     return !building.isEmpty() || !dropping.isEmpty() || migrating.isPresent();
   }
 
-  /** Whether work remains for an application with that model. */
+  /** Whether maintenance work remains for an application with the given model. */
   boolean unfinished(TableModel model) {
     List<String> others = leftToOthers(model);
     boolean ownIndexes = others.size() < building.size();
@@ -171,13 +173,13 @@ record Description(
     return ownIndexes || rows || !dropping.isEmpty();
   }
 
-  /** Returns the names of the incomplete indexes that a model lacks, and their markers. */
+  /** Returns the incomplete indexes that the model does not declare, and their markers. */
   List<String> leftToOthers(TableModel model) {
     List<String> own = model.indexes().stream().map(IndexModel::name).toList();
     return building.stream().filter(name -> !own.contains(BuildRestart.indexOf(name))).toList();
   }
 
-  /** Omits the markers that do not concern an application with that model. */
+  /** Returns a copy without the markers of indexes that the model does not declare. */
   Description concerning(TableModel model) {
     List<String> relevant = new ArrayList<>(building);
     relevant.removeAll(leftToOthers(model).stream().filter(BuildRestart::isMarker).toList());
@@ -188,7 +190,7 @@ record Description(
     return building.stream().filter(name -> !BuildRestart.isMarker(name)).toList();
   }
 
-  /** Returns the table state that every operation needs in an application with that model. */
+  /** Returns the table's state as an application with the given model sees it. */
   TableState state(long revision, TableModel model) {
     Description own = of(model, codec);
     Set<String> more = new HashSet<>(fields.keySet());
@@ -205,9 +207,9 @@ record Description(
   }
 
   /**
-   * Extends this description of an application's model with the stored table's additional fields
-   * and indexes, if the application can work without knowing them. An application with an older
-   * model can thus keep running, and restart, alongside one with a newer model.
+   * Returns this description of an application's model, extended with the stored table's additional
+   * fields and indexes if both have the same version. An application with an older model can thus
+   * keep running, and restart, alongside an application with a newer model.
    */
   Description with(Description stored) {
     if (version != stored.version) {
@@ -239,7 +241,7 @@ record Description(
         dropped);
   }
 
-  /** Returns the model for callers that have no class for the rows. */
+  /** Derives a model from this description, for callers that have no class for the rows. */
   Schemas.Described described(long revision) {
     TableState state =
         new TableState(revision, Set.copyOf(incomplete()), secrets, TableState.Others.NONE);
@@ -316,8 +318,8 @@ record Description(
   }
 
   /**
-   * Parses the field types. Older descriptions do not list the fields of objects in collections
-   * separately, but in braces within the type, which are replaced by "object".
+   * Parses the field types. Older descriptions list the fields of objects in collections in braces
+   * within the type, rather than separately. The part in braces is replaced by "object".
    */
   private static Map<String, String> types(Object json) {
     Map<String, String> types = pairs(json);

@@ -6,13 +6,18 @@ import java.util.TreeMap;
 
 /** Tracks which rows have a value in one field. Not thread-safe. */
 final class FieldUsage {
-  /** The number of consecutive new rows that may lack a field by chance. */
+  /** This many consecutive rows may lack a field without indicating that it was removed. */
   private static final int CHANCE = 2;
 
   private final SortedMap<Long, Boolean> byCreateRevision = new TreeMap<>();
   private boolean missing;
 
-  /** Adds a row. The list has one element for each object in the row that can hold the field. */
+  /**
+   * Adds a row.
+   *
+   * @param present whether the field has a value, for each object in the row that can hold the
+   *     field
+   */
   void add(long createRevision, List<Boolean> present) {
     present.forEach(one -> byCreateRevision.merge(createRevision, one, Boolean::logicalOr));
     missing |= present.contains(false);
@@ -23,9 +28,9 @@ final class FieldUsage {
   }
 
   /**
-   * Whether applications still seem to write the field. A removed field stays in the description
-   * and in old rows, so the only sign of its removal is that more consecutive new rows lack it than
-   * ever before.
+   * Whether applications still seem to write the field. A field that was removed from the model
+   * stays in the table's description and in old rows. So the only sign of its removal is that the
+   * newest rows lack it, and that this gap is longer than any earlier gap.
    */
   boolean isStillWritten() {
     int longestGap = CHANCE;

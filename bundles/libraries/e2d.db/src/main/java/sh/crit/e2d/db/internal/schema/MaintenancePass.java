@@ -13,7 +13,7 @@ import sh.crit.e2d.db.internal.txn.Conflict;
 record MaintenancePass(Etcd etcd, int connection) {
   private static final int ATTEMPTS = 100;
 
-  /** Runs the work, and repeats it if {@link #verify} fails. */
+  /** Runs the work, and repeats it whenever {@link #verify} detects a reconnect. */
   static <R> R run(Etcd etcd, String table, Function<MaintenancePass, R> work) {
     for (int attempt = 1; ; attempt++) {
       try {

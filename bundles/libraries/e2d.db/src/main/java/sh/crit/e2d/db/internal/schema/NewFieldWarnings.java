@@ -18,9 +18,9 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 
 /**
- * Warns of new fields that are empty in existing rows although the developer probably expects a
- * value: fields with an initial value, and renamed fields. Only the application that adds a field
- * to the description warns, so restarts and rollbacks log nothing.
+ * Warns about new fields that are empty in existing rows although the developer probably expects a
+ * value: fields with an initial value, and renamed fields. Only the application that adds the field
+ * to the table's description in etcd warns, so restarts and rollbacks log nothing.
  */
 final class NewFieldWarnings {
   private static final Logger LOGGER = LoggerFactory.getLogger(NewFieldWarnings.class);
@@ -40,7 +40,7 @@ final class NewFieldWarnings {
   }
 
   /**
-   * Logs the warnings, and never fails. The rows are read only if the model alone is inconclusive.
+   * Logs the warnings, and never throws. Reads the rows only if the model is not enough to decide.
    */
   void log(Etcd etcd, Layout layout) {
     try {
@@ -73,7 +73,10 @@ final class NewFieldWarnings {
     return !oldFields.containsKey(path) && (parent.isEmpty() || oldFields.containsKey(parent));
   }
 
-  /** Returns the new fields with the same type and parent as a field that the model lacks. */
+  /**
+   * Returns the fields to which an old field may have been renamed: new fields with the same type
+   * and parent. Empty if the model still has the old field.
+   */
   private List<String> replacements(String old) {
     if (ownFields.containsKey(old)) {
       return List.of();

@@ -30,8 +30,8 @@ final class Repair {
   }
 
   /**
-   * Rewrites rows of older versions or secrets, and index entries that are missing or wrong;
-   * returns their number.
+   * Rewrites rows that have an older version or encryption secret, and index entries that are
+   * missing or wrong. Returns the number of rows and entries that were rewritten.
    */
   long rows(OpenTable table, List<ByteString> keys) {
     int perRow = 1;
@@ -66,8 +66,8 @@ final class Repair {
    * The correct state of a row.
    *
    * @param found the row's current state
-   * @param bytes the row's correct content; the same object as the value of {@code found} if that
-   *     is correct
+   * @param bytes the row's correct content; the same object as the value of {@code found} if the
+   *     row needs no change
    * @param entries the correct content of the row's index entries, by their keys
    * @param previousEntries the row's entries that are obsolete
    */
@@ -113,11 +113,12 @@ final class Repair {
   }
 
   /**
-   * Writes the parts of a row that are wrong. The transaction depends on the row only if something
-   * is wrong, because other clients may change the row constantly, and what they write is correct.
+   * Rewrites a row and its index entries where they are wrong. The commit requires the row to be
+   * unchanged only if something is rewritten, because other clients may change the row constantly,
+   * and their writes are correct.
    *
-   * @param claimed unique entries that this transaction has checked, with their rows; they may not
-   *     be in etcd yet
+   * @param claimed the row key for each unique entry that this transaction has reserved; these
+   *     entries may not be in etcd yet
    */
   private static long repair(
       Attempt attempt,
@@ -150,7 +151,8 @@ final class Repair {
   /**
    * Reserves an entry of a unique constraint for a row.
    *
-   * @return false if the row has a duplicate in a new constraint that this model lacks
+   * @return false if another row has the same value in a constraint that is still being built, and
+   *     that this application's model does not declare
    * @throws E2dbException NOT_UNIQUE for a duplicate in any other constraint
    */
   private static boolean claim(
@@ -199,7 +201,7 @@ final class Repair {
     return table.indexOf(entry).orElseThrow();
   }
 
-  /** Deletes entries that belong to no row; returns their number. */
+  /** Deletes the index entries that belong to no row, and returns how many were deleted. */
   long entries(OpenTable table, List<KeyValue> page) {
     long gone = 0;
     // Each entry takes two reads and one deletion.
@@ -232,9 +234,9 @@ final class Repair {
   }
 
   /**
-   * Whether a row still needs an entry. An overflow entry, which is a unique constraint's regular
-   * key followed by the row's key, is needed until the row owns the regular entry for its value, or
-   * has another value.
+   * Whether a row still needs an index entry. A row with a duplicate value in a unique constraint
+   * has an overflow entry, whose key is the regular entry's key followed by the row's key. The
+   * overflow entry is needed until the row owns the regular entry, or has another value.
    */
   private static boolean isNeeded(
       Attempt attempt, OpenTable table, KeyValue row, ByteString entry) {

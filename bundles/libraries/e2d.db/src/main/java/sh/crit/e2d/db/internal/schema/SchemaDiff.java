@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/**
- * The differences between a model and the table in etcd, grouped by what is needed to change the
- * table.
- */
+/** The differences between a model and the table in etcd, grouped by what each change requires. */
 final class SchemaDiff {
   private static final Map<String, Integer> WIDTH =
       Map.of("int8", 1, "int16", 2, "int32", 3, "int64", 4, "float32", 11, "float64", 12);
@@ -20,7 +17,7 @@ final class SchemaDiff {
   private final Description stored;
   private final Description model;
 
-  /** Changes that are impossible without another table. */
+  /** Changes that require copying the rows to another table. */
   private final List<String> impossible = new ArrayList<>();
 
   /** Changes that need a higher version and a migration. */
@@ -91,8 +88,8 @@ final class SchemaDiff {
   }
 
   /**
-   * Whether existing rows may already contain the object that has this field. A new object is
-   * always written with its fields.
+   * Whether existing rows may already contain the object that has this field. If the object is new
+   * too, no row can contain it without the field.
    */
   private boolean isOfOldObjects(String field) {
     int dot = field.lastIndexOf('.');
@@ -152,7 +149,7 @@ final class SchemaDiff {
     return newIndexes;
   }
 
-  /** Returns the keys of entries that are no longer needed. */
+  /** Returns the key prefixes of the indexes whose existing entries must be deleted. */
   Set<String> oldIndexes() {
     return oldIndexes;
   }

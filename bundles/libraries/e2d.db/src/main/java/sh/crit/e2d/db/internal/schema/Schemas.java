@@ -47,7 +47,7 @@ public final class Schemas {
   /** A description, if there is one, and the header of etcd's response. */
   record Lookup(Optional<Stored> stored, ResponseHeader header) {}
 
-  /** Reads a table's description at a revision, or the newest one for 0. */
+  /** Reads a table's description at a revision, or at the newest revision if that is 0. */
   Lookup lookUp(String table, long revision) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(layout.table(table)).setRevision(revision).build();
@@ -61,7 +61,7 @@ public final class Schemas {
     return new Stored(Description.decode(table, kv.getValue()), kv.getModRevision());
   }
 
-  /** Writes a description unless it has changed meanwhile; empty if it has. */
+  /** Writes a description. Returns empty instead if it has changed since the given revision. */
   Optional<Stored> write(Description description, long since) {
     return write(description, since, () -> {});
   }
@@ -81,10 +81,11 @@ public final class Schemas {
   }
 
   /**
-   * Deletes a description unless it has changed meanwhile. The table's removals key remains as a
-   * tombstone, which distinguishes a dropped table from one that was lost in a restore.
+   * Deletes a description unless it has changed since the given revision. The table's removals key,
+   * which every deletion writes, remains as a tombstone. It distinguishes a dropped table from a
+   * table that was lost in a restore.
    *
-   * @throws E2dbException CONFLICT if the same table still exists
+   * @throws E2dbException CONFLICT if the table still exists, because it was restored meanwhile
    */
   void remove(String table, long since, Runnable precondition) {
     ByteString key = layout.table(table);
@@ -111,7 +112,7 @@ public final class Schemas {
     return found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
   }
 
-  /** The model of a table whose class is unknown. */
+  /** A table's model as derived from its description, for callers that have no row class. */
   public record Described(TableInfo info, TableModel model, TableState state) {}
 
   /**
@@ -150,8 +151,8 @@ public final class Schemas {
   /**
    * Creates a table, or updates its description to match the model.
    *
-   * @param before checks the next state of an existing table before it is written
-   * @return the table's state; work may remain, see {@link #unfinished}
+   * @param before is called with an existing table's new state, to check it before it is written
+   * @return the table's state; maintenance work may remain, see {@link #unfinished}
    * @throws E2dbException SCHEMA_DIFFERS, WRONG_SECRET
    */
   public TableState open(
@@ -197,7 +198,9 @@ public final class Schemas {
     return read(table).map(stored -> stored.description().fields().keySet());
   }
 
-  /** Refuses a wrong secret before it is used for a row. */
+  /**
+   * Throws if the codec lacks one of the table's encryption secrets, before any row is accessed.
+   */
   private static void mustKnowSecrets(RowCodec codec, Description stored) {
     List<String> known = codec.sealer().secrets();
     if (codec.seals() && !known.containsAll(stored.secrets())) {
@@ -219,8 +222,8 @@ public final class Schemas {
     building.retainAll(wanted.indexes().keySet());
     Set<String> dropping = new LinkedHashSet<>(stored.dropping());
     dropping.addAll(differences.oldIndexes());
-    // Do not drop an index that the model declares. Another process may still be deleting its old
-    // entries, and must not delete the new ones.
+    // Do not drop an index that the model declares. Another process may still be deleting the
+    // index's old entries, and must not delete the new entries.
     wanted.indexes().forEach((name, of) -> dropping.remove(Description.place(name, of)));
     return wanted
         .withSecrets(stored.secrets())
@@ -231,8 +234,8 @@ public final class Schemas {
   }
 
   /**
-   * Returns where the pass over the rows continues. It starts again from the first row if every row
-   * needs more work.
+   * Returns the row key at which the migration continues. If the change adds work for every row,
+   * the migration starts again from the first row.
    */
   private static Optional<String> beginning(Description stored, boolean more) {
     return more ? Optional.of("") : stored.migrating();
@@ -274,14 +277,14 @@ public final class Schemas {
    * Reads the state of a table whose description has changed.
    *
    * @throws E2dbException SCHEMA_DIFFERS if the table does not match the model any more,
-   *     WRONG_SECRET if it uses a secret that is unknown here
+   *     WRONG_SECRET if the table uses a secret that the codec lacks
    */
   public TableState refresh(TableModel model, RowCodec codec) {
     Stored found = check(model, codec);
     return found.description().state(found.revision(), model);
   }
 
-  /** Returns the description, if it still matches model and secrets. */
+  /** Reads the description, and throws unless it matches the model and the codec's secrets. */
   Stored check(TableModel model, RowCodec codec) {
     return check(read(model.name()), model, codec);
   }
@@ -310,7 +313,7 @@ public final class Schemas {
   /**
    * Returns the state that a table had at a revision; empty if it did not match the model then.
    *
-   * @throws E2dbException WRONG_SECRET if it used a secret that is unknown here; COMPACTED
+   * @throws E2dbException WRONG_SECRET if the table used a secret that the codec lacks; COMPACTED
    */
   public Optional<TableState> at(long revision, TableModel model, RowCodec codec) {
     Optional<Stored> found =

@@ -24,9 +24,9 @@ import sh.crit.e2d.db.internal.txn.Transactions;
 import sh.crit.e2d.db.internal.txn.UniqueValues;
 
 /**
- * Maintains whole tables, in steps, while they are in use. Each step is a transaction, so that two
- * processes can do the same work, and the next application that opens the table resumes interrupted
- * work.
+ * Migrates, reindexes and drops tables in small steps, while they are in use. Each step is a
+ * transaction, so two processes can do the same work concurrently, and the next application that
+ * opens the table resumes interrupted work.
  */
 public final class TableMaintenance {
   private static final Logger LOGGER = LoggerFactory.getLogger(TableMaintenance.class);
@@ -59,13 +59,13 @@ public final class TableMaintenance {
     }
   }
 
-  /** Continues from the stored progress; returns true if there was nothing to do. */
+  /** Continues the migration from its stored progress; returns true if no work was left. */
   private boolean migrateOnce(OpenTable table, MaintenancePass pass) {
     String name = table.model().name();
     refresh(table);
     LastSeen since = table.seen();
-    // The description must still match this model. Otherwise indexes that are not built here could
-    // be recorded as complete.
+    // This also checks that the table's description still matches the model. Otherwise indexes that
+    // this application does not build could be recorded as complete.
     Schemas.Stored at = announce(table);
     Description now = at.description();
     table.state(now.state(at.revision(), table.model()));
@@ -90,8 +90,8 @@ public final class TableMaintenance {
   }
 
   /**
-   * Reads the description again to detect a restore. A dropped table is skipped, so that it is not
-   * recreated.
+   * Reads the table's description again to detect a restore. A dropped table is skipped, so that it
+   * is not recreated.
    */
   private void refresh(OpenTable table) {
     if (!table.dropped()) {
@@ -100,8 +100,8 @@ public final class TableMaintenance {
   }
 
   /**
-   * Reads the description and records in it that an index build has begun, so that a writer that
-   * adds a duplicate value changes the description again.
+   * Reads the description, and records in it that an index build begins. A writer that then adds a
+   * duplicate value changes the description again, which restarts the build.
    */
   private Schemas.Stored announce(OpenTable table) {
     Optional<Schemas.Stored> announced = Optional.empty();
@@ -177,9 +177,9 @@ public final class TableMaintenance {
   }
 
   /**
-   * Rotates a table to the first of the secrets with which it was opened. From the start of the
-   * rotation, rows are written with the new secret and have index entries for both secrets. Queries
-   * and unique constraints use the old secret's entries until the new entries are complete.
+   * Re-encrypts a table with the first of the secrets with which it was opened. From the start of
+   * the rotation, rows are written with the new secret and have index entries for both secrets.
+   * Queries and unique constraints use the old secret's entries until the new entries are complete.
    *
    * @return false if the new secret was already in use
    */
@@ -200,10 +200,10 @@ public final class TableMaintenance {
   }
 
   /**
-   * Migrates all rows without storing them, before the change affects applications with the older
-   * model.
+   * Migrates all rows in memory only, to find errors before the schema change affects applications
+   * with the older model.
    *
-   * @param next the next state of the table
+   * @param next the table with its state after the change
    * @throws E2dbException BAD_VALUE
    */
   public void dryRun(OpenTable next) {
@@ -273,10 +273,10 @@ public final class TableMaintenance {
   }
 
   /**
-   * Deletes everything under a prefix in small steps, so that other requests are served in between.
+   * Deletes all keys with a prefix in small steps, so that etcd serves other requests in between.
    *
-   * @param still whether the keys must still be deleted: another process may have deleted them, and
-   *     they may be in use again
+   * @param still tests whether the keys must still be deleted. Another process may have finished
+   *     the deletion, and the prefix may be in use again
    */
   private void clear(ByteString prefix, String table, Predicate<Description> still) {
     Pages.walk(
@@ -326,8 +326,8 @@ public final class TableMaintenance {
     Optional<Schemas.Stored> at = schemas.read(table);
     while (at.isPresent() && !at.get().description().dropped()) {
       check.run();
-      // Marking the table as dropped stops all writes to it, because every write compares the
-      // description.
+      // Marking the table as dropped stops all writes to it, because every write requires the
+      // description to be unchanged.
       Optional<Schemas.Stored> marked =
           schemas.write(at.get().description().asDropped(), at.get().revision());
       at = marked.isPresent() ? marked : schemas.read(table);

@@ -55,8 +55,8 @@ public final class TableOpener {
   }
 
   /**
-   * Reads a table's description again. After a restore, it does what a restart of the application
-   * would do, except that a dropped table is not created.
+   * Reads a table's description (its schema in etcd) again. After a restore, it opens the table as
+   * a restart of the application would, except that a dropped table is not recreated.
    *
    * @throws E2dbException SCHEMA_DIFFERS, WRONG_SECRET
    */
@@ -89,8 +89,9 @@ public final class TableOpener {
   }
 
   /**
-   * Whether the description that was written at a revision is missing from etcd's history. This
-   * reveals a restore that kept the cluster ID, even after the revision has caught up.
+   * Whether the description that was written at the known revision is missing from etcd's history.
+   * This reveals a restore that kept the cluster ID, even if the restored cluster has since reached
+   * its previous revision again.
    */
   private boolean lostDescription(OpenTable table, long known, Schemas.Lookup now) {
     if (now.stored().filter(stored -> stored.revision() < known).isPresent()) {
@@ -117,10 +118,14 @@ public final class TableOpener {
     return Schemas.matches(stored.description(), table.model(), table.codec());
   }
 
-  /** Whether a table that a restored cluster lacks was dropped, before or after the restore. */
+  /**
+   * Whether a table is missing from a restored cluster because it was dropped, either before or
+   * after the restore.
+   */
   private boolean wasDropped(OpenTable table, LastSeen seen, ResponseHeader now) {
     long tombstone = schemas.droppedAt(table.model().name());
-    // An older tombstone belongs to a previous table of this name, unless the revision went back.
+    // If the restore raised the revision, a tombstone that is older than the known description
+    // belongs to a previous table of this name. Otherwise any tombstone indicates a drop.
     boolean raised = seen.showsRestore(now) && now.getRevision() >= seen.revision();
     return seen.dropped() || tombstone > (raised ? table.state().revision() : 0);
   }

@@ -5,20 +5,20 @@ import java.util.Set;
 import sh.crit.e2d.db.internal.model.IndexModel;
 
 /**
- * The part of a table's description that every operation needs.
+ * The part of a table's description (its schema in etcd) that every operation needs.
  *
  * @param revision the revision at which the description was last changed; every read and write
- *     compares it
+ *     checks that it is still current
  * @param building indexes that are not complete yet: they are updated, but not read
- * @param secrets the IDs of the secrets in use, none without encryption. During a rotation there
- *     are two, and indexes have entries for both
+ * @param secrets the IDs of the encryption secrets in use; empty without encryption. During a
+ *     rotation there are two, and indexes have entries for both
  * @param others the fields and indexes that applications with a newer model have added
  */
 public record TableState(long revision, Set<String> building, List<String> secrets, Others others) {
 
   /**
-   * The fields and indexes of a table that this application's model lacks. Writers still keep them
-   * up to date.
+   * The fields and indexes of a table that this application's model lacks. Its writes still
+   * preserve these fields and update these indexes.
    *
    * @param fields the paths of the fields
    */
@@ -40,7 +40,7 @@ public record TableState(long revision, Set<String> building, List<String> secre
     return new TableState(revision, incomplete, secrets, others);
   }
 
-  /** Whether the same revision has another description, which only a restore can cause. */
+  /** Whether two states have the same revision but differ, which only a restore can cause. */
   public boolean contradicts(TableState other) {
     return revision == other.revision && !equals(other) && !content().equals(other.content());
   }
@@ -58,7 +58,7 @@ public record TableState(long revision, Set<String> building, List<String> secre
     return others.indexes().stream().filter(index -> building.contains(index.name())).toList();
   }
 
-  /** Returns the ID of the secret for reading indexes, which is the one with complete entries. */
+  /** Returns the ID of the secret for reading indexes: the secret whose entries are complete. */
   public String reading() {
     return secrets.isEmpty() ? "" : secrets.get(0);
   }

@@ -26,8 +26,8 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
  */
 public final class Attempt implements Reader {
   /**
-   * A count request also returns up to this many keys, so that the commit needs no extra request to
-   * find the most recently modified key.
+   * A count request also returns up to this many keys. The commit compares the most recently
+   * modified key of the range, and then needs no extra request to find it.
    */
   private static final int LISTED_BY_COUNT = 100;
 
@@ -39,8 +39,8 @@ public final class Attempt implements Reader {
   private final Map<ByteString, RangeResponse> seen = new HashMap<>();
 
   /**
-   * The pending writes, keyed by the prefix of the table's rows, because a transaction must see
-   * what it wrote through another model of the same table.
+   * The pending writes by key prefix of the table's rows. A table can be open with several models,
+   * and a transaction must see its own writes through all of them.
    */
   private final Map<ByteString, WriteSet> written = new LinkedHashMap<>();
 
@@ -73,10 +73,10 @@ public final class Attempt implements Reader {
   }
 
   /**
-   * A key that must exist when a transaction is committed.
+   * A key that must still exist when a transaction is committed.
    *
    * @param born the revision at which the key was created
-   * @param broken the exception to throw if the key does not exist
+   * @param broken the exception to throw if the key was deleted or recreated
    */
   public record Guard(ByteString key, long born, E2dbException broken) {}
 
@@ -109,9 +109,7 @@ public final class Attempt implements Reader {
     }
   }
 
-  /**
-   * Whether two objects represent the same table, but with different revisions of its description.
-   */
+  /** Whether both objects are the same table, but with different schema revisions. */
   private boolean differs(OpenTable table, OpenTable other) {
     return table.rows().equals(other.rows()) && state(table).revision() != state(other).revision();
   }
@@ -140,7 +138,7 @@ public final class Attempt implements Reader {
 
   /**
    * Returns the part of a range that a response covers. If the response is truncated, that part
-   * ends at the last key returned, or begins there in reverse order.
+   * ends at the last key returned (or begins at that key, for a descending read).
    */
   private static KeyRange reached(
       KeyRange range, RangeRequest.Builder request, RangeResponse response) {
@@ -236,7 +234,7 @@ public final class Attempt implements Reader {
     return row;
   }
 
-  /** Makes the sequence continue after a number, if the table has an auto-increment field. */
+  /** Makes auto-increment numbering continue after the given number, if the table uses it. */
   public void numberAfter(OpenTable table, long number) {
     numbers.reserve(table, writes(table), number);
   }
@@ -256,7 +254,8 @@ public final class Attempt implements Reader {
   /**
    * Replaces the row with the same key; empty if there is none.
    *
-   * @param checked whether a row that has changed since it was read is refused
+   * @param checked whether to refuse the row if its version field shows that the stored row has
+   *     changed since it was read
    */
   private Optional<Object> replace(OpenTable table, Object row, boolean checked) {
     ByteString key = table.model().keyOf(table.codec().document(row));
@@ -275,7 +274,7 @@ public final class Attempt implements Reader {
     return Optional.of(next);
   }
 
-  /** Preserves the fields that only applications with a newer model know. */
+  /** Returns the new row plus the old row's fields that only newer models declare. */
   private Map<String, Object> complete(
       OpenTable table, Map<String, Object> before, Map<String, Object> after) {
     Set<String> others = state(table).others().fields();
@@ -313,8 +312,8 @@ public final class Attempt implements Reader {
   }
 
   /**
-   * Reads arbitrary keys of the table, and returns one result for each. The commit depends on them
-   * only after a call of {@link #rely}.
+   * Reads arbitrary keys of the table, and returns one result for each. The commit checks that such
+   * a key is unchanged only if it is passed to {@link #rely}.
    */
   public List<Optional<KeyValue>> peek(OpenTable table, List<ByteString> keys) {
     use(table);
@@ -329,8 +328,8 @@ public final class Attempt implements Reader {
   }
 
   /**
-   * Returns the row to which an entry belongs, if that row still has the entry's value. The commit
-   * then depends on that row.
+   * Returns the key of the row that an index entry refers to, if that row still has the indexed
+   * value. The commit then requires that row to be unchanged.
    */
   public Optional<ByteString> holder(OpenTable table, KeyValue entry) {
     ByteString owner = table.owner(entry.getValue());
@@ -340,7 +339,7 @@ public final class Attempt implements Reader {
     return row.filter(one -> table.hasEntry(state(table), one, entry.getKey())).map(one -> owner);
   }
 
-  /** Returns the values that existing rows have for new unique constraints. */
+  /** Returns the values of existing rows for the unique constraints that are still being built. */
   UniqueValues uniqueValues(OpenTable table) {
     return table.uniqueValues(etcd, state(table));
   }
@@ -350,7 +349,9 @@ public final class Attempt implements Reader {
     return RowNumbers.greatest(etcd, table);
   }
 
-  /** Writes a key of the table directly, or deletes it if the value is null; for maintenance. */
+  /**
+   * Writes an etcd key of the table directly, or deletes it for a null value. Used by maintenance.
+   */
   public void raw(OpenTable table, ByteString key, ByteString value) {
     writes(table).raw(key, value);
   }

@@ -17,7 +17,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.txn.OpenTable.Sequence;
 
-/** Builds the etcd transaction of an attempt, and interprets its answer. */
+/** Builds the etcd transaction that commits an attempt, and interprets etcd's response. */
 final class Commit {
   private final Attempt attempt;
   private final Limits limits;
@@ -28,7 +28,7 @@ final class Commit {
   private final List<RequestOp> success = new ArrayList<>();
   private final List<RequestOp> failure = new ArrayList<>();
 
-  /** The handlers for the answers of the failure branch, in its order. */
+  /** One handler for each response of the transaction's failure branch, in the same order. */
   private final List<Consumer<RangeResponse>> verdicts = new ArrayList<>();
 
   private boolean changed;
@@ -84,22 +84,23 @@ final class Commit {
   }
 
   /**
-   * Returns the sequence for the next attempt. If a number was taken although the sequence is
-   * unchanged, some rows predate the sequence, so it continues after their greatest number.
+   * Returns the auto-increment sequence for the next attempt. If a number was already in use
+   * although the sequence is unchanged, some rows predate the sequence. Numbering then continues
+   * after the greatest number of any row.
    */
   private Sequence next(OpenTable table, Sequence used, Sequence found) {
     if (found.revision() != used.revision()) {
       return found;
     }
-    // The cached number may be higher than the sequence in etcd. This avoids searching the rows for
-    // the greatest number twice.
+    // Continue from the cached number, which may be higher than the sequence in etcd, so that the
+    // rows are not searched for the greatest number twice.
     return numberTaken
         ? new Sequence(Math.max(used.last(), attempt.greatestNumber(table)), used.revision())
         : used;
   }
 
   /**
-   * Checks a key that the commit required to be absent. An existing key is reported to the caller
+   * Checks a key that the commit required to be absent. If the key exists, the caller gets an error
    * only if all other reads of the transaction are current. Otherwise the transaction is retried,
    * because with current data it might not write the row.
    */
@@ -198,7 +199,7 @@ final class Commit {
             + " the limit in etcd and in E2dbConfig.withLimits");
   }
 
-  /** Updates the cached state of the tables. */
+  /** Updates the tables' cached revisions and sequences after a successful commit. */
   void applied(long revision) {
     attempt.tables().forEach(table -> table.seenAt(revision));
     for (WriteSet writes : attempt.written()) {
@@ -209,10 +210,10 @@ final class Commit {
   }
 
   /**
-   * Finds out why the commit was refused.
+   * Finds out why the commit's compares failed. If the method returns normally, the transaction is
+   * retried.
    *
-   * @throws E2dbException DUPLICATE_KEY or NOT_UNIQUE if that is the reason; otherwise the method
-   *     returns, and the transaction is retried
+   * @throws E2dbException DUPLICATE_KEY or NOT_UNIQUE if a key or a unique value already exists
    */
   void refused(TxnResponse response) {
     List<ResponseOp> answers = response.getResponsesList();

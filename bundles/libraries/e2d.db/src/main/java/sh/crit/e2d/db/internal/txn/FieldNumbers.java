@@ -24,7 +24,7 @@ final class FieldNumbers {
     this.etcd = etcd;
   }
 
-  /** Restores the previous numbers in the caller's own objects, because nothing was committed. */
+  /** Resets the numbers that were set in the caller's row objects, after a failed attempt. */
   void undo() {
     undo.forEach(Runnable::run);
   }
@@ -39,7 +39,7 @@ final class FieldNumbers {
     return value == null ? 0 : ((Number) value).longValue();
   }
 
-  /** Returns the row with the next number of the table. */
+  /** Returns the row with the table's next auto-increment number assigned. */
   Object next(OpenTable table, WriteSet writes, Object row) {
     FieldModel field = table.model().increment().orElseThrow();
     long next = writes.next(sequence(writes));
@@ -74,7 +74,7 @@ final class FieldNumbers {
     return numbered;
   }
 
-  /** Makes numbering continue after a number that the caller has set. */
+  /** Makes numbering continue after the number that the caller has set in a row. */
   void reserveOf(OpenTable table, WriteSet writes, Object row) {
     table.model().increment().ifPresent(field -> reserve(table, writes, number(field, row)));
   }
@@ -125,9 +125,9 @@ final class FieldNumbers {
   }
 
   /**
-   * Refuses a row that was changed since it was read.
+   * Throws if the row's version shows that the stored row has changed since the caller read it.
    *
-   * @param written the row as this transaction last wrote it, or the stored row if it has not
+   * @param written the row as this transaction last wrote it; the stored row if there was no write
    */
   static void requireCurrent(
       OpenTable table, Object row, Map<String, Object> stored, Map<String, Object> written) {

@@ -25,11 +25,12 @@ import sh.crit.e2d.db.internal.key.Layout;
 /**
  * Finds out whether a transaction was applied when its response is lost.
  *
- * <p>Each running transaction has a token, a key that no other transaction uses at that time. The
- * transaction compares the token's revision and writes its own ID there. If the ID is found later,
- * the transaction was applied. If not, the token is overwritten, and the transaction can never be
- * applied, because its compare fails. Tokens are reused, and are bound to a lease, so that the
- * tokens of a dead process are deleted. Safe for use by several threads.
+ * <p>Each running transaction has a token: an etcd key that no other transaction uses at that time.
+ * The transaction compares the token's revision, and writes its own ID to the token. If the
+ * response is lost and the token contains that ID, the transaction was applied. Otherwise this
+ * class overwrites the token, so that the compare fails if the transaction still arrives. Tokens
+ * are reused, and are attached to a lease, so that the tokens of a dead process are deleted. Safe
+ * for use by several threads.
  */
 final class IdempotencyTokens implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(IdempotencyTokens.class);
@@ -54,8 +55,8 @@ final class IdempotencyTokens implements AutoCloseable {
   private final Deque<Token> idle = new ArrayDeque<>();
 
   /**
-   * The leases of the tokens. New tokens use the last one; there are several if several threads
-   * started at once.
+   * The leases of the tokens. New tokens use the last lease. Threads that need a lease at the same
+   * time may each add one.
    */
   private final Deque<Lease> leases = new ArrayDeque<>();
 
@@ -85,7 +86,7 @@ final class IdempotencyTokens implements AutoCloseable {
     }
   }
 
-  /** A token, for one transaction at a time. */
+  /** A token, which one transaction at a time may use. */
   static final class Token {
     private final ByteString key;
     private final Lease lease;
@@ -159,7 +160,7 @@ final class IdempotencyTokens implements AutoCloseable {
   /**
    * Returns the lease for new tokens.
    *
-   * @param refused a lease that no longer exists, null for none
+   * @param refused a lease that etcd has rejected, and that must not be returned; may be null
    */
   private Lease lease(Lease refused) {
     synchronized (this) {
@@ -204,8 +205,8 @@ final class IdempotencyTokens implements AutoCloseable {
   }
 
   /**
-   * Drops all idle tokens after one was found to be deleted. The others are gone too if their
-   * leases have expired, or if the namespace was cleared.
+   * Discards all idle tokens. Called when a token turns out to be deleted, because the cause (an
+   * expired lease or a cleared namespace) may have deleted the other tokens too.
    */
   synchronized void lost() {
     idle.clear();
@@ -219,8 +220,8 @@ final class IdempotencyTokens implements AutoCloseable {
    */
   long resolve(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     try {
-      // If etcd responded, the transaction has finished, so reading the token is enough. etcd may
-      // also have no space left for overwriting the token.
+      // If etcd responded with an error, the transaction has finished, so reading the token is
+      // enough. Overwriting it could also fail, because etcd may be out of space.
       return doubt.refusal().isPresent()
           ? readOutcome(mark, transaction, doubt)
           : fence(mark, transaction, doubt);
@@ -244,8 +245,9 @@ final class IdempotencyTokens implements AutoCloseable {
   }
 
   /**
-   * Overwrites the token unless it contains the transaction's ID. The token is not reused, because
-   * this request may have been sent several times, and a delayed copy would overwrite a later ID.
+   * Overwrites the token unless it contains the transaction's ID. The token is not reused
+   * afterwards: this request may have been sent several times, and a delayed copy would overwrite
+   * the ID of a later transaction.
    */
   private long fence(Token mark, ByteString transaction, OutcomeUnknown doubt) {
     TxnRequest.Builder fence =

@@ -47,8 +47,8 @@ public record KeyRange(ByteString from, ByteString to) {
   }
 
   /**
-   * Returns fewer ranges that cover the given ranges and some keys between them. It merges the
-   * neighbours whose keys have the longest common prefix.
+   * Merges ranges into at most {@code most} ranges, which may also cover keys in between. The
+   * neighbours whose keys have the longest common prefix are merged first.
    */
   static List<KeyRange> joined(List<KeyRange> ranges, int most) {
     List<KeyRange> apart = new ArrayList<>();

@@ -4,12 +4,12 @@ import io.etcd.jetcd.api.ResponseHeader;
 import sh.crit.e2d.db.internal.etcd.Revisions;
 
 /**
- * The cluster and revision at which a table was last seen. The headers of etcd's responses are
- * compared with them, so that a restore is detected without an extra request.
+ * The cluster ID and revision at which a table was last seen. Comparing them with the headers of
+ * etcd's responses detects a restore without an extra request.
  *
  * @param cluster the cluster ID; 0 if unknown
  * @param revision the highest revision at which the table was read, written or watched
- * @param restores how many restores were detected. Anything that was read at a lower count is
+ * @param restores how many restores were detected. Data that was read while this count was lower is
  *     outdated
  * @param dropped whether the table has since been found to be dropped
  */
@@ -29,8 +29,8 @@ public record LastSeen(long cluster, long revision, long restores, boolean dropp
   }
 
   /**
-   * Advances the revision. A jump is ignored, so that a write does not hide a restore from the next
-   * read.
+   * Returns a copy with the given revision. A revision that goes back or jumps far ahead is
+   * ignored, so that a write does not hide a restore from the next read.
    */
   LastSeen atLeast(long reached) {
     return Revisions.isContinuous(revision, reached)

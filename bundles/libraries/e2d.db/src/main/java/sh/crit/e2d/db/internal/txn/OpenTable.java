@@ -31,7 +31,9 @@ import sh.crit.e2d.db.internal.schema.TableState;
  * threads.
  */
 public final class OpenTable {
-  /** The assumed size of a row until rows were read; large, so that the first page is small. */
+  /**
+   * The row size that is assumed until rows are read. It is large, to keep the first page small.
+   */
   private static final int UNKNOWN_ROW_BYTES = 4096;
 
   private static final List<String> NO_SECRET = List.of("");
@@ -48,16 +50,16 @@ public final class OpenTable {
   private volatile int connection;
   private volatile Consumer<Instant> expiryListener = time -> {};
 
-  /** The cached values of the rows for incomplete unique constraints; null until needed. */
+  /** The rows' values for the unique constraints that are still being built; null until needed. */
   private final AtomicReference<FutureTask<UniqueValues>> uniqueValues = new AtomicReference<>();
 
   private final RangeEnds ends = new RangeEnds();
   private volatile int rowBytes = UNKNOWN_ROW_BYTES;
 
   /**
-   * The last sequence number that was assigned to a row.
+   * The state of the auto-increment sequence: the last number that was assigned to a row.
    *
-   * @param revision the revision at which it was written; 0 if it was never written
+   * @param revision the revision at which the sequence was written; 0 if it was never written
    */
   public record Sequence(long last, long revision) {}
 
@@ -121,8 +123,8 @@ public final class OpenTable {
   }
 
   /**
-   * Records the connection. After a reconnect, discards the cached unique values, which a restore
-   * may have changed.
+   * Records the connection on which the table's description was read. After a reconnect, discards
+   * the cached unique values, which a restore may have changed.
    */
   public void connection(int current) {
     if (current != connection) {
@@ -181,14 +183,12 @@ public final class OpenTable {
         : layout.index(model.name(), index.name());
   }
 
-  /** Returns the prefix of an index's entries; for an encrypted index those of one secret. */
+  /** Returns the prefix of an index's entries. An encrypted index has one prefix per secret. */
   public ByteString index(IndexModel index, String secret) {
     return index.encrypted() ? Layout.ofSecret(index(index), secret) : index(index);
   }
 
-  /**
-   * Returns the keys of a row's entries in an index; for an encrypted index those of one secret.
-   */
+  /** Returns the keys of a row's entries in an index. The secret applies to encrypted indexes. */
   public List<ByteString> places(
       IndexModel index, String secret, ByteString key, Map<String, Object> document) {
     ByteString prefix = index(index, secret);
@@ -198,7 +198,7 @@ public final class OpenTable {
         .toList();
   }
 
-  /** Returns the key of the sequence. */
+  /** Returns the key of the auto-increment sequence. */
   public ByteString sequenceKey() {
     return layout.sequence(model.name());
   }
@@ -208,12 +208,12 @@ public final class OpenTable {
     return layout.removals(model.name());
   }
 
-  /** Returns the key prefix for the clocks of the clients that write expiry times. */
+  /** Returns the key prefix under which clients that write expiry times publish their clocks. */
   public ByteString clocks() {
     return layout.clocks(model.name());
   }
 
-  /** Returns the time at which a row expires; empty for never. */
+  /** Returns the time at which a row expires; empty if it never expires. */
   public Optional<Instant> expiry(Map<String, Object> document) {
     return model.expires().map(field -> (String) document.get(field.name())).map(Instant::parse);
   }
@@ -229,7 +229,7 @@ public final class OpenTable {
 
   /**
    * Returns the last known sequence, or null if it was never read. An outdated value is harmless,
-   * because commits compare it.
+   * because a commit checks that the sequence in etcd is unchanged.
    */
   Sequence sequence() {
     return sequence;
@@ -288,9 +288,9 @@ public final class OpenTable {
   }
 
   /**
-   * Returns the keys of a row's entries for unique constraints whose entries are not complete yet.
+   * Returns the keys of a row's entries in the unique constraints that are still being built.
    *
-   * @param document null for none
+   * @param document the row's fields; null if the row does not exist
    */
   Set<ByteString> newUnique(TableState at, ByteString key, Map<String, Object> document) {
     Set<ByteString> places = new LinkedHashSet<>();
@@ -325,10 +325,10 @@ public final class OpenTable {
   }
 
   /**
-   * Returns the key of the row to which an entry belongs.
+   * Returns the key of the row to which an index entry belongs.
    *
-   * @param value the entry's content: a copy of the row, or its key. After an index has switched
-   *     from one kind to the other, both exist until all entries are rewritten
+   * @param value the entry's content: a copy of the row, or the row's key. After an index has
+   *     switched from one form to the other, both forms exist until all entries are rewritten
    */
   public ByteString owner(ByteString value) {
     try {
@@ -341,7 +341,7 @@ public final class OpenTable {
     }
   }
 
-  /** Whether a row has an entry. */
+  /** Whether the row's values produce the given index entry. */
   public boolean hasEntry(TableState at, KeyValue row, ByteString entry) {
     ByteString key = row.getKey().substring(rows.size());
     return entries(at, key, codec.decode(key, row.getValue()), row.getValue()).containsKey(entry);
@@ -357,12 +357,12 @@ public final class OpenTable {
     return indexes(state).stream().filter(index -> entry.startsWith(index(index))).findFirst();
   }
 
-  /** Returns the type and index name of an entry, for error messages. */
+  /** Returns the row type and the name of an entry's index, for error messages. */
   String subject(ByteString entry) {
     return model.typeName() + "." + indexOf(entry).map(IndexModel::name).orElse("");
   }
 
-  /** Returns the range of everything below a prefix. */
+  /** Returns the range of all keys with a prefix. */
   public static KeyRange below(ByteString prefix) {
     return new KeyRange(prefix, KeyBytes.endOf(prefix));
   }

@@ -20,7 +20,10 @@ public final class Pages {
 
   private static final int FIRST_READ = 16;
 
-  /** The approximate number of bytes per request, estimated from the previous response. */
+  /**
+   * The target size of a response. The number of keys to request is estimated from the previous
+   * response.
+   */
   private static final long READ_BYTES = 4 << 20;
 
   private Pages() {}
@@ -34,7 +37,9 @@ public final class Pages {
     return walk(etcd, range, 0, keysOnly, work);
   }
 
-  /** Visits all pages of a range at one revision, or each at the newest revision if that is 0. */
+  /**
+   * Visits all pages of a range at one revision. With 0, each page is read at the newest revision.
+   */
   public static long walk(
       Etcd etcd,
       KeyRange range,

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Remembers where the last rows of each range began when they were last read. etcd visits all keys
- * of a range to return its last ones, so the next query for the newest rows starts from the
- * remembered key. Thread-safe.
+ * Remembers, for each key range, the key at which its last few rows began in the previous query.
+ * etcd visits all keys of a range to return the last few, so the next such query starts from the
+ * remembered key instead. Thread-safe.
  */
 public final class RangeEnds {
   private static final int MAX = 256;
@@ -23,12 +23,12 @@ public final class RangeEnds {
         }
       };
 
-  /** Returns where the last rows of a range began. */
+  /** Returns the remembered key at which the last few rows of a range began. */
   public synchronized Optional<ByteString> begin(KeyRange range) {
     return Optional.ofNullable(begins.get(range));
   }
 
-  /** Remembers the first key of the last rows of a range. */
+  /** Remembers the key at which the last few rows of a range begin. */
   public synchronized void begin(KeyRange range, ByteString key) {
     begins.put(range, key);
   }

@@ -16,8 +16,8 @@ import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.etcd.Requests;
 
 /**
- * The reads of one snapshot. After a reconnect they are repeated, because a restored cluster can
- * have other data at the same revision. Not thread-safe.
+ * Logs the reads that were made at one revision. After a reconnect they are repeated and compared,
+ * because a restored cluster can have different data at the same revision. Not thread-safe.
  */
 final class ReadLog {
   private final Etcd etcd;
@@ -26,8 +26,8 @@ final class ReadLog {
   private int connection;
 
   /**
-   * Creates the log entry of the latest read on demand, because most operations read only once. May
-   * be null.
+   * Creates the log entry for the latest read; may be null. The entry is created lazily, because
+   * most operations read only once and never need it.
    */
   private Supplier<Logged> latest;
 
@@ -55,7 +55,7 @@ final class ReadLog {
   /**
    * Repeats all reads if the client has reconnected.
    *
-   * @throws E2dbException COMPACTED if a restore has changed an answer
+   * @throws E2dbException COMPACTED if a restore has changed the result of a read
    */
   private void verify() {
     int current = etcd.connection();

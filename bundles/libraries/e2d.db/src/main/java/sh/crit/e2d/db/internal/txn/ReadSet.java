@@ -18,8 +18,12 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
 /**
  * The reads of a transaction, expressed as etcd compares that fail if the data has changed.
  *
- * <p>A restore brings back older data, so it is not enough to require that nothing is newer than
- * the reads. The compares require equality, which is exact as long as etcd never reuses a revision.
+ * <p>A restore brings back older data, so it is not enough to require that no key is newer than the
+ * reads. The compares also require revisions to be equal, which is reliable as long as etcd never
+ * reuses a revision.
+ *
+ * <p>A compare on a range cannot detect a deleted key, so every deletion also writes its table's
+ * removals key.
  */
 final class ReadSet {
   /** Up to this many keys of a range are compared individually, which causes fewer conflicts. */
@@ -36,21 +40,19 @@ final class ReadSet {
   /** The revision of each key's last change; 0 if the key does not exist. */
   private final Map<ByteString, Long> keys = new LinkedHashMap<>();
 
-  /** Ranges whose keys are all in {@link #keys}, with the gaps between these keys. */
+  /** The ranges whose keys are all in {@link #keys}, each mapped to the gaps between its keys. */
   private final Map<KeyRange, List<KeyRange>> smallRanges = new LinkedHashMap<>();
 
-  /** All other ranges, and the removals keys of their tables. */
+  /** The ranges that are compared as a whole, and the removals keys of their tables. */
   private final Set<KeyRange> largeRanges = new LinkedHashSet<>();
 
   /** The large ranges that were not read completely, so that their newest key is unknown. */
   private final Set<KeyRange> unlisted = new LinkedHashSet<>();
 
-  /**
-   * The removals keys of all tables that were read. Every deletion writes its table's removals key.
-   */
+  /** The removals keys of all tables that were read. */
   private final Set<KeyRange> removals = new LinkedHashSet<>();
 
-  /** The newest key that was read in a large range. */
+  /** The most recently modified key that was read in any large range. */
   private KeyValue newest = KeyValue.getDefaultInstance();
 
   ReadSet(SnapshotReader snapshot) {
@@ -65,7 +67,7 @@ final class ReadSet {
     return keys.containsKey(key);
   }
 
-  /** Adds a key and the revision of its last change; 0 if it does not exist. */
+  /** Adds a key and the revision of its last change, which is 0 if the key does not exist. */
   void key(OpenTable table, ByteString key, long revision) {
     keys.put(key, revision);
     removals.add(KeyRange.of(table.removals()));
@@ -87,7 +89,7 @@ final class ReadSet {
   /**
    * Adds a range that is compared as a whole.
    *
-   * @param complete whether these are all its keys
+   * @param complete whether {@code found} contains all keys of the range
    */
   void counted(OpenTable table, KeyRange range, List<KeyValue> found, boolean complete) {
     largeRanges.add(range);
@@ -138,17 +140,18 @@ final class ReadSet {
   /**
    * Returns fewer compares that cover wider ranges, and so cause more conflicts.
    *
-   * @param most maximum number of compares
+   * @param most the maximum number of compares
    * @param others the commit's other compares
-   * @return empty if etcd would have to read too much
+   * @return empty if etcd would have to read too many keys to evaluate the compares
    */
   Optional<List<Compare>> widerCompares(int most, Set<Compare> others) {
     List<KeyRange> all = new ArrayList<>(smallRanges.keySet());
     all.addAll(largeRanges);
     long reads = all.size() + keyCompares().stream().filter(one -> !others.contains(one)).count();
     keys.keySet().forEach(key -> all.add(KeyRange.of(key)));
-    // The cost is checked only if the reads alone exceed the limit, so that the extra compares for
-    // gaps and for the newest key never cause a transaction to be refused.
+    // Check how many keys etcd would read only if one compare per read already exceeds the maximum.
+    // The extra compares for gaps and for the newest key must never cause a transaction to be
+    // refused.
     if (most < 2 || (reads > most && !isCheapToJoin(all, most))) {
       return Optional.empty();
     }
@@ -168,9 +171,10 @@ final class ReadSet {
   }
 
   /**
-   * Requires that the newest key of some ranges is unchanged, and that no key is newer. The first
-   * condition proves that etcd's history contains that revision. The second proves that the ranges
-   * have not changed since, because they include the removals keys, which every deletion writes.
+   * Returns compares that require that the newest key of the ranges is unchanged, and that no key
+   * is newer. The first condition proves that etcd's history still contains that key's revision.
+   * The second proves that the ranges have not changed since. That includes deletions, because the
+   * ranges contain the removals keys.
    *
    * @param newest the most recently modified key; its revision is 0 if the ranges are empty
    */

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Map;
 import sh.crit.e2d.db.internal.model.TableModel;
 
-/** A row as it was read. For one thread. */
+/** A row as it was read. Not thread-safe. */
 public final class Row {
   private final TableModel model;
   private final ByteString place;

@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import java.util.List;
 import java.util.zip.CRC32;
 
-/** Computes a checksum of stored rows that can be updated with each change. */
+/** Computes a checksum of stored rows. The checksum can be updated incrementally. */
 public final class RowChecksum {
   private RowChecksum() {}
 
@@ -15,8 +15,9 @@ public final class RowChecksum {
   }
 
   /**
-   * Returns the amount by which an event changes the checksum. If the event's previous value was
-   * compacted, the next comparison fails and the rows are loaded again.
+   * Returns the amount by which a watch event changes the checksum. If the event's previous value
+   * was compacted, the checksum becomes wrong, so that its next check fails and the rows are
+   * reloaded.
    */
   public static long difference(Event event) {
     return (event.getType() == EventType.PUT ? hash(event.getKv()) : 0)

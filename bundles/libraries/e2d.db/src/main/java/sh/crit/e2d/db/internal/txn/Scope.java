@@ -3,9 +3,9 @@ package sh.crit.e2d.db.internal.txn;
 import java.util.function.Function;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 
-/** Determines whether each operation runs in its own transaction, or all run in the same one. */
+/** Determines whether each table operation runs in its own transaction, or all share one. */
 public interface Scope {
-  /** Reads; the work may be run several times. */
+  /** Runs read-only work, possibly several times. */
   <R> R read(OpenTable table, Function<Reader, R> work);
 
   /** As {@link #read}, for a single row by its key. */
@@ -13,21 +13,18 @@ public interface Scope {
     return read(table, work);
   }
 
-  /** Reads at an older revision. */
+  /** Runs read-only work at an older revision. */
   <R> R readAt(OpenTable table, long revision, Function<Reader, R> work);
 
-  /** Writes; the work may be run several times. */
+  /** Runs work that writes, possibly several times. */
   <R> R write(Function<Attempt, R> work);
 
-  /** Returns the scope of operations that are never part of a transaction. */
+  /** Returns the underlying scope, whose operations never join a running transaction. */
   Scope home();
 
-  /** Whether the operations of this thread are part of a transaction now. */
+  /** Whether the calling thread's operations are currently part of a transaction. */
   boolean transactional();
 
-  /**
-   * Returns the etcd client for operations that cannot be part of a transaction; not available
-   * inside a transaction.
-   */
+  /** Returns the etcd client, for work outside transactions. Not available in a transaction. */
   Etcd etcd();
 }

@@ -22,8 +22,9 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.schema.TableState;
 
 /**
- * A reader for read-only work. The first read uses the newest revision, and checks in the same
- * request whether the table's description has changed, so that no outdated index is read.
+ * A reader for read-only work. The first read uses the newest revision. The same request checks
+ * that the table's description (its schema in etcd) is unchanged, so that no outdated index is
+ * read.
  */
 public final class SnapshotReader implements Reader {
   private final Etcd etcd;
@@ -31,12 +32,12 @@ public final class SnapshotReader implements Reader {
   private final Function<OpenTable, TableState> known;
   private final Map<OpenTable, TableState> states = new HashMap<>();
 
-  /** The tables whose known state was checked. */
+  /** The tables whose known state has been checked against etcd. */
   private final Set<OpenTable> checked = new HashSet<>();
 
   /**
-   * For each table whose ranges were read, its removals key, which every deletion writes; empty if
-   * that key does not exist.
+   * The removals key of each table whose ranges were read; empty if that key does not exist. Every
+   * deletion in a table writes its removals key.
    */
   private final Map<OpenTable, Optional<KeyValue>> removals = new HashMap<>();
 
@@ -48,9 +49,9 @@ public final class SnapshotReader implements Reader {
   /**
    * Creates a reader.
    *
-   * @param revision 0 for the newest
-   * @param known returns the state that a table has at this revision; for the newest revision, that
-   *     state is verified
+   * @param revision the revision to read at; 0 for the newest
+   * @param known returns a table's state at that revision; if the revision is 0, the state is
+   *     checked against etcd
    */
   public SnapshotReader(
       Etcd etcd, int operationLimit, long revision, Function<OpenTable, TableState> known) {
@@ -126,12 +127,12 @@ public final class SnapshotReader implements Reader {
     return answers.subList(0, requests.size());
   }
 
-  /** Returns the key that {@link #rangesWithRemovals} has read. */
+  /** Returns the table's removals key as {@link #rangesWithRemovals} has read it. */
   Optional<KeyValue> removals(OpenTable table) {
     return removals.get(table);
   }
 
-  /** Does nothing, because nothing is written. */
+  /** Does nothing, because a read-only reader has no commit. */
   @Override
   public void rely(OpenTable table, RangeRequest.Builder request, RangeResponse answer) {}
 
@@ -162,7 +163,9 @@ public final class SnapshotReader implements Reader {
         .setLimit(1);
   }
 
-  /** Sends a request for each range, which may span tables, at the revision of earlier reads. */
+  /**
+   * Sends a request for each range, at the revision of the earlier reads. A range may span tables.
+   */
   private List<RangeResponse> query(
       List<KeyRange> ranges, Function<KeyRange, RangeRequest.Builder> request) {
     List<RangeResponse> answers = new ArrayList<>();

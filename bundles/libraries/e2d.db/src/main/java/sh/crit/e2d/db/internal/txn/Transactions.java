@@ -26,15 +26,16 @@ public final class Transactions implements AutoCloseable {
   private final Consumer<OpenTable> refresh;
 
   /**
-   * After a conflict, a transaction takes this lock, so that the retrying threads of one process do
-   * not prevent each other's commits. Threads wait for the lock for a limited time only.
+   * A transaction takes this lock before it retries, so that the retrying threads of one process do
+   * not keep conflicting with each other. If the wait times out, it retries without the lock.
    */
   private final Semaphore turn = new Semaphore(1, true);
 
   /**
    * Creates the transaction runner.
    *
-   * @param refresh reads a table's description again, and throws if the table no longer matches
+   * @param refresh reads a table's description (its schema in etcd) again, and throws if it no
+   *     longer matches the model
    */
   public Transactions(Etcd etcd, Layout layout, E2dbConfig config, Consumer<OpenTable> refresh) {
     this.etcd = etcd;
@@ -90,7 +91,7 @@ public final class Transactions implements AutoCloseable {
   /**
    * The result of an attempt.
    *
-   * @param problem null if it was committed
+   * @param problem why the attempt failed; null if it was committed
    */
   private record Result<R>(R result, String problem) {}
 
@@ -119,7 +120,7 @@ public final class Transactions implements AutoCloseable {
     return new Result<>(null, problem);
   }
 
-  /** Reads a table's description again, and throws if the table no longer matches. */
+  /** Reads a table's description again, and throws if it no longer matches the model. */
   public void refresh(OpenTable table) {
     refresh.accept(table);
   }
@@ -169,8 +170,8 @@ public final class Transactions implements AutoCloseable {
   }
 
   /**
-   * Checks the content of the descriptions after a reconnect. Requests only compare a description's
-   * revision, which a restored cluster can reuse.
+   * Checks the content of the tables' descriptions after a reconnect. Requests only compare a
+   * description's revision, and a restored cluster can have different content at that revision.
    */
   private void verifyDescriptions(Attempt attempt) {
     for (OpenTable table : attempt.tables()) {
@@ -179,8 +180,8 @@ public final class Transactions implements AutoCloseable {
         refresh.accept(table);
       }
       TableState used = attempt.state(table);
-      // A reconnect also forces a retry if an incomplete constraint was checked against cached
-      // values.
+      // After a reconnect, also retry if a unique constraint is still being built, because it was
+      // checked against cached values that a restore may have changed.
       if (used.contradicts(table.state()) || (reconnected && table.hasNewUnique(used))) {
         throw new Conflict("the description of " + table.model().name());
       }
@@ -193,8 +194,8 @@ public final class Transactions implements AutoCloseable {
   }
 
   /**
-   * Releases the idempotency token if it is unchanged. A token that has changed was deleted with
-   * its lease, or cleared after a restore.
+   * Releases the idempotency token if it is unchanged. Otherwise the token was deleted with its
+   * lease, or cleared after a restore, so all idle tokens are discarded too.
    */
   private void release(IdempotencyTokens.Token mark, TxnResponse response) {
     var found = response.getResponses(0).getResponseRange().getKvsList();

@@ -23,9 +23,9 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
 
 /**
  * Finds the rows that hold the unique values which a transaction sets or removes, while a new
- * unique constraint is still being built. In a complete constraint each row has its own entry. In
- * an incomplete one the entry may be missing, may belong to another row with the same value, or may
- * be left over from a row that has changed.
+ * unique constraint is still being built. In a complete constraint, each value has an index entry
+ * that refers to its row. In an incomplete constraint, the entry may be missing, may belong to
+ * another row with the same value, or may be left over from a row that has changed.
  *
  * <p>An application that does not declare the constraint may add duplicates. Each duplicate gets an
  * overflow entry, whose key is the key of the value's entry followed by the row's key.
@@ -36,16 +36,18 @@ final class UniqueClaims {
   private final TableState state;
   private final Map<ByteString, Change> changes;
 
-  /** The rows to which existing entries belong; empty for entries without a row. */
+  /** The key of the row that owns each existing entry; empty if no row owns the entry. */
   private final Map<ByteString, Optional<ByteString>> holders = new HashMap<>();
 
   /** The entries that were looked up. */
   private final Set<ByteString> known = new HashSet<>();
 
-  /** The entries of constraints that this model lacks. */
+  /** The entries of constraints that this application's model lacks, which allow duplicates. */
   private final Set<ByteString> tolerated = new HashSet<>();
 
-  /** For each value, whether the transaction gives it to a row that did not have it. */
+  /**
+   * For each value's entry key, whether the transaction gives the value to a row that lacked it.
+   */
   private final Map<ByteString, Boolean> places = new LinkedHashMap<>();
 
   /** The overflow entries of new duplicates, with the keys of their rows. */
@@ -54,8 +56,8 @@ final class UniqueClaims {
   /**
    * Looks up the entries.
    *
-   * @throws E2dbException NOT_UNIQUE if a row without an entry has a value that the transaction
-   *     takes
+   * @throws E2dbException NOT_UNIQUE if the transaction sets a value that another row has without
+   *     an entry
    */
   UniqueClaims(Attempt attempt, OpenTable table, Map<ByteString, Change> changes) {
     this.attempt = attempt;
@@ -83,13 +85,13 @@ final class UniqueClaims {
       found.get(i).ifPresent(entry -> holders.put(place, holder(entry)));
       if (state.leftToOthers().stream().map(table::index).anyMatch(place::startsWith)) {
         tolerated.add(place);
-        // Make the commit depend on the entry, so that the entry cannot meanwhile be assigned to a
-        // row that this transaction writes without an entry.
+        // Require the entry to be unchanged at the commit. Otherwise it could meanwhile be assigned
+        // to a row that this transaction writes without an entry.
         attempt.rely(table, place, found.get(i));
       }
     }
-    // Regardless of who owns the entry, a row without an entry may have the value. If the owner is
-    // a row that this transaction does not change, the commit detects the conflict.
+    // Whichever row owns the entry, a row without an entry may also have the value. Skip entries
+    // whose owner this transaction does not change, because the commit detects those conflicts.
     requireFree(
         all.stream()
             .filter(place -> places.get(place) && !tolerated.contains(place))
@@ -154,29 +156,33 @@ final class UniqueClaims {
     }
   }
 
-  /** Whether a row's entry exists and belongs to it. */
+  /** Whether an entry belongs to the row. This is assumed for entries that were not looked up. */
   boolean isOf(ByteString place, ByteString row) {
     return !known.contains(place) || holderOf(place).filter(row::equals).isPresent();
   }
 
   /**
-   * Whether a row is a duplicate that this model allows, and so is written without its entry.
+   * Whether a row duplicates a value in a constraint that this application's model lacks. Such a
+   * row is written without the value's entry.
    *
-   * @param claimed the entries of the transaction's previous rows
+   * @param claimed the entries of the transaction's rows that were already processed
    */
   boolean isAllowedDuplicate(ByteString place, ByteString row, Set<ByteString> claimed) {
     return tolerated.contains(place)
         && holderOf(place).map(holder -> !holder.equals(row)).orElse(claimed.contains(place));
   }
 
-  /** Records that a row is written without its entry. */
+  /** Records that a row is written without its entry. A new duplicate gets an overflow entry. */
   void omit(ByteString place, ByteString row) {
     if (places.get(place)) {
       overflow.put(place.concat(row), row);
     }
   }
 
-  /** Returns the keys to write for new duplicates: overflow entries, and the description. */
+  /**
+   * Returns the writes that record new duplicates: their overflow entries and, if the constraint's
+   * build must restart, the table's description.
+   */
   Map<ByteString, ByteString> recordsOfDuplicates() {
     if (overflow.isEmpty()) {
       return Map.of();

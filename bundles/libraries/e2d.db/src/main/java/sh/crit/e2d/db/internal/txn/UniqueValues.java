@@ -15,15 +15,17 @@ import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.schema.TableState;
 
 /**
- * The values that rows have for unique constraints whose entries are not complete yet, identified
- * by the keys of these entries. Once all writers know a constraint, no writer sets such a value
- * without creating its entry or an overflow entry. So the rows are read once, and only the rows
- * that had a value at that time are checked again. Safe for use by several threads.
+ * The values that rows have for unique constraints that are still being built. A value is
+ * identified by the key of its index entry, which may not exist yet.
+ *
+ * <p>Once all writers know about a constraint, every write of such a value creates its entry, or an
+ * overflow entry if the value is a duplicate. So all rows are read only once, and a lookup rechecks
+ * only the rows that had the value at that time. Safe for use by several threads.
  */
 public final class UniqueValues {
   /**
-   * The number of low bits of each stored hash that hold the page number. etcd cannot store more
-   * pages than these bits can count.
+   * The number of low bits of each stored hash that hold the number of a page of rows. etcd cannot
+   * store more pages than these bits can count.
    */
   private static final int PAGE_BITS = 24;
 
@@ -33,12 +35,12 @@ public final class UniqueValues {
   private final OpenTable table;
   private final TableState state;
 
-  /** The first row of each page, and the end of all rows. */
+  /** The first key of each page of rows, followed by the end of the rows' key range. */
   private final List<ByteString> pages = new ArrayList<>();
 
   /**
-   * Sorted hashes of all values, each with the page of its row. Nothing more is kept, because there
-   * may be many rows.
+   * The sorted hashes of all values, each combined with the page number of its row. The values
+   * themselves are not kept, because there may be many rows.
    */
   private final long[] known;
 
@@ -116,9 +118,9 @@ public final class UniqueValues {
   }
 
   /**
-   * Finds rows with the same value.
+   * Finds the values that several rows have.
    *
-   * @param work receives the value and the keys of its rows
+   * @param work receives each such value and the keys of its rows
    */
   public void repeated(BiConsumer<ByteString, List<ByteString>> work) {
     IntStream.range(1, known.length)

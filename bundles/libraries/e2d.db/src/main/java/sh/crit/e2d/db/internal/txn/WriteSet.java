@@ -33,20 +33,20 @@ final class WriteSet {
    * @param before the row in etcd, null if it does not exist
    * @param after the new row, null for a deletion
    * @param inserted whether the commit must still check that the row does not exist
-   * @param numbered whether its key comes from the sequence
+   * @param numbered whether the row's key comes from the auto-increment sequence
    */
   record Change(
       Map<String, Object> before, Map<String, Object> after, boolean inserted, boolean numbered) {}
 
-  /** The operations for etcd. */
+  /** The keys that the commit writes, deletes, and requires to be absent. */
   record Effects(
       Map<ByteString, ByteString> puts, Set<ByteString> deletes, List<ByteString> absent) {}
 
   /**
-   * Collects the changes of all rows.
+   * Accumulates the changes of all rows.
    *
-   * @param free entries that the transaction knows to exist, and may overwrite
-   * @param claimed entries that rows will have, including existing ones
+   * @param free index entries that the transaction knows to exist, and may overwrite
+   * @param claimed index entries that the rows will have, including existing entries
    */
   private record Sum(
       Map<ByteString, ByteString> puts,
@@ -58,14 +58,16 @@ final class WriteSet {
   /**
    * Creates an empty write set.
    *
-   * @param state the state with which the transaction compares the table's description
+   * @param state the table state that the commit requires to be current
    */
   WriteSet(OpenTable table, TableState state) {
     this.table = table;
     this.state = state;
   }
 
-  /** Returns the table as the transaction first used it; it may have been opened several times. */
+  /**
+   * Returns the table object that the transaction used first. A table can be open several times.
+   */
   OpenTable table() {
     return table;
   }
@@ -82,19 +84,19 @@ final class WriteSet {
     raw.put(key, value);
   }
 
-  /** Returns the written rows, null for deleted ones. */
+  /** Returns the written rows by key; null stands for a deleted row. */
   Map<ByteString, Map<String, Object>> pending() {
     Map<ByteString, Map<String, Object>> pending = new HashMap<>();
     changes.forEach((key, change) -> pending.put(key, change.after()));
     return pending;
   }
 
-  /** Returns the sequence from which numbers are taken. */
+  /** Returns the auto-increment sequence as it was before this transaction; null if unused. */
   OpenTable.Sequence sequence() {
     return sequence;
   }
 
-  /** Returns the next number. */
+  /** Assigns the next auto-increment number. */
   long next(OpenTable.Sequence from) {
     if (sequence == null) {
       sequence = from;
@@ -140,7 +142,7 @@ final class WriteSet {
   }
 
   /**
-   * Looks up which rows have the values of new unique constraints.
+   * Looks up which rows hold the values of unique constraints that are still being built.
    *
    * @throws E2dbException NOT_UNIQUE
    */
@@ -227,7 +229,7 @@ final class WriteSet {
     before.keySet().stream().filter(entry -> !after.containsKey(entry)).forEach(sum.gone()::add);
   }
 
-  /** Returns the operations, including the one for the sequence. */
+  /** Returns the etcd operations for the effects, and for the auto-increment sequence. */
   List<RequestOp> operations(Effects effects) {
     List<RequestOp> operations = new ArrayList<>();
     effects.puts().forEach((key, value) -> operations.add(Requests.put(key, value)));

@@ -20,12 +20,12 @@ import sh.crit.e2d.db.internal.etcd.WatchStream;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 
 /**
- * Reads the changes of a range, revision by revision. Each revision is delivered completely, once,
- * and in order. After a broken connection the feed continues at the next member. Not thread-safe,
- * except for {@link #close}.
+ * Watches a key range, and returns its changes revision by revision. Each revision is delivered
+ * completely, once, and in order. After a broken connection the feed resumes at the next etcd
+ * member. Not thread-safe, except for {@link #close}.
  *
- * <p>It buffers at most one response from etcd, and the beginning of a revision that spans several
- * responses.
+ * <p>The feed buffers at most one response from etcd, and the beginning of a revision that spans
+ * several responses.
  */
 public final class Feed implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Feed.class);
@@ -65,17 +65,17 @@ public final class Feed implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Creates a feed, which sends nothing before the first read.
+   * Creates a feed, which sends no request before the first read.
    *
-   * @param after the revision after which it begins
+   * @param after the revision after which the feed begins
    */
   public Feed(Etcd etcd, KeyRange range, long after) {
     this(etcd, range, after, revision -> true);
   }
 
   /**
-   * Creates a feed that also detects a restore which keeps the cluster ID, even after the revision
-   * has caught up.
+   * Creates a feed that also detects a restore that keeps the cluster ID, even if the restored
+   * cluster has since reached its previous revision again.
    *
    * @param intact tests whether the caller's state equals etcd's at a revision. It is called after
    *     every reconnect, because nothing in etcd's responses distinguishes such a restore from a
@@ -89,8 +89,8 @@ public final class Feed implements AutoCloseable {
   }
 
   /**
-   * Starts again after a revision that the caller has just read. It connects at once, so that the
-   * caller's state needs no check.
+   * Restarts the feed after a revision at which the caller has just read the range. The feed
+   * connects at once, so that the caller's state need not be checked for a restore.
    *
    * @param of the ID of the cluster to which the revision belongs
    */
@@ -118,7 +118,7 @@ public final class Feed implements AutoCloseable {
     return lastResponseNanos;
   }
 
-  /** Returns the last revision that was returned. */
+  /** Returns the last revision that the feed has received completely. */
   long known() {
     return known;
   }
@@ -134,9 +134,9 @@ public final class Feed implements AutoCloseable {
    * Returns the next revision with changes, or a revision without events that only reports
    * progress.
    *
-   * @return empty if there was none in time, whether or not a member could be reached
-   * @throws E2dbException COMPACTED if etcd no longer has the following changes: read the range,
-   *     and {@link #restart}; REFUSED, CLOSED
+   * @return empty if no revision arrived in time, whether or not a member could be reached
+   * @throws E2dbException COMPACTED if etcd no longer has the next changes, in which case the
+   *     caller must read the range again and call {@link #restart}; REFUSED, CLOSED
    */
   public Optional<Revision> next(long nanos) {
     throwIfClosed();
@@ -227,8 +227,9 @@ public final class Feed implements AutoCloseable {
   }
 
   /**
-   * Whether the cluster has not reached the known revision, or has reached it with other changes. A
-   * low revision from one member is not enough, because that member may just be lagging.
+   * Whether the cluster was restored: it is behind the known revision, or has different data at
+   * that revision. A low revision from one member is no proof, because that member may just be
+   * lagging.
    */
   private boolean showsRestore(ResponseHeader header) throws StreamBrokenException {
     try {

@@ -11,8 +11,8 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 
 /**
- * The last change of a table that a watch has seen. It lets a watch that never read all rows detect
- * a restore: a restore that undoes any change also undoes the last one.
+ * The last change of a table that a watch has seen. A watch that has never read all rows uses it to
+ * detect a restore, because a restore that undoes any change also undoes the last change.
  */
 public final class LastChange {
   private final Etcd etcd;
@@ -31,7 +31,7 @@ public final class LastChange {
   }
 
   /**
-   * Whether this is still the table's last change in etcd at a revision (0 for the current one).
+   * Whether the recorded change is the table's last in etcd at a revision (0 for the current one).
    */
   public boolean isLastAt(long revision) {
     return last.events().stream().allMatch(event -> isStored(event, revision))

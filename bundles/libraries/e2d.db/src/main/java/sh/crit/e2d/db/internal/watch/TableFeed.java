@@ -15,7 +15,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
  * Reads the changes of a table's rows. A compaction is ignored if no change was missed, which is
- * common for tables that rarely change. For one thread, except {@link #unchanged} and {@link
+ * common for tables that rarely change. Not thread-safe, except for {@link #unchanged} and {@link
  * #close}.
  */
 public final class TableFeed implements AutoCloseable {
@@ -25,14 +25,15 @@ public final class TableFeed implements AutoCloseable {
   private final Feed feed;
   private volatile long cluster;
 
-  /** How many restores the table had noticed when the rows were read. */
+  /** The table's count of detected restores at the time when the caller read the rows. */
   private volatile long restores;
 
   /**
    * Creates a feed; see {@link Feed}.
    *
    * @param rows the range of all or some of the table's rows
-   * @param intact tests whether the caller's rows equal etcd's at a revision, 0 for the current one
+   * @param intact tests whether the caller's rows equal etcd's at a revision, where 0 means the
+   *     current revision
    */
   public TableFeed(Etcd etcd, OpenTable table, KeyRange rows, long after, LongPredicate intact) {
     this.etcd = etcd;
@@ -49,8 +50,8 @@ public final class TableFeed implements AutoCloseable {
       if (e.reason() == Reason.UNAVAILABLE) {
         throw e;
       }
-      // Check at the current revision instead. The requested one is compacted, or the table had
-      // another model then.
+      // Check at the current revision instead. The requested revision is compacted, or the table
+      // had a different model at that revision.
       return intact.test(0);
     }
   }
@@ -99,13 +100,13 @@ public final class TableFeed implements AutoCloseable {
   }
 
   /**
-   * Checks whether no row has changed since a revision.
+   * Checks that no row has changed since a revision.
    *
-   * <p>The watch's progress notifications could show that too, but before 3.4.25 and 3.5.8 etcd
-   * sends them too early, ahead of pending changes.
+   * <p>The watch's progress notifications are not used for this, because etcd before 3.4.25 and
+   * 3.5.8 sends them too early, ahead of pending changes.
    *
-   * @return the revision up to which nothing has changed; empty if a row has changed, or if the
-   *     revision may belong to another cluster, because after a restore all rows look old
+   * @return the revision up to which nothing has changed; empty if a row has changed. Also empty if
+   *     the cluster may have been restored, because all rows then look unchanged
    */
   public Optional<Long> unchanged(long since) {
     long of = cluster;
