@@ -15,12 +15,12 @@ public final class Der {
   public static final int SEQUENCE = 0x30;
   public static final int SET = 0x31;
 
-  /** The tag of the optional element 0. The tags of the following elements count up from it. */
+  /** The context-specific tag [0], which marks an optional element. Add n to get the tag [n]. */
   public static final int CONTEXT = 0xa0;
 
   private Der() {}
 
-  /** Encodes one element: tag, length and the parts of its content. */
+  /** Encodes one element, whose content is the concatenation of the given parts. */
   public static byte[] element(int tag, byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
@@ -44,9 +44,9 @@ public final class Der {
   }
 
   /**
-   * Reads the content of the next element.
+   * Reads the next element and returns its content.
    *
-   * @throws IllegalArgumentException if it has another tag or does not fit
+   * @throws IllegalArgumentException if the element has a different tag or is truncated
    */
   static ByteBuffer content(ByteBuffer in, int tag) {
     if (!isNext(in, tag)) {

@@ -14,9 +14,7 @@ final class DerKind {
 
   private DerKind() {}
 
-  /**
-   * Returns the label that the content would have in PEM; empty if the content is not recognized.
-   */
+  /** Returns the PEM label, such as CERTIFICATE, for DER content; empty if it is not recognized. */
   static String of(byte[] bytes) {
     ByteBuffer all = ByteBuffer.wrap(bytes);
     if (bytes.length >= Integer.BYTES && all.getInt(0) == JAVA_KEY_STORE) {
@@ -32,12 +30,15 @@ final class DerKind {
       }
       return Der.isNext(content, Der.SEQUENCE) ? startingWithSequence(content) : key(content);
     } catch (IllegalArgumentException e) {
-      // Not DER: a text file begins with other bytes.
+      // The content is not DER. It may be a text file, for example.
       return "";
     }
   }
 
-  /** Identifies a certificate, or one of the two kinds of keys that begin with their algorithm. */
+  /**
+   * Identifies content whose first element is a sequence: a certificate, an encrypted private key
+   * or a public key. In both kinds of keys, that sequence specifies the algorithm.
+   */
   private static String startingWithSequence(ByteBuffer content) {
     if (!Der.isNext(Der.content(content, Der.SEQUENCE), Der.OBJECT_ID)) {
       return CERTIFICATE;

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.transport.tls.PemText.Block;
 
 /**
- * PEM as Go's {@code encoding/pem} reads it: each BEGIN and END marker must be alone on its line.
- * Go silently skips other blocks.
+ * Predicts how Go's {@code encoding/pem} reads a file. Go silently skips a block unless its BEGIN
+ * and END markers are each alone on a line.
  */
 final class GoPem {
   private static final Pattern BLOCK =
@@ -24,7 +24,7 @@ final class GoPem {
     return found.equals(blocks.stream().map(Block::label).toList());
   }
 
-  /** Whether a block is a certificate for OpenSSL and others, but not for Go. */
+  /** Whether OpenSSL and others read a block with this label as a certificate, but Go does not. */
   static boolean isOtherCertificate(String label) {
     return label.equals(DerKind.PKCS7)
         || (label.endsWith(DerKind.CERTIFICATE) && !label.equals(DerKind.CERTIFICATE));

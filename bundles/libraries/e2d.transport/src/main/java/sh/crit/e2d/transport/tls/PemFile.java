@@ -22,8 +22,8 @@ import sh.crit.e2d.transport.tls.PemText.Block;
  * The certificates and private keys of a file. Malformed PEM is accepted as long as its meaning is
  * clear; see {@link PemText}.
  *
- * <p>Exception messages begin with the name of the file, contain the solution, and never quote the
- * file's content.
+ * <p>Exception messages begin with the name of the file, say how to fix the problem, and never
+ * quote the file's content.
  */
 public final class PemFile {
   private static final int LINE = 64;
@@ -44,7 +44,7 @@ public final class PemFile {
    * Reads a file.
    *
    * @throws IOException if the file cannot be read
-   * @throws GeneralSecurityException if it ends within a block, is too large, or is a key store
+   * @throws GeneralSecurityException if the file is truncated, too large, or a key store
    */
   public static PemFile read(Path file) throws IOException, GeneralSecurityException {
     return of(file, PemText.read(file));
@@ -68,7 +68,7 @@ public final class PemFile {
   }
 
   /**
-   * All certificates, in their order.
+   * Returns all certificates, in the order in which they appear in the file.
    *
    * @throws GeneralSecurityException if there is none, or one is damaged
    */
@@ -199,7 +199,7 @@ public final class PemFile {
   }
 
   /**
-   * Returns the CAs as PEM for a Go program, whose parser is stricter.
+   * Returns the CA certificates as PEM that Go's stricter parser accepts.
    *
    * @return empty if Go can read the file as it is
    * @throws GeneralSecurityException as {@link #certificates}
@@ -246,8 +246,9 @@ public final class PemFile {
   }
 
   /**
-   * Returns the content with the first certificate of {@link #chain} replaced. DER stays DER, and
-   * PEM keeps all its other bytes. Rarer forms become {@link #textWith plain PEM}.
+   * Returns the file's content with the leaf certificate (the first of {@link #chain}) replaced. A
+   * DER certificate stays DER, and in a PEM file all other bytes are kept. Less common formats are
+   * converted to {@link #textWith plain PEM}.
    */
   public byte[] contentWith(X509Certificate renewed) throws GeneralSecurityException {
     byte[] old = chain().get(0).getEncoded();
@@ -288,7 +289,7 @@ public final class PemFile {
     return text.toString();
   }
 
-  /** Writes one block, with line ends. */
+  /** Formats one PEM block, including the final line break. */
   public static String block(String label, byte[] der) {
     String base64 = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";

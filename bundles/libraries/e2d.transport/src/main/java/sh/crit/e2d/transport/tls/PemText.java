@@ -17,11 +17,12 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.common.files.SavedText;
 
 /**
- * Finds the blocks of a PEM file, however people and tools have mangled it: another encoding, one
- * long line, line ends written as escape sequences, dashes that a word processor changed, or DER.
+ * Finds the blocks of a PEM file, even if people or tools have mangled it. Accepts other character
+ * encodings, a single long line, line breaks written as escape sequences, dashes that a word
+ * processor has changed, and DER instead of PEM.
  */
 final class PemText {
-  /** The size limit, which is more than all CAs trusted by an operating system need. */
+  /** The file size limit. Even a file with all CAs that an operating system trusts is smaller. */
   private static final int MAX_BYTES = 4 << 20;
 
   private static final String DASHES = "[-\u2010-\u2015]{2,}";
@@ -44,8 +45,8 @@ final class PemText {
     }
 
     /**
-     * Whether the block is a certificate. This includes the labels of older OpenSSL versions, which
-     * also end in {@code CERTIFICATE}.
+     * Whether the block is a certificate. Older OpenSSL versions use other labels, but those also
+     * end in {@code CERTIFICATE}.
      */
     boolean isCertificate() {
       return label.endsWith("CERTIFICATE");
@@ -60,9 +61,9 @@ final class PemText {
     }
 
     /**
-     * The decoded text.
+     * Decodes the block's Base64 text.
      *
-     * @throws IllegalArgumentException if it is damaged
+     * @throws IllegalArgumentException if the text is damaged
      */
     byte[] bytes() {
       return Base64.getMimeDecoder().decode(HEADER.matcher(text).replaceAll(""));
@@ -94,9 +95,9 @@ final class PemText {
   }
 
   /**
-   * The blocks of a file, in their order.
+   * Returns the blocks of a file, in order. A DER file or a key store yields a single block.
    *
-   * @throws GeneralSecurityException if it ends within a block, or is a key store
+   * @throws GeneralSecurityException if the file ends within a block
    */
   static List<Block> blocks(Path file, byte[] bytes) throws GeneralSecurityException {
     String kind = DerKind.of(bytes);
@@ -115,7 +116,8 @@ final class PemText {
             file + " is incomplete: it ends within a " + label + "; copy it again");
       }
       blocks.add(new Block(label, text.substring(begin.end(), end.start())));
-      // Continue before the closing dashes, because they may run into those of the next block.
+      // Resume the search before the END marker's closing dashes, because the next BEGIN marker may
+      // follow them without a line break.
       at = end.end();
     }
     return List.copyOf(blocks);

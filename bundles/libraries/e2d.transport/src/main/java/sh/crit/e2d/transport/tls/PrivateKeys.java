@@ -15,13 +15,13 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Private keys in the formats that certificate tools write: PKCS#8, PKCS#1 (RSA) and SEC1 (EC).
- * Java reads only the first; the others contain the same numbers in another structure.
+ * Decodes private keys in the formats that certificate tools write: PKCS#8, PKCS#1 (RSA) and SEC1
+ * (EC). Java reads only PKCS#8, so the other two are converted to it.
  */
 public final class PrivateKeys {
   private static final byte[] VERSION_0 = {Der.INTEGER, 1, 0};
 
-  // Object identifiers: the hexadecimal content of their DER.
+  // Object identifiers, each given as the content of its DER element in hexadecimal.
   private static final String RSA_ENCRYPTION = "2a864886f70d010101";
   private static final String EC_PUBLIC_KEY = "2a8648ce3d0201";
   private static final String ED25519 = "2b6570";
@@ -31,8 +31,8 @@ public final class PrivateKeys {
       Map.of(RSA_ENCRYPTION, "RSA", EC_PUBLIC_KEY, "EC", ED25519, "EdDSA", ED448, "EdDSA");
 
   /**
-   * The curves by key size in bytes: P-256, P-384 and P-521. Java writes SEC1 keys without their
-   * curve.
+   * The object identifiers of the curves P-256, P-384 and P-521, by key size in bytes. The curve
+   * may have to be inferred from the size, because Java writes SEC1 keys without their curve.
    */
   private static final Map<Integer, String> CURVES =
       Map.of(32, "2a8648ce3d030107", 48, "2b81040022", 66, "2b81040023");
@@ -42,7 +42,7 @@ public final class PrivateKeys {
 
   private PrivateKeys() {}
 
-  /** Whether a private key belongs to a certificate, tested by verifying one of its signatures. */
+  /** Whether a private key matches a certificate's public key. Signs test data to find out. */
   public static boolean match(PrivateKey key, PublicKey certified) {
     String algorithm = SIGNATURES.get(key.getAlgorithm());
     byte[] probe = {'e', '2', 'd'};
@@ -61,13 +61,13 @@ public final class PrivateKeys {
   }
 
   /**
-   * Wraps the content of a PEM block in PKCS#8.
+   * Converts the private key in a PEM block to PKCS#8.
    *
-   * @throws IllegalArgumentException if it is damaged
+   * @throws IllegalArgumentException if the key is damaged
    */
   static byte[] pkcs8(Path file, String label, byte[] der) throws GeneralSecurityException {
     return switch (label) {
-      // talosctl gives PKCS#8 a label of its own.
+      // talosctl labels its PKCS#8 keys "ED25519 PRIVATE KEY".
       case "PRIVATE KEY", "ED25519 PRIVATE KEY" -> der;
       case "RSA PRIVATE KEY" -> wrap(RSA_ENCRYPTION, Der.element(Der.NULL), der);
       case "EC PRIVATE KEY" -> wrap(EC_PUBLIC_KEY, curve(der), der);
@@ -80,7 +80,7 @@ public final class PrivateKeys {
     };
   }
 
-  /** Whether a key is complete as it is, so that {@link #pkcs8} need not add a missing curve. */
+  /** Returns false only for a SEC1 key that lacks its curve, which {@link #pkcs8} has to add. */
   static boolean includesCurve(String label, byte[] der) {
     if (!label.equals("EC PRIVATE KEY")) {
       return true;

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Provides the certificate and key of a client or server. They are read from their files for each
  * connection, so a renewed certificate is used without a restart. While the files are unusable, for
- * example half written, the last usable pair is kept.
+ * example half written, the last usable pair is kept. Thread-safe.
  *
- * <p>Java's own key managers take keys from a key store, which encrypts them first. That would
- * delay the start of a node by a large fraction of a second. Safe for use by several threads.
+ * <p>Java's own key managers are not used, because they need a key store, and encrypting the key
+ * for it would delay the start of a node by a large fraction of a second.
  */
 public final class ReloadingKeyManager extends X509ExtendedKeyManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingKeyManager.class);
@@ -43,7 +43,7 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
    * Reads the files for the first time.
    *
    * @throws IOException as {@link PemFile#read}
-   * @throws GeneralSecurityException if one of them has no usable content
+   * @throws GeneralSecurityException if either file has no usable content
    */
   public ReloadingKeyManager(Path certFile, Path keyFile)
       throws IOException, GeneralSecurityException {
@@ -67,8 +67,8 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
   }
 
   /**
-   * Reloads the files and chooses the alias. The requested issuers are ignored, because the peer
-   * checks the certificate anyway.
+   * Reloads the files, and returns the alias if the key has one of the requested types. The issuers
+   * that the peer requests are ignored, because the peer checks the certificate anyway.
    */
   private String choose(String... keyTypes) {
     try {

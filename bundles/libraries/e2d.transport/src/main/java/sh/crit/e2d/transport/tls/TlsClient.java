@@ -82,8 +82,8 @@ public final class TlsClient {
           && !usages.contains(CLIENT_USAGE)
           && !usages.contains(ANY_USAGE);
     } catch (IOException | GeneralSecurityException e) {
-      // Either the certificate has not been issued yet, or the code that uses the file reports the
-      // problem.
+      // Ignore the error: either the certificate has not been issued yet, or the code that uses the
+      // file will report the problem.
       return false;
     }
   }

@@ -30,8 +30,9 @@ import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Gets tokens from Microsoft Entra ID: for the application that the environment specifies, with its
- * secret, certificate or federated token, or else for the managed identity.
+ * Gets access tokens from Microsoft Entra ID. If environment variables specify an application's
+ * secret, certificate or federated token, they are used. Otherwise the token is requested for the
+ * machine's managed identity.
  *
  * <p>While Azure updates its metadata service, a request for the token of a managed identity waits
  * for up to two minutes.
@@ -56,7 +57,7 @@ final class AzureIdentity {
   private record Signer(Certificate certificate, PrivateKey key) {}
 
   /**
-   * @param environment variables by name, without empty ones
+   * @param environment the environment variables, without those whose value is empty
    */
   AzureIdentity(Map<String, String> environment) {
     this.environment = environment;
@@ -92,7 +93,7 @@ final class AzureIdentity {
     Optional<String> proof =
         Stream.of(SECRET, CERTIFICATE, FEDERATED).filter(environment::containsKey).findFirst();
     if (proof.isEmpty()) {
-      // The metadata service answers 400 if there is no identity.
+      // Use the managed identity. If the machine has none, the metadata service returns 400.
       return ofMetadata(requests)
           .send(
               "no credentials for Azure; give the machine a managed identity, or set " + SECRET,
@@ -155,7 +156,7 @@ final class AzureIdentity {
     return requests.withTemporary(404).withTemporary(410);
   }
 
-  /** A request to the metadata service. */
+  /** Builds a request to Azure's instance metadata service. */
   HttpRequest.Builder metadata(TokenRequests requests, String path) throws E2dException {
     String host =
         HttpApi.endpoint(

@@ -12,7 +12,7 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
-/** Adds the machines of a resource group to one peer search. */
+/** Adds virtual machines of one resource group to the results of a peer search. */
 final class AzureMachines {
   static final String COMPUTE = "?api-version=2024-07-01";
   static final String WITH_STATE = COMPUTE + "&$expand=instanceView";
@@ -20,7 +20,7 @@ final class AzureMachines {
   static final String MACHINES = "/providers/Microsoft.Compute/virtualMachines";
   private static final String NETWORK = "?api-version=2024-05-01";
 
-  /** The last version of the Network API that has the interfaces of a uniform set. */
+  /** The last Network API version that supports the network interfaces of uniform scale sets. */
   static final String UNIFORM_NETWORK = "?api-version=2018-10-01";
 
   private final ResourceManager api;
@@ -41,8 +41,8 @@ final class AzureMachines {
   }
 
   /**
-   * Adds the machines of a scale set. Those of a flexible set are ordinary machines; a uniform set
-   * has its own resource type for them.
+   * Adds the machines of a scale set. The machines of a flexible set are ordinary virtual machines,
+   * while those of a uniform set have their own resource type.
    *
    * @param asPeers whether the machines may bootstrap a cluster, in which case discovery waits
    *     until overprovisioned machines are deleted
@@ -64,8 +64,9 @@ final class AzureMachines {
   }
 
   /**
-   * Adds the machines of a flexible set. An unexpectedly empty list is reported, because Azure may
-   * filter a list by the caller's permissions instead of refusing it.
+   * Adds the machines of a flexible scale set. If the list is unexpectedly empty, the search is
+   * marked as incomplete, because Azure may omit machines that the caller is not allowed to read
+   * instead of returning an error.
    */
   private void addFlexible(AzureResource set) throws E2dException {
     String filter = HttpApi.encoded("'virtualMachineScaleSet/id' eq '" + set.id() + "'");
@@ -89,10 +90,10 @@ final class AzureMachines {
   }
 
   /**
-   * Delays discovery while a set may have overprovisioned machines. Azure deletes these once enough
-   * machines have started, and does not say which they are. If they were initial members, their
-   * deletion would break the quorum. While it is certain that some exist, no peers are returned, so
-   * that they do not join either.
+   * Fails or marks the search as incomplete while a scale set may have overprovisioned machines.
+   * Azure deletes these extra machines once enough have started, and does not say which they are.
+   * If they were initial members, their deletion would break the quorum. If extra machines
+   * certainly exist, no peers are returned at all, so that they cannot join a cluster either.
    */
   private void awaitExtras(AzureResource set, List<AzureResource> machines) throws E2dException {
     boolean changing = set.is("Creating", "Updating");
@@ -150,8 +151,8 @@ final class AzureMachines {
   }
 
   /**
-   * Returns a machine's primary interface. One that was not listed is read directly, because it may
-   * be new, deleted, or in another resource group.
+   * Returns a machine's primary network interface. An interface that was not in the list is
+   * requested by its ID, because it may be new, deleted, or in another resource group.
    */
   private Optional<AzureResource> primaryInterface(AzureResource machine, String version)
       throws E2dException {

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 
-/** A machine, scale set or network interface. Fields that do not apply to its type are null. */
+/**
+ * A virtual machine, scale set or network interface, as Azure's API describes it. Fields that do
+ * not apply to the resource's type are null.
+ */
 record AzureResource(
     String id,
     String name,
@@ -26,7 +29,7 @@ record AzureResource(
    */
   private static final Pattern OFF = Pattern.compile("PowerState/(stopp|deallocat)(ing|ed)");
 
-  /** The part of a machine's ID that follows the resource group. */
+  /** The part of a machine's resource path that follows the resource group. */
   static final String PROVIDER = "/providers/microsoft.compute/";
 
   record EventsProfile(Notification terminateNotificationProfile) {}
@@ -53,7 +56,7 @@ record AzureResource(
 
   record NetworkProfile(List<Part> networkInterfaces) {}
 
-  /** An interface of a machine, or an address of an interface. */
+  /** A network interface of a machine, or an IP configuration of a network interface. */
   record Part(String id, PartDetails properties) {}
 
   record PartDetails(boolean primary, String privateIPAddress) {}
@@ -74,22 +77,22 @@ record AzureResource(
     return "Flexible".equalsIgnoreCase(properties.orchestrationMode());
   }
 
-  /** Whether a uniform set starts more machines than it keeps, as it does by default. */
+  /** Whether a uniform scale set starts extra machines and later deletes them (the default). */
   boolean overprovisions() {
     return !Boolean.FALSE.equals(properties.overprovision());
   }
 
-  /** Whether a set has more machines than its capacity. */
+  /** Whether the given number of machines exceeds this scale set's capacity. */
   boolean isExceededBy(int machines) {
     return sku != null && sku.capacity() != null && machines > sku.capacity();
   }
 
-  /** Whether a set has finished scaling to at least one machine. */
+  /** Whether this scale set is fully provisioned and has a capacity of at least one machine. */
   boolean hasMachines() {
     return is("Succeeded") && sku != null && sku.capacity() != null && sku.capacity() > 0;
   }
 
-  /** Whether a machine is in its set's standby pool, which is Azure's kind of warm pool. */
+  /** Whether a machine is in its scale set's standby pool (Azure's term for a warm pool). */
   boolean isPooled() {
     return properties.instanceView() != null && properties.instanceView().isVMInStandbyPool();
   }
@@ -106,8 +109,9 @@ record AzureResource(
   }
 
   /**
-   * Returns an ID made of the lowercase path and the VM ID, because a path can be reused and Azure
-   * varies its case. Empty if a part is missing.
+   * Returns e2d's ID for a machine, or an empty string if a part of it is missing. The ID combines
+   * the resource path, in lowercase because Azure varies its case, with the unique VM ID, because a
+   * path can be reused.
    */
   String machineId() {
     String[] parts = (id + "/" + properties.vmId()).toLowerCase(Locale.ROOT).split(PROVIDER, 2);
@@ -122,8 +126,8 @@ record AzureResource(
   }
 
   /**
-   * The machine's state. A machine whose power state is not reported counts as running, just as it
-   * counts as a peer.
+   * Returns the machine's state. If Azure reports no power state, the machine is assumed to be
+   * running, unless it is being created or deleted.
    */
   State state() {
     if (is("Deleting")) {
@@ -147,7 +151,7 @@ record AzureResource(
     return (id.replaceFirst("(?i)resourceGroups/.*", "") + location).toLowerCase(Locale.ROOT);
   }
 
-  /** Whether this machine, or the machines of this set, can get a Preempt or Terminate event. */
+  /** Whether this machine, or this scale set's machines, can get a Preempt or Terminate event. */
   boolean getsNotices() {
     Details machine = Objects.requireNonNullElse(properties.virtualMachineProfile(), properties);
     return Stream.of("Spot", "Low").anyMatch(each -> each.equalsIgnoreCase(machine.priority()))
@@ -157,7 +161,7 @@ record AzureResource(
             .orElse(false);
   }
 
-  /** The power state of a machine that is known to be off. */
+  /** Returns the power state if the machine is known to be off, and otherwise empty. */
   Optional<String> off() {
     return power().filter(OFF.asMatchPredicate());
   }
@@ -186,8 +190,8 @@ record AzureResource(
   }
 
   /**
-   * Returns the primary part, or else the first, because a single part need not be flagged as
-   * primary.
+   * Returns the entry that is flagged as primary, or else the first one, because Azure may omit the
+   * flag if there is only one entry.
    */
   private static Optional<Part> primary(List<Part> parts) {
     List<Part> all = parts == null ? List.of() : parts;

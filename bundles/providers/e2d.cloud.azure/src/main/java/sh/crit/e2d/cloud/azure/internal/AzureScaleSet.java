@@ -18,8 +18,8 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
 /**
- * Discovers the machines of a uniform or flexible scale set. If no name is configured, this
- * machine's own set is used.
+ * Discovers the machines of a uniform or flexible scale set. If no name is configured, the scale
+ * set that this machine belongs to is used.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=azure/scale-set")
 public final class AzureScaleSet implements DiscoveryProvider {
@@ -82,9 +82,9 @@ public final class AzureScaleSet implements DiscoveryProvider {
   }
 
   /**
-   * Finds a set in the list of sets, because Azure allows 360 lists a minute, but only 12 reads of
-   * one set, shared by all callers. A set that is not listed is read directly, which also reveals
-   * why it is missing.
+   * Finds a scale set by listing all scale sets, because Azure allows 360 list requests a minute,
+   * but only 12 direct reads of one set, shared by all callers. A set that is not in the list is
+   * read directly, so that Azure's error explains why it is missing.
    */
   private AzureResource set(PeerSearch search, String sets, String name) throws E2dException {
     for (AzureResource set : listed(search, sets)) {
@@ -96,8 +96,8 @@ public final class AzureScaleSet implements DiscoveryProvider {
   }
 
   /**
-   * Lists the sets, or returns none if that is denied, as it is for an identity whose role only
-   * covers one set.
+   * Lists the scale sets. Returns an empty list if access is denied, which happens if the
+   * identity's role covers only one scale set.
    */
   private List<AzureResource> listed(PeerSearch search, String sets) throws E2dException {
     try {

@@ -19,12 +19,12 @@ import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Serves {@code https://ACCOUNT.blob.core.windows.net/CONTAINER/name}, and the same in Azure's
- * other clouds. Its stores share their connections and their tokens.
+ * Opens backup stores at {@code https://ACCOUNT.blob.core.windows.net/CONTAINER/name}, and at the
+ * equivalent URLs of Azure's other clouds. The stores share connections and tokens.
  */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=https")
 public final class AzureStorage implements StorageProvider {
-  /** The beginning of a URL; the group is its host. */
+  /** Matches the beginning of a Blob Storage URL, and captures its host. */
   static final Pattern URL =
       Pattern.compile(
           "https://((?i)[^/]+\\.blob\\.(?:core\\.(?:windows\\.net|usgovcloudapi\\.net|chinacloudapi\\.cn)|storage\\.azure\\.net))(?=/|$)");

@@ -21,8 +21,8 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
 /**
- * The machines of a resource group that have all the tags, and the machines of scale sets that have
- * all the tags.
+ * Discovers the machines of a resource group that have all the configured tags, or whose scale set
+ * has them.
  *
  * <p>A machine whose state Azure does not report counts as a peer.
  */
@@ -47,8 +47,9 @@ public final class AzureTags implements DiscoveryProvider {
 
   private record KnownState(AzureResource listed, AzureResource machine, long endNanos) {
     /**
-     * Whether the cached state still applies. Starting or stopping a machine changes its
-     * provisioning state, which the list includes.
+     * Whether the cached power state is still valid for a newly listed machine. Lists lack the
+     * power state, but include the provisioning state, which changes when a machine starts or
+     * stops.
      */
     boolean describes(AzureResource now) {
       return listed.machineId().equals(now.machineId())
@@ -107,7 +108,7 @@ public final class AzureTags implements DiscoveryProvider {
     String group = api.group(search);
     AzureMachines machines = new AzureMachines(api, search, group);
     states.values().removeIf(known -> nanos.getAsLong() - known.endNanos() >= 0);
-    // Sets come first, because one request returns the states of all their machines.
+    // Add scale sets first, because one request returns the states of all machines of a set.
     for (AzureResource set : api.list(search, group + AzureMachines.SETS, AzureMachines.COMPUTE)) {
       if (set.has(tags)) {
         machines.addSet(set, asPeers);
@@ -122,8 +123,8 @@ public final class AzureTags implements DiscoveryProvider {
   }
 
   /**
-   * Fetches a machine's power state, which lists do not include. A machine without one counts as
-   * running, because one peer too many is safe.
+   * Returns the machine with its power state, which lists do not include. If the state cannot be
+   * fetched, the machine is assumed to be running, because reporting an extra peer is safe.
    */
   private AzureResource withState(PeerSearch search, AzureResource machine) throws E2dException {
     KnownState known = states.get(machine.id());

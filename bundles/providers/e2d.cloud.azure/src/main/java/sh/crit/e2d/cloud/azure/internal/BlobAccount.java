@@ -25,9 +25,9 @@ import sh.crit.e2d.spi.http.HttpApi;
 /**
  * A storage account, with the key or shared access signature that the environment has for it.
  *
- * @param endpoint without a slash at its end
- * @param key in Base64; empty if there is none
- * @param signature a query; empty if there is none
+ * @param endpoint the account's URL, without a trailing slash
+ * @param key the account key in Base64; empty if there is none
+ * @param signature the shared access signature as a URL query string; empty if there is none
  */
 record BlobAccount(String name, String endpoint, String key, String signature) {
   private static final String CONNECTION = "AZURE_STORAGE_CONNECTION_STRING";
@@ -41,8 +41,8 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
           .withZone(ZoneOffset.UTC);
 
   /**
-   * Reads an account's settings from the environment. Settings for another account are ignored,
-   * because a copy of a backup may go to any account.
+   * Reads an account's settings from the environment. Settings that are meant for a different
+   * account are ignored; they can occur because backups may be copied to any account.
    */
   static BlobAccount of(String host, Map<String, String> environment) throws E2dException {
     String name = host.substring(0, host.indexOf('.'));
@@ -119,7 +119,7 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
     return key.isEmpty() && signature.isEmpty();
   }
 
-  /** Describes the permissions that this kind of credentials needs, for messages. */
+  /** Describes, for error messages, the permissions needed with the credentials in use. */
   String needs() {
     if (needsToken()) {
       return "the role Storage Blob Data Contributor";
@@ -129,7 +129,7 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
         : "an account that permits access by key";
   }
 
-  /** The URL of a request; the path is encoded, the query is not. */
+  /** Builds the URL of a request. The caller must URL-encode the path, but not the query. */
   String url(String path, Map<String, String> query) {
     String all =
         Stream.concat(
@@ -141,8 +141,9 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
   }
 
   /**
-   * Adds the version, the date and any shared key signature to a request. The caller passes the
-   * request's query again, and must not set a Content-Type.
+   * Adds the API version, the date and, if there is an account key, the signature to a request.
+   * {@code query} must be the query that the URL was built with, and the request must not have a
+   * Content-Type header.
    */
   HttpRequest.Builder signed(HttpRequest.Builder builder, Map<String, String> query) {
     builder.header("x-ms-version", VERSION).header("x-ms-date", DATE.format(Instant.now()));
@@ -151,7 +152,7 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
       return builder;
     }
     long length = request.bodyPublisher().map(HttpRequest.BodyPublisher::contentLength).orElse(0L);
-    // Standard headers that are never sent are signed as empty lines.
+    // Build the string to sign. The empty lines stand for standard headers that e2d never sends.
     StringBuilder text =
         new StringBuilder(request.method() + "\n\n\n" + (length == 0 ? "" : length) + "\n\n\n\n\n");
     for (String header : List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Range")) {

@@ -30,7 +30,7 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** A folder of a container, as block blobs. */
+/** A backup store in a folder of an Azure container. Its objects are block blobs. */
 final class BlobContainer extends HttpStore {
   static final String OPERATION = "storage.azure";
 
@@ -40,7 +40,7 @@ final class BlobContainer extends HttpStore {
   private static final String CODE = "x-ms-error-code";
   private static final Set<String> CONDITIONS = Set.of("BlobAlreadyExists", "ConditionNotMet");
 
-  /** Explanations by error code. */
+  /** Error messages by Azure's error code. %s is replaced with the HTTP status and the code. */
   private static final Map<String, String> OBSTACLES =
       Map.of(
           "BlobArchived",
@@ -60,8 +60,8 @@ final class BlobContainer extends HttpStore {
   /**
    * Builds a request.
    *
-   * @param key the key of a blob; empty for the container
-   * @param rest adds method, body and headers
+   * @param key the name of a blob; empty for a request to the container itself
+   * @param rest sets the method, body and headers
    */
   private HttpRequest.Builder to(
       String key, Map<String, String> query, Consumer<HttpRequest.Builder> rest)
@@ -94,8 +94,8 @@ final class BlobContainer extends HttpStore {
               : "e2d needs " + account.needs() + ", and a network that the account allows";
       return failure(ErrorCode.STORAGE_UNUSABLE, key, "access is denied" + said + "; " + remedy);
     }
-    // Check the error code too, because leased and immutable blobs cause the same statuses as
-    // failed preconditions.
+    // Check the error code too, because Azure returns the same HTTP statuses for blobs that are
+    // leased or immutable as for a failed precondition.
     boolean other = List.of(400, 409, 412).contains(reply.status()) && !CONDITIONS.contains(code);
     return other
         ? failure(ErrorCode.STORAGE_UNUSABLE, key, "request rejected" + said)
@@ -149,10 +149,10 @@ final class BlobContainer extends HttpStore {
   }
 
   /**
-   * Reads only the first page of the names that begin with {@link #newest} and the suffix.
+   * Lists the blobs whose names begin with {@link #newest} plus the suffix, first page only.
    *
-   * @param include additional kinds of blobs to list, if any; nothing is returned if the account
-   *     rejects this option
+   * @param include additional kinds of blobs to list, such as "deleted", or an empty string. If the
+   *     account rejects this option, the result is empty
    */
   List<BlobListing.Sample> sample(String suffix, String include) throws E2dException {
     String prefix = at().key(newest()) + suffix;
@@ -185,8 +185,8 @@ final class BlobContainer extends HttpStore {
   }
 
   /**
-   * Copies the data through this process, because Azure's Copy Blob may continue in the background
-   * while its target is an empty blob.
+   * Copies a blob by downloading and uploading it. Azure's Copy Blob is not used, because it may
+   * finish asynchronously, and until then the target is an empty blob.
    */
   @Override
   protected StoredObject copy(StoredObject from, String to, Condition condition)
@@ -205,8 +205,8 @@ final class BlobContainer extends HttpStore {
   }
 
   /**
-   * An upload in blocks. The blocks are invisible until their list is committed, and the condition
-   * is checked at that commit.
+   * An upload in blocks. The blocks are invisible until the block list is committed, which is also
+   * when Azure checks the write condition.
    */
   private final class Blocks implements ChunkedUpload.Chunks {
     private final String key;
@@ -271,7 +271,8 @@ final class BlobContainer extends HttpStore {
 
     @Override
     public void clear() {
-      // Azure has no request to delete uncommitted blocks, and discards them after a week.
+      // Nothing to do: Azure has no request to delete uncommitted blocks, and discards them
+      // automatically after a week.
     }
   }
 }

@@ -13,8 +13,8 @@ import sh.crit.e2d.cloud.azure.internal.BlobListing.Sample;
 import sh.crit.e2d.spi.storage.StoreDiagnostics;
 
 /**
- * Infers an account's settings from its blobs, because a node's role cannot read the settings
- * themselves. A lifecycle rule therefore shows only after it has acted.
+ * Infers a storage account's settings from its blobs, because a node's role is not allowed to read
+ * the settings. A lifecycle rule is therefore detected only after it has affected a blob.
  */
 record BlobDiagnostics(BlobContainer container, InstantSource clock) implements StoreDiagnostics {
   private static final Map<String, Integer> MINIMUM_DAYS = Map.of("Cool", 30, "Cold", 90);
@@ -25,8 +25,8 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
   }
 
   /**
-   * Warns of backups in the archive tier. The first page is enough, because the oldest backups are
-   * listed first, and are the first to be archived.
+   * Warns if backups are in the archive tier. Reading the first page of each listing is enough,
+   * because the oldest backups are listed first, and are the first to be archived.
    */
   @Override
   public List<Warning> lifecycleWarnings() throws E2dException {
@@ -41,13 +41,13 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
     return List.of();
   }
 
-  /** Returns the setting that causes a short-lived blob to be billed for the longest time. */
+  /** Returns how long a deleted blob is still billed, by the setting with the longest period. */
   @Override
   public Optional<Billing> billing() throws E2dException {
     List<Billing> found = new ArrayList<>();
-    // This page includes the objects that the check has just deleted.
+    // This listing includes the test objects that "e2d snapshot check" has just deleted.
     for (Sample blob : container.sample("", "deleted")) {
-      // Azure rounds the remaining days down.
+      // Add a day, because Azure rounds the remaining days down.
       blob.remainingDays()
           .ifPresent(days -> found.add(new Billing(Duration.ofDays(days + 1L), "soft delete")));
       if (blob.defaultTier() && MINIMUM_DAYS.containsKey(blob.tier())) {
@@ -65,7 +65,7 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
 
   /**
    * Returns when the oldest remaining version of the first listed blob was replaced. Each backup
-   * overwrites that blob.
+   * overwrites that blob, so this shows how long old versions are kept.
    */
   private static Optional<Instant> firstReplacement(List<Sample> versions) {
     return versions.stream()

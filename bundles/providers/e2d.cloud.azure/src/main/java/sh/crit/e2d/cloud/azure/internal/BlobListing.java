@@ -25,10 +25,10 @@ final class BlobListing {
   static final int PAGE_SIZE = 1000;
 
   /**
-   * What a listed blob reveals about its account's settings.
+   * The properties of a listed blob that reveal the settings of its storage account.
    *
-   * @param defaultTier whether the tier is the account's default
-   * @param remainingDays present if the blob is soft-deleted
+   * @param defaultTier whether the blob's access tier is the account's default
+   * @param remainingDays the days until a soft-deleted blob is removed; empty for other blobs
    */
   record Sample(
       String name,
@@ -50,7 +50,7 @@ final class BlobListing {
     return DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from);
   }
 
-  /** Reads an answer of List Blobs. */
+  /** Parses a List Blobs response. */
   static HttpStore.Page page(String xml, int pageSize) {
     Element root = parse(xml);
     if (root.getElementsByTagName("Blob").getLength() >= pageSize && !has(root, "NextMarker")) {
@@ -80,7 +80,7 @@ final class BlobListing {
             .map(Integer::valueOf));
   }
 
-  /** Skips the directories that accounts with a hierarchical namespace also list. */
+  /** Returns the listed blobs, without the directories of a hierarchical namespace. */
   private static List<Element> blobs(Element root) {
     if (!root.getTagName().equals("EnumerationResults") || !has(root, "Blobs")) {
       throw new IllegalArgumentException("no list of blobs");

@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.spi.http.Variables;
 
-/** The Azure Resource Manager client of one discovery provider. */
+/** A client for Azure Resource Manager. Each discovery provider has its own instance. */
 final class ResourceManager implements AutoCloseable {
   private static final String OPERATION = "discovery.azure";
   private static final String ENDPOINT = "AZURE_RESOURCE_MANAGER_ENDPOINT";
@@ -33,18 +33,15 @@ final class ResourceManager implements AutoCloseable {
       Pattern.compile(
           "(virtualmachinescalesets/\\w[\\w.-]*/virtualmachines/\\w[\\w.-]*)/([\\w-]+)");
 
-  /**
-   * Matches a machine ID, which consists of the machine's path, its unique ID and its resource
-   * group.
-   */
+  /** Matches e2d's ID for a machine, which has the form PATH/VM_ID@RESOURCE_GROUP_PATH. */
   private static final Pattern ID =
       Pattern.compile(
           "((?:virtualmachinescalesets/\\w[\\w.-]*/)?virtualmachines/\\w[\\w.-]*)/[\\w-]+"
               + "@(/subscriptions/[\\w-]+/resourcegroups/[^/]*[^/.])");
 
   /**
-   * How long a list of machines is cached. Azure allows 300 such lists per minute and subscription,
-   * and 12 reads per resource.
+   * How long a list of machines is cached. Each minute, Azure allows 300 such list requests per
+   * subscription, and 12 reads per resource.
    */
   static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
@@ -54,7 +51,7 @@ final class ResourceManager implements AutoCloseable {
   private final ScheduledEvents events;
   private final Tokens tokens = new Tokens();
 
-  /** The regions, each with its subscription, in which matching machines were listed. */
+  /** The regions, qualified by subscription, in which discovery has found machines. */
   private final Set<String> regions = new HashSet<>();
 
   /** This machine, as the metadata service describes it. */
@@ -112,7 +109,7 @@ final class ResourceManager implements AutoCloseable {
     return "/subscriptions/" + subscription + "/resourceGroups/" + group;
   }
 
-  /** Reads a resource; its path is not encoded, the query is. */
+  /** Reads a resource. The caller must URL-encode the query, but not the path. */
   AzureResource get(PeerSearch search, String path, String query) throws E2dException {
     return read(search, send(search, encoded(path) + query), AzureResource.class);
   }
@@ -127,9 +124,9 @@ final class ResourceManager implements AutoCloseable {
   }
 
   /**
-   * Whether Azure confirms that a uniform set's machine is gone: its path refers to no machine, or
-   * to a different one. Other missing machines do not count as gone, because they, or their whole
-   * set, may have been moved to another resource group.
+   * Whether Azure confirms that a machine of a uniform scale set is gone: its path refers to no
+   * machine, or to a different one. Returns false for other kinds of machines, and if the whole
+   * scale set is missing, because these may have been moved to another resource group.
    */
   boolean denies(PeerSearch search, String group, String key) throws E2dException {
     Matcher machine = MACHINE.matcher(key);
@@ -158,8 +155,9 @@ final class ResourceManager implements AutoCloseable {
   }
 
   /**
-   * Returns the state of any machine in a region where matching machines were listed; empty if
-   * another machine has taken over its path.
+   * Returns the state of a machine, even if it does not match the discovery query. Empty if the
+   * machine does not exist, is in a standby pool, has been replaced by another with the same path,
+   * or is outside the regions in which discovery has found machines.
    */
   Optional<State> state(PeerSearch search, String id) throws E2dException {
     Matcher parts = ID.matcher(id);
@@ -187,7 +185,7 @@ final class ResourceManager implements AutoCloseable {
     return pages(search, send(search, encoded(path) + query));
   }
 
-  /** Lists the interfaces of a uniform set. Azure answers 404 if the set has none. */
+  /** Lists the network interfaces of a uniform scale set. Azure returns 404 if it has none. */
   List<AzureResource> interfacesOf(PeerSearch search, AzureResource set) throws E2dException {
     Reply first =
         send(search, encoded(set.id()) + "/networkInterfaces" + AzureMachines.UNIFORM_NETWORK);
@@ -198,8 +196,8 @@ final class ResourceManager implements AutoCloseable {
     Resources page = read(search, first, Resources.class);
     List<AzureResource> all = new ArrayList<>(page.value());
     while (page.nextLink() != null && !page.nextLink().isEmpty()) {
-      // Drop the link's host, so that the token is sent to no other host. Also encode spaces, which
-      // Azure leaves in the filters of its links.
+      // Drop the link's host, so that the token is never sent to another host. Also encode spaces,
+      // which Azure leaves unencoded in the filters of its links.
       String next = page.nextLink().replaceFirst("^https?://[^/]*", "").replace(" ", "%20");
       page = read(search, send(search, next), Resources.class);
       all.addAll(page.value());

@@ -16,8 +16,9 @@ import sh.crit.e2d.spi.http.TokenRequests;
  * Finds out whether this machine has a scheduled Preempt or Terminate event, or is in a standby
  * pool.
  *
- * <p>The first request enables scheduled events, and from then on a user-initiated restart waits 15
- * minutes. So events are only requested on machines that can get one of those two.
+ * <p>The first request for events enables Azure's Scheduled Events service, which then delays a
+ * user-initiated restart by 15 minutes. So events are requested only if discovery has found a
+ * machine or scale set that can get a Preempt or Terminate event.
  */
 final class ScheduledEvents {
   private static final Gson GSON = new Gson();
@@ -59,7 +60,8 @@ final class ScheduledEvents {
   }
 
   /**
-   * Records whether a matching machine or set can get notices, and whether it is in a standby pool.
+   * Records whether a discovered machine or scale set can get a Preempt or Terminate event, and
+   * whether it is in a standby pool.
    */
   void consider(AzureResource resource) {
     if (resource.getsNotices()) {
@@ -73,8 +75,8 @@ final class ScheduledEvents {
   }
 
   /**
-   * Returns this machine's notice. The events are filtered by name, because each machine also
-   * receives those of the others in its set.
+   * Returns what Azure has announced for this machine. The events are filtered by machine name,
+   * because each machine also receives the events of the other machines in its scale set.
    */
   MachineNotice notice(PeerSearch search) throws E2dException {
     List<Entry> events =

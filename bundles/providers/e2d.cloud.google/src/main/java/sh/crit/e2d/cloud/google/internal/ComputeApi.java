@@ -26,7 +26,7 @@ import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 import sh.crit.e2d.spi.http.Variables;
 
-/** The client of one discovery provider for Compute Engine's instances. */
+/** A client for the Compute Engine API. Each discovery provider has its own instance. */
 final class ComputeApi implements AutoCloseable {
   private static final String OPERATION = "discovery.google";
   private static final String ENDPOINT = "CLOUDSDK_API_ENDPOINT_OVERRIDES_COMPUTE";
@@ -40,7 +40,7 @@ final class ComputeApi implements AutoCloseable {
   private final HttpApi http;
   private final Tokens tokens = new Tokens();
 
-  /** The regions, each with its project, in which matching machines were listed. */
+  /** The regions, qualified by project, in which discovery has found machines. */
   private final Set<String> regions = new HashSet<>();
 
   record Managed(List<Action> managedInstances) {
@@ -82,7 +82,7 @@ final class ComputeApi implements AutoCloseable {
     return credentials.ofMachine(TokenRequests.within(http, search.left()), path, remedy);
   }
 
-  /** All pages of a list; {@code path} ends in a query. */
+  /** Reads all pages of a list. {@code path} must end in a query string. */
   <T extends Listing> List<T> pages(PeerSearch search, String method, String path, Class<T> type)
       throws E2dException {
     List<T> pages = new ArrayList<>();
@@ -106,8 +106,8 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Requests a page and allows partial results, because one failing zone anywhere could otherwise
-   * fail the whole list. Google's newest description of the API lacks that parameter, so a refused
+   * Requests a page with returnPartialSuccess, because one failing zone anywhere could otherwise
+   * fail the whole list. Google's latest API specification lacks that parameter, so a rejected
    * request is retried without it.
    */
   private Reply page(PeerSearch search, String method, String path) throws E2dException {
@@ -115,7 +115,7 @@ final class ComputeApi implements AutoCloseable {
     return reply.status() == 400 ? send(search, method, path, search.left()) : reply;
   }
 
-  /** Records that the instances of some zone are not known. */
+  /** Marks the search as incomplete, because the instances of some zones could not be listed. */
   static void lacks(PeerSearch search, String which) throws E2dException {
     search.mayLack(
         search.failure(
@@ -144,8 +144,8 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Whether Google confirms that an instance does not exist. The lookup is by number, because an
-   * instance can be renamed and its name reused.
+   * Whether Google confirms that an instance does not exist. The instance is looked up by its
+   * numeric ID, because it can be renamed and its name reused.
    */
   boolean denies(PeerSearch search, String project, String key) throws E2dException {
     String path = "projects/" + project + "/zones/" + key.replace("/", "/instances/");
@@ -168,8 +168,9 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Returns the state of any instance in a region where matching machines were listed. The status
-   * REPAIRING, as during an outage, is inconclusive and causes a failure.
+   * Returns the state of an instance, even if it does not match the discovery query. Empty if it
+   * does not exist, or is outside the regions in which discovery has found machines. Fails if the
+   * status is inconclusive, such as REPAIRING during an outage.
    */
   Optional<State> state(PeerSearch search, String id) throws E2dException {
     Matcher parts = ID.matcher(id);
@@ -186,13 +187,15 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Returns the numbers of the instances that a group is deleting, among its first 500. RECREATING
-   * does not count, because it is also reported for the new instance.
+   * Returns the numeric IDs of the instances that a group is deleting. Only the group's first 500
+   * instances are checked. The action RECREATING is not treated as a deletion, because Google also
+   * reports it for the replacement instance.
    */
   Set<String> deleting(PeerSearch search, String group) throws E2dException {
     String manager = group.replace("/instanceGroups/", "/instanceGroupManagers/");
     Reply reply = send(search, "POST", manager + "/listManagedInstances", search.left());
-    // The group is unmanaged, or a custom role only grants the permissions for peer discovery.
+    // Not an error: either the group is unmanaged, or a custom role grants only the permissions for
+    // peer discovery.
     if (reply.status() == 404
         || (reply.status() == 403
             && GoogleError.of(reply).filter(GoogleError::isRateLimit).isEmpty())) {
@@ -205,8 +208,8 @@ final class ComputeApi implements AutoCloseable {
   }
 
   /**
-   * Returns this machine's notice. The metadata server only announces preemptions, not other
-   * deletions.
+   * Returns what Google has announced for this machine. The metadata server announces only
+   * preemptions, not other deletions.
    */
   MachineNotice notice(PeerSearch search) throws E2dException {
     return switch (ofMachine(search, "instance/preempted", "a preemption would go unnoticed")) {

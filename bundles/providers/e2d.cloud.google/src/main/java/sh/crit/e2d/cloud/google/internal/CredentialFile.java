@@ -20,7 +20,8 @@ import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 
 /**
- * A credentials file, with the field names of its JSON. Fields that its type does not use are null.
+ * A Google credentials file. The components are named after its JSON fields, and are null if the
+ * type of credentials does not use them.
  */
 record CredentialFile(
     String type,
@@ -68,7 +69,7 @@ record CredentialFile(
     }
   }
 
-  /** Parses an answer of OAuth 2.0. */
+  /** Parses an OAuth 2.0 token response. */
   static Tokens.Token token(String body) {
     Issued issued = GSON.fromJson(body, Issued.class);
     return new Tokens.Token(issued.access_token(), Duration.ofSeconds(issued.expires_in()));

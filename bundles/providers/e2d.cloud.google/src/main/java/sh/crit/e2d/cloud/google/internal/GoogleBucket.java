@@ -24,8 +24,8 @@ import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * A folder of a bucket, accessed through Google's JSON API. The version of an object is its
- * generation.
+ * A backup store in a folder of a Cloud Storage bucket, accessed through Google's JSON API. An
+ * object's generation number serves as its version.
  */
 final class GoogleBucket extends HttpStore {
   static final String OPERATION = "storage.google";
@@ -181,9 +181,10 @@ final class GoogleBucket extends HttpStore {
   }
 
   /**
-   * A resumable upload. Google checks a precondition at the end of the upload, but needs it at the
-   * start. So the upload requires that the object is unchanged since the start, and is completed
-   * only if that initial state satisfies the caller's condition.
+   * A resumable upload. Google needs the precondition when the upload starts, but the caller
+   * supplies its condition only at the end. So the precondition is that the target object stays as
+   * it was at the start, which Google checks at the end. The upload is completed only if that
+   * initial state also satisfies the caller's condition.
    */
   private final class Resumable implements ChunkedUpload.Chunks {
     private final String key;

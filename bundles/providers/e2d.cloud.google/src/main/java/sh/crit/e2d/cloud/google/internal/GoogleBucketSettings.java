@@ -63,8 +63,8 @@ record GoogleBucketSettings(
               "a rule deletes backups by age, even the newest one",
               "exclude the backups from that rule"));
     }
-    // Rules that count newer versions do not help, because a deleted backup never gets a newer
-    // version.
+    // Warn even if rules delete by the number of newer versions, because a deleted backup never
+    // gets a newer version.
     if (isVersioned() && deletions(newest).allMatch(rule -> rule.numNewerVersions() > 0)) {
       return List.of(
           new Warning(
@@ -74,7 +74,7 @@ record GoogleBucketSettings(
     return List.of();
   }
 
-  /** Returns the setting that causes a short-lived object to be billed for the longest time. */
+  /** Returns how long a deleted object is still billed, by the setting with the longest period. */
   Billing billing(String newest) {
     long softSeconds = softDeletePolicy == null ? 0 : softDeletePolicy.retentionDurationSeconds();
     int classDays = MINIMUM_DAYS.getOrDefault(String.valueOf(storageClass), 0);

@@ -8,14 +8,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
 
-/** Google's application default credentials: those of a file, or else those of the machine. */
+/** Google's application default credentials, from a file or else from the metadata server. */
 final class GoogleCredentials {
   private static final String FILE = "GOOGLE_APPLICATION_CREDENTIALS";
 
   private final Map<String, String> environment;
 
   /**
-   * @param environment variables by name, without empty ones
+   * @param environment the environment variables, without those whose value is empty
    */
   GoogleCredentials(Map<String, String> environment) {
     this.environment = environment;
@@ -32,7 +32,7 @@ final class GoogleCredentials {
         CredentialFile::token);
   }
 
-  /** The project of the environment, of the credentials, or of the machine. */
+  /** Returns the project ID from the environment, the credentials file or the metadata server. */
   String project(TokenRequests requests) throws E2dException {
     if (environment.containsKey("GOOGLE_CLOUD_PROJECT")) {
       return environment.get("GOOGLE_CLOUD_PROJECT");

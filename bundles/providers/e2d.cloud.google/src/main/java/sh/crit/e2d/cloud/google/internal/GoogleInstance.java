@@ -69,8 +69,8 @@ record GoogleInstance(
   }
 
   /**
-   * The instance's state. TERMINATED means stopped, and STOPPING does not distinguish a deletion
-   * from a stop.
+   * Returns the instance's state. Google's status TERMINATED only means stopped, and STOPPING may
+   * be either a stop or a deletion, so both map to STOPPED.
    */
   State state() {
     return switch (status) {

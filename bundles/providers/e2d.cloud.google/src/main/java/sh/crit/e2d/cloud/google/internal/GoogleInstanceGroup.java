@@ -23,8 +23,8 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
 
 /**
- * Discovers the instances of a zonal or regional group. If no name is configured, this instance's
- * own group is used.
+ * Discovers the instances of a zonal or regional instance group. If no name is configured, the
+ * group that this instance belongs to is used.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=gcp/instance-group")
 public final class GoogleInstanceGroup implements DiscoveryProvider {
@@ -35,8 +35,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
       Pattern.compile("projects/[\\w.:-]+/zones/([\\w-]+)/instances/([\\w-]+)$");
 
   /**
-   * The polling interval of a waiting node. Listing a group takes one request for each instance,
-   * and a project is allowed 1,500 such requests a minute.
+   * How often a node that is waiting for peers repeats discovery. Listing a group takes one request
+   * for each instance, and a project is allowed 1,500 such requests a minute.
    */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(10);
 
@@ -163,8 +163,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     if (!own.matches()) {
       throw search.wrong("name", "is needed, because this instance is not in a managed group");
     }
-    // Default to the instance's project. The credentials' project may be the one that holds the
-    // backups.
+    // Default to this instance's project, because the credentials may belong to a different project
+    // that holds the backups.
     String owner = HttpApi.encoded(project.orElse(own.group(1)));
     return owner + "/" + own.group(2) + "/instanceGroups/" + own.group(3);
   }

@@ -21,7 +21,7 @@ import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
 
-/** The instances of a project that have all the labels, in all zones. */
+/** Discovers a project's instances that have all the configured labels, in any zone. */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=gcp/labels")
 public final class GoogleLabels implements DiscoveryProvider {
   private static final Pattern LABEL = Pattern.compile("[\\p{Ll}\\p{Lo}\\p{N}_-]{0,63}");
@@ -118,8 +118,8 @@ public final class GoogleLabels implements DiscoveryProvider {
   }
 
   /**
-   * Builds the filter. Invalid labels are rejected, because they would match no instance, which
-   * looks like a new cluster.
+   * Builds the API's filter expression for the labels. Invalid labels are rejected, because they
+   * would match no instance, and e2d would mistake that for a new cluster.
    */
   private static String filter(PeerSearch search, Map<String, String> labels) throws E2dException {
     StringJoiner filter = new StringJoiner(" ");

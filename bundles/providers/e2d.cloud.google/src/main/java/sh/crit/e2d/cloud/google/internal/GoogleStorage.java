@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Serves {@code gs://bucket/name}. Its stores share their connections and their token. */
+/** Opens backup stores at {@code gs://bucket/name}. They share connections and a token. */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=gs")
 public final class GoogleStorage implements StorageProvider {
   private static final Pattern BUCKETS = Pattern.compile("[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]");
@@ -36,7 +36,7 @@ public final class GoogleStorage implements StorageProvider {
     environment = Variables.set(variables);
     http = new HttpApi(GoogleBucket.OPERATION, timeout);
     GoogleCredentials credentials = new GoogleCredentials(environment);
-    // As with Google's own clients, an emulator gets no credentials.
+    // Send no real credentials to an emulator. Google's own clients do the same.
     tokens =
         environment.containsKey(EMULATOR)
             ? new Tokens(() -> new Tokens.Token("anonymous", Duration.ofDays(1)))

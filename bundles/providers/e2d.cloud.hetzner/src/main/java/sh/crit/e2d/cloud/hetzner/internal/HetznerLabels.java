@@ -26,9 +26,9 @@ import sh.crit.e2d.spi.http.Reply;
 
 /**
  * Discovers the private addresses of the servers in a Hetzner Cloud project that match a label
- * selector. The keys of discovery.matches are {@code selector}, in the API's syntax; {@code
- * network}, the ID of the network to use if servers are in several; and {@code address: public} for
- * servers without a private network.
+ * selector. In discovery.matches, {@code selector} is that selector, in the API's syntax. {@code
+ * network} is the ID of the network to use if servers are in several, and {@code address: public}
+ * uses public addresses, for servers without a private network.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=hetzner/labels")
 public final class HetznerLabels implements DiscoveryProvider {
@@ -49,13 +49,14 @@ public final class HetznerLabels implements DiscoveryProvider {
   private static final Set<String> OFF = Set.of("off", "deleting");
 
   /**
-   * The backoff after a rate limit. A project's allowance refills by one request each second, and
-   * is shared with its other applications.
+   * How long to pause after hitting the rate limit. A project's request quota refills by one
+   * request each second, and is shared with the project's other applications.
    */
   private static final Duration BACKOFF = Duration.ofSeconds(30);
 
   /**
-   * At this interval, a waiting node uses 150 of the project's 3,600 requests an hour for lists.
+   * How often a node that is waiting for peers repeats discovery. At this interval, the node's list
+   * requests use 150 of the project's 3,600 requests an hour.
    */
   private static final Duration WAITING_INTERVAL = Duration.ofSeconds(24);
 
@@ -67,7 +68,7 @@ public final class HetznerLabels implements DiscoveryProvider {
   private final LongSupplier nanos;
   private final MachineCensus census;
 
-  /** The network zones in which matching machines were listed. */
+  /** The network zones (Hetzner's regions) in which discovery has found machines. */
   private final Set<String> regions = new HashSet<>();
 
   private volatile long restsUntil;
@@ -79,8 +80,8 @@ public final class HetznerLabels implements DiscoveryProvider {
     }
 
     /**
-     * Returns the number of the next page, or null. The total is optional, and without it a full
-     * page may not be the last, even if it has no link to the next.
+     * Returns the number of the next page, or null if this is the last. If the API omits the total
+     * number of entries, a full page is assumed to have a next page even if it links to none.
      */
     Integer next(int number) {
       Pagination at = meta.pagination();

@@ -25,15 +25,15 @@ record HetznerServer(
   record PublicNet(Net ipv4) {}
 
   /**
-   * An address.
+   * An IP address of a server.
    *
-   * @param network the number of its private network
+   * @param network the ID of the private network that the address is in
    */
   record Net(String network, String ip) {}
 
   /**
-   * Returns an ID that includes a private network. The API does not report the project, but a
-   * private network belongs to only one project.
+   * Returns e2d's ID for the server. The ID of one of its private networks stands in for the
+   * project, which the API does not report: a private network belongs to only one project.
    */
   String machineId() {
     String network =

@@ -132,7 +132,7 @@ final class KubernetesApi implements AutoCloseable {
     return new PeerSearch(query, OPERATION, "Kubernetes");
   }
 
-  /** Returns a value of discovery.matches, which must be a valid object name. */
+  /** Returns a value from discovery.matches, and fails if it is not a valid Kubernetes name. */
   static Optional<String> name(PeerSearch search, String key) throws E2dException {
     Optional<String> name = search.match(key);
     if (name.isPresent() && !NAME.matcher(name.get()).matches()) {
@@ -174,8 +174,8 @@ final class KubernetesApi implements AutoCloseable {
   }
 
   /**
-   * Creates an object in the core API group. In an error message, {@code purpose} follows the word
-   * "refuses".
+   * Creates an object in the core API group. {@code purpose} completes the error message
+   * "Kubernetes refuses ...", for example with "to evict POD".
    */
   void create(String path, Map<String, ?> object, String purpose, PeerSearch search)
       throws E2dException {
@@ -185,7 +185,8 @@ final class KubernetesApi implements AutoCloseable {
             .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(object)))
             .build();
     Reply reply = http.ask(request, search.left());
-    // A pod with two disruption budgets causes a 500, which is as definite as any other refusal.
+    // Treat a 500 as a refusal, not as an outage: Kubernetes returns it for the eviction of a pod
+    // that has two disruption budgets.
     if (!reply.ok()) {
       String why = reply.read(KubernetesApi::reason).map(Reply::line).orElse("no reason");
       String said = "refuses " + purpose + " (" + reply.status() + ", " + why + ")";
@@ -223,7 +224,7 @@ final class KubernetesApi implements AutoCloseable {
   }
 
   private String read(String name, PeerSearch search) throws E2dException {
-    // Unlike a channel, this stream does not fail on an interrupted thread.
+    // Use a FileInputStream, because unlike a channel it does not fail on an interrupted thread.
     try (InputStream in = new FileInputStream(account.resolve(name).toFile())) {
       return new String(in.readAllBytes(), UTF_8).strip();
     } catch (IOException e) {

@@ -14,9 +14,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
 /**
- * Discovers the pods behind a service or with certain labels, ready or not. The keys of
- * discovery.matches are {@code service} or {@code selector}, and {@code namespace} if it is not the
- * pod's own.
+ * Discovers the pods behind a service or with certain labels, whether or not they are ready.
+ * discovery.matches must set either {@code service} or {@code selector}. It may also set {@code
+ * namespace}, which defaults to this pod's namespace.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=kubernetes/pods")
 public final class KubernetesPods implements DiscoveryProvider {
@@ -60,8 +60,8 @@ public final class KubernetesPods implements DiscoveryProvider {
 
   /**
    * Adds a pod to the search. A terminating pod counts as a peer until it has stopped, because its
-   * etcd still runs, possibly for a long time if its machine is unreachable. A StatefulSet's pod
-   * counts even before it has an address, because its volume may have the data.
+   * etcd still runs, possibly for a long time if its machine is unreachable. A StatefulSet's pod is
+   * added by DNS name if it has no address yet, because its volume may hold etcd's data.
    */
   private static void take(Pod pod, String namespace, PeerSearch search) throws E2dException {
     String phase = pod.status().phase();

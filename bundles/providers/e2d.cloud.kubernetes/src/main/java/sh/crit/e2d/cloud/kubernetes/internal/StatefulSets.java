@@ -20,10 +20,7 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 
-/**
- * Reads the StatefulSet that {@code statefulSet} in discovery.matches specifies, and evicts its
- * pods.
- */
+/** Reads the StatefulSet named in {@code discovery.matches.statefulSet}, and evicts its pods. */
 @Component
 public final class StatefulSets implements Orchestrator, WarningSource {
   private static final String MATCH = "statefulSet";
@@ -75,7 +72,7 @@ public final class StatefulSets implements Orchestrator, WarningSource {
     api.close();
   }
 
-  /** The pods that were stuck at the last {@link #read}. */
+  /** Returns warnings about the pods that were stuck at the last {@link #read}. */
   @Override
   public List<String> warnings() {
     return warnings;
@@ -141,9 +138,10 @@ public final class StatefulSets implements Orchestrator, WarningSource {
   }
 
   /**
-   * Whether a pod is outdated under the OnDelete strategy; with other strategies, the controller
-   * replaces the pods. Until the controller has observed the latest change, the revision in the
-   * status may be one that was just rolled back.
+   * Whether e2d should replace a pod because its revision is outdated. Always false unless the
+   * update strategy is OnDelete, because otherwise the StatefulSet controller replaces the pods.
+   * Also false until the controller has observed the latest change, because until then the status
+   * may show a revision that was just rolled back.
    */
   private static boolean isOutdated(Metadata pod, StatefulSet set) {
     String wanted = set.status().updateRevision();

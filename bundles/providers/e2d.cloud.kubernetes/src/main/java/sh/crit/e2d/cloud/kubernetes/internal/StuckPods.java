@@ -12,10 +12,10 @@ import sh.crit.e2d.spi.http.Reply;
 
 /**
  * Warns of pods that Kubernetes does not replace. The pod of a lost machine stays Terminating until
- * its Node is deleted. With a local volume, the next pod stays Pending until its PVC is deleted.
+ * its Node is deleted. With a local volume, its replacement stays Pending until its PVC is deleted.
  *
- * <p>A machine that is only drained or unreachable has the same effects, so each remedy states its
- * condition.
+ * <p>A machine that is only drained or unreachable causes the same symptoms, so each warning
+ * advises a deletion only if the machine or volume is permanently lost.
  */
 final class StuckPods {
   /**
@@ -54,8 +54,9 @@ final class StuckPods {
   }
 
   /**
-   * Describes a pod that cannot be scheduled. The scheduler's message for an unreachable volume
-   * differs by version, so it is only quoted.
+   * Builds the warning for a pod that cannot be scheduled. The scheduler's message is quoted rather
+   * than matched against the wording for an unreachable volume, which differs by Kubernetes
+   * version.
    */
   private static String pending(Pod pod, PodCondition condition) {
     String name = pod.metadata().name();
@@ -70,8 +71,8 @@ final class StuckPods {
   }
 
   /**
-   * Returns only the PVCs that the StatefulSet has created for this pod, because another PVC may
-   * hold the backups.
+   * Returns the PVCs that the StatefulSet has created for this pod. The warning must not advise
+   * deleting any other PVC, because that PVC may hold the backups.
    */
   private static List<String> ownClaims(Pod pod) {
     return pod.spec().volumes().stream()
@@ -84,7 +85,7 @@ final class StuckPods {
     try {
       return timestamp != null && Instant.parse(timestamp).isBefore(now.minus(TOLERANCE));
     } catch (DateTimeParseException e) {
-      // A missing warning is better than a failure that stops the update of the pods.
+      // Skip the warning, because an exception here would stop the rolling update of the pods.
       return false;
     }
   }

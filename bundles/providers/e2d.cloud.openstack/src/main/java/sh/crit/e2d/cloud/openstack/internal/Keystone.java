@@ -23,9 +23,9 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Logs in through Keystone v3, and caches the token and the catalog until shortly before the token
- * expires. The settings are read at each login. Thread-safe: a thread waits briefly for another
- * thread's login.
+ * Logs in to Keystone v3, OpenStack's identity service, and caches the token and the service
+ * catalog until shortly before the token expires. The settings are read at each login. Thread-safe:
+ * if another thread is logging in, a caller waits briefly for it.
  */
 final class Keystone {
   private static final Gson GSON = new Gson();
@@ -36,12 +36,12 @@ final class Keystone {
   private final Lock loggingIn = new ReentrantLock();
   private volatile Session session;
 
-  /** Sends a request, with the deadline or the attempts that the caller wants. */
+  /** Sends a request. Lets the caller choose the deadline and whether to retry. */
   interface Sender {
     Reply send(HttpRequest request) throws E2dException;
   }
 
-  /** A class rather than a record, because a record's toString would show the token. */
+  /** The result of a login. Not a record, because a record's toString would show the token. */
   private static final class Session {
     final OpenStackSettings settings;
     final String token;
@@ -53,7 +53,7 @@ final class Keystone {
       this.settings = settings;
       this.token = reply.header("X-Subject-Token").filter(t -> t.matches("[!-~]+")).orElseThrow();
       this.catalog = body.catalog() == null ? List.of() : List.copyOf(body.catalog());
-      // Compute the token's lifetime from the server's timestamps only.
+      // Compute the token's lifetime from the server's timestamps, without using the local clock.
       Duration valid = Duration.between(Instant.parse(body.begin()), Instant.parse(body.end()));
       this.endNanos = System.nanoTime() + valid.minus(MARGIN).toNanos();
     }
@@ -81,7 +81,7 @@ final class Keystone {
   /**
    * Sends a request to a service, and retries once with a new token if the token is rejected.
    *
-   * @param request adds method and headers
+   * @param request sets the method and headers
    * @throws E2dException BAD_CONFIGURATION for settings that the operator must correct
    */
   Reply send(
@@ -182,7 +182,8 @@ final class Keystone {
   }
 
   /**
-   * Builds the body of a login. No scope is sent with an application credential, which has its own.
+   * Builds the body of a login request. With an application credential, no project scope is sent,
+   * because the credential has its own scope.
    */
   private static Map<String, Object> auth(OpenStackSettings from) throws E2dException {
     Optional<String> secret = from.get("application_credential_secret");
@@ -234,8 +235,8 @@ final class Keystone {
   }
 
   /**
-   * Returns the endpoint of a service. If there are several regions, none is guessed, because the
-   * wrong one would have no peers and no backups.
+   * Returns the endpoint of a service. Fails if several regions offer the service and none is
+   * configured, because in a wrongly guessed region e2d would find no peers and no backups.
    */
   private static String endpoint(Session of, String type) throws E2dException {
     String own = type.replace('-', '_');

@@ -26,8 +26,8 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * Discovers the fixed addresses of a project's servers whose metadata contains all entries of
- * discovery.matches. The key {@code network} is not metadata: it specifies the network to use if
+ * Discovers the fixed IP addresses of a project's servers whose metadata contains all entries of
+ * discovery.matches. The key {@code network} is an exception: it specifies the network to use if
  * servers are in several.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=openstack/metadata")
@@ -44,7 +44,7 @@ public final class NovaMetadata implements DiscoveryProvider {
   private static final Set<String> OFF =
       Set.of("SHUTOFF", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED", "DELETED");
 
-  /** How long a list is cached. Each list contains all servers of the project. */
+  /** How long the server list is cached. Each listing fetches all servers of the project. */
   private static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
   private final HttpApi http = new HttpApi(OPERATION);
@@ -175,9 +175,9 @@ public final class NovaMetadata implements DiscoveryProvider {
   }
 
   /**
-   * Reads a page of all servers. Nova silently skips the servers of a cell that is down, unless the
-   * request uses version 2.69 and has no parameters. It cannot filter by metadata for ordinary
-   * users anyway.
+   * Reads a page of the unfiltered server list. Nova silently omits the servers of a cell that is
+   * down, unless the request uses API version 2.69 and has no parameters. Nova cannot filter by
+   * metadata for ordinary users anyway.
    */
   private Page page(String marker, PeerSearch search) throws E2dException {
     String path =
@@ -206,8 +206,8 @@ public final class NovaMetadata implements DiscoveryProvider {
   }
 
   /**
-   * Extracts the message of a fault. The only key of a fault is its kind, such as {@code
-   * forbidden}.
+   * Extracts the message from a Nova error response, whose only top-level key is the kind of error,
+   * such as {@code forbidden}.
    */
   private static String reason(String body) {
     JsonElement fault = GSON.fromJson(body, JsonObject.class).asMap().values().iterator().next();

@@ -25,8 +25,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.Reply;
 
 /**
- * The settings that OpenStack's own clients use: the cloud {@code OS_CLOUD} in {@code clouds.yaml}
- * and {@code secure.yaml}, and the variables {@code OS_…} for any setting that is not there.
+ * Reads the settings that OpenStack's own clients use. They come from the entry that {@code
+ * OS_CLOUD} selects in {@code clouds.yaml} and {@code secure.yaml}. Settings that are missing there
+ * come from the {@code OS_…} environment variables.
  */
 final class OpenStackSettings {
   private final Map<String, String> values = new HashMap<>();
@@ -34,8 +35,8 @@ final class OpenStackSettings {
   OpenStackSettings(Map<String, String> environment) throws E2dException {
     environment.forEach((name, value) -> {
       if (name.startsWith("OS_")) {
-        // Strip only trailing line breaks from secrets: secrets made from files end in one, but
-        // spaces may belong to a password.
+        // Strip only trailing line breaks from a secret. A secret that was created from a file ends
+        // in a line break, but spaces may be part of a password.
         boolean secret = name.endsWith("_PASSWORD") || name.endsWith("_SECRET");
         put(name.substring(3), secret ? value.replaceFirst("[\r\n]+\\z", "") : value.strip());
       }
@@ -94,8 +95,8 @@ final class OpenStackSettings {
   }
 
   /**
-   * Reads a cloud's settings, and returns whether the file has that cloud. Errors omit the parser's
-   * messages, which would quote passwords.
+   * Reads the settings of the named cloud, and returns whether the file has an entry for it. Errors
+   * omit the parser's messages, which would quote passwords.
    */
   private boolean read(Path file, String name) throws E2dException {
     try (InputStream in = new FileInputStream(file.toFile())) {

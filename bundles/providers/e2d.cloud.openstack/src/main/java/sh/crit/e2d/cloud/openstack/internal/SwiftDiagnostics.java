@@ -16,8 +16,8 @@ record SwiftDiagnostics(SwiftStore store) implements StoreDiagnostics {
   }
 
   /**
-   * Returns the conditional headers that are not enforced. If-Match is always among them: the Swift
-   * API has no If-Match for writes, so uploads never send it.
+   * Returns the conditional headers that the server does not enforce for writes. If-Match is always
+   * among them, because the Swift API has no If-Match for writes; e2d never sends it.
    */
   @Override
   public List<String> tryFalseConditions(String name) throws E2dException {

@@ -18,12 +18,12 @@ import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * The segments of one upload of a static large object. They are stored in the same container, as
- * {@code .segments/KEY/UPLOAD/NUMBER}, and belong to that object alone. The object's metadata
- * identifies them.
+ * The segments of one upload of a Swift static large object. They are stored in the object's
+ * container, as {@code .segments/KEY/UPLOAD/NUMBER}, and no other object shares them. A metadata
+ * header of the object identifies them.
  *
  * @param count the number of segments with data
- * @param groups the number of inner manifests, which are numbered after the data segments
+ * @param groups the number of nested manifests, which are numbered after the data segments
  */
 record SwiftSegments(String key, String upload, int count, int groups) {
   static final String HEADER = "X-Object-Meta-E2d-Segments";
@@ -35,8 +35,8 @@ record SwiftSegments(String key, String upload, int count, int groups) {
   private static final Duration ABANDONED = Duration.ofDays(1);
 
   /**
-   * Returns an object's segments. Empty for ordinary objects, and for objects of other
-   * applications, whose segments are never deleted.
+   * Returns an object's segments. Empty if the object is not a large object, or was written by
+   * another application, whose segments e2d never deletes.
    */
   static Optional<SwiftSegments> of(String key, Reply head) {
     Matcher value = VALUE.matcher(head.header(HEADER).orElse(""));
@@ -64,9 +64,7 @@ record SwiftSegments(String key, String upload, int count, int groups) {
     return IntStream.range(0, count + groups).mapToObj(this::name).toList();
   }
 
-  /**
-   * Deletes the segments after their object is gone. Any that remain are found by {@link #sweep}.
-   */
+  /** Deletes the segments after their object is gone. On failure, {@link #sweep} does so later. */
   void discard(SwiftStore store) {
     try {
       for (String name : names()) {
@@ -78,9 +76,9 @@ record SwiftSegments(String key, String upload, int count, int groups) {
   }
 
   /**
-   * Deletes the segments that killed processes have left in the store's folder.
+   * Deletes unused segments that are over a day old, such as those left by a killed process.
    *
-   * @param now the current time according to the store's clock
+   * @param now the current time according to the Swift server's clock
    */
   static void sweep(SwiftStore store, Instant now) throws E2dException {
     Map<SwiftSegments, List<StoredObject>> uploads = new LinkedHashMap<>();
@@ -103,9 +101,9 @@ record SwiftSegments(String key, String upload, int count, int groups) {
   }
 
   /**
-   * Whether no object uses these segments. An object may seem to be missing while its servers are
-   * down, so the listing must confirm its absence. A large object without e2d's segment header may
-   * still use these segments, because a POST removes that header.
+   * Whether no object uses these segments. A HEAD request may miss an object while its servers are
+   * down, so the container listing must confirm its absence. A large object without e2d's metadata
+   * header is assumed to use the segments, because a POST to an object removes that header.
    */
   private boolean isUnused(SwiftStore store) throws E2dException {
     Optional<SwiftStore.Head> head = store.head(key);

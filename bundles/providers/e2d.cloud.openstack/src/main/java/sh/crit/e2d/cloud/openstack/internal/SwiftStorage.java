@@ -13,7 +13,7 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Serves {@code swift://container/name}. Its stores share their token and connections. */
+/** Opens backup stores at {@code swift://container/name}. They share a token and connections. */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=swift")
 public final class SwiftStorage implements StorageProvider {
   private static final Pattern CONTAINERS = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._~-]{0,255}");
@@ -32,8 +32,8 @@ public final class SwiftStorage implements StorageProvider {
    */
   record Limits(int segment, int manifest, Duration timeout) {
     /**
-     * The defaults. Ceph accepts only a single manifest of 1,000 segments, so the segments must be
-     * large enough for a database of over 8 GiB.
+     * The defaults. Ceph limits an object to one manifest of 1,000 segments, so the segment size is
+     * chosen to fit a database of over 8 GiB into that many segments.
      */
     static final Limits USUAL = new Limits(12 << 20, 1000, Duration.ofSeconds(45));
   }

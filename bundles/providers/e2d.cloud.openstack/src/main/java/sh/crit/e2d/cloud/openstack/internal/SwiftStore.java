@@ -38,13 +38,14 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A folder in a Swift container. The version of an object is its ETag. Replicas may lag, so each
- * request asks for the newest replica. Listings may still lag, so no condition depends on them.
+ * A backup store in a folder of a Swift container. An object's ETag serves as its version. Replicas
+ * may lag, so each request asks for the newest replica. Listings may still lag, so write conditions
+ * are never checked against them.
  *
- * <p>Swift ignores the condition of a write for an existing object, and Ceph's Swift API ignores
- * all conditions. Ceph also reports a large object as missing if its first segment is lost. A
- * restore then uses the published copy, which has its own segments, or reports that the newest
- * backup is gone.
+ * <p>Swift enforces only the write condition that an object is absent, and Ceph's Swift API
+ * enforces none. Ceph also reports a large object as missing if its first segment is lost. A
+ * restore then uses the copy of the newest backup at the store's URL, which has its own segments,
+ * or reports that the newest backup is gone.
  */
 final class SwiftStore extends HttpStore {
   static final String OPERATION = "storage.swift";
@@ -63,7 +64,7 @@ final class SwiftStore extends HttpStore {
   private final SwiftStorage.Limits limits;
   private final BooleanSupplier sweepIsDue;
 
-  /** An object, with its segments if e2d has written it in segments. */
+  /** The result of a HEAD request. {@code segments} is present only for e2d's large objects. */
   record Head(StoredObject object, boolean large, Optional<SwiftSegments> segments) {}
 
   private record Listed(
@@ -74,8 +75,8 @@ final class SwiftStore extends HttpStore {
       @SerializedName("slo_etag") String ofSegments,
       @SerializedName("last_modified") String modified) {
     /**
-     * Rounds the time to match the headers, which have whole seconds: Swift rounds up, and Ceph
-     * rounds down.
+     * Converts this entry to an object. The time is rounded to whole seconds, so that it matches
+     * the Last-Modified header: Swift rounds up, and Ceph rounds down.
      */
     StoredObject object(boolean ceph) {
       Instant exact = LocalDateTime.parse(modified.replace("Z", "")).toInstant(ZoneOffset.UTC);
@@ -87,8 +88,8 @@ final class SwiftStore extends HttpStore {
   /**
    * An entry of a listing.
    *
-   * @param certain false if the entry may be a large object that is listed with the size and ETag
-   *     of its manifest, as Ceph and old versions of Swift do
+   * @param certain whether the listed size and ETag can be trusted. For a large object, Ceph and
+   *     old versions of Swift list those of the manifest instead
    */
   private record ListEntry(StoredObject object, boolean certain) {}
 
@@ -127,7 +128,7 @@ final class SwiftStore extends HttpStore {
             object(key, size, reply), SwiftSegments.isLarge(reply), SwiftSegments.of(key, reply)));
   }
 
-  /** The object that the headers of an answer describe. */
+  /** Returns the object that the headers of a response describe. */
   StoredObject object(String key, long size, Reply reply) throws E2dException {
     return answered(
         key,
@@ -186,8 +187,8 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * Parses a page of a listing. The newest backup may be another application's large object, of any
-   * content type.
+   * Parses a page of a listing. On Ceph, the listed size and ETag of the newest backup are not
+   * trusted whatever its content type, because it may be another application's large object.
    */
   private List<ListEntry> page(Reply reply) {
     boolean ceph = reply.header("X-Container-Bytes-Used-Actual").isPresent();
@@ -202,8 +203,8 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * Opens an object. Its ETag is compared here instead of with If-Match, because Ceph compares
-   * If-Match with the ETag of a large object's manifest.
+   * Opens an object, and checks the ETag of the response. If-Match is not used, because for a large
+   * object Ceph compares that header with the ETag of the manifest.
    */
   @Override
   protected InputStream open(StoredObject object, long offset) throws E2dException {
@@ -241,8 +242,8 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * Whether a large object still exists unchanged after a 404, which Ceph also returns for a
-   * missing segment.
+   * Whether a large object still exists unchanged. If so, a 404 for its content means that a
+   * segment is missing, which Ceph reports in this way.
    */
   private boolean isStillLarge(StoredObject object) throws E2dException {
     return head(object.name())
@@ -256,9 +257,9 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * Copies an object. Swift's own copy takes no condition for its target, and is limited to 5 GiB.
-   * So segments are copied one by one within the server, and other objects pass through this
-   * process.
+   * Copies an object. Swift's server-side copy supports no condition on its target, and is limited
+   * to 5 GiB. So e2d's large objects are copied on the server one segment at a time, and all other
+   * objects are downloaded and uploaded again.
    */
   @Override
   protected StoredObject copy(StoredObject from, String to, Condition condition)
@@ -285,7 +286,7 @@ final class SwiftStore extends HttpStore {
     }
   }
 
-  /** Deletes the manifest first, so that no object is ever without its segments. */
+  /** Deletes an object before its segments, so that no object is ever left without them. */
   @Override
   protected void remove(String key) throws E2dException {
     Optional<SwiftSegments> segments = head(key).flatMap(Head::segments);
@@ -300,7 +301,7 @@ final class SwiftStore extends HttpStore {
     erase(key, http()::call);
   }
 
-  /** Deletes objects until one attempt fails or a few seconds have passed. */
+  /** Deletes objects without retries. Gives up at the first failure, or after a few seconds. */
   void eraseBriefly(List<String> keys) throws E2dException {
     long end = System.nanoTime() + BRIEF.toNanos();
     for (String key : keys) {
@@ -362,8 +363,8 @@ final class SwiftStore extends HttpStore {
   }
 
   /**
-   * Explains a 413. The words "quota exceeded" trigger the deletion of old backups, so they may
-   * only be used for a real quota error.
+   * Returns the message for a 413 response. e2d deletes old backups when an error message contains
+   * "quota exceeded", so those words must be used only for a real quota error.
    */
   private String tooLarge(Reply reply) {
     if (reply.body().toLowerCase(Locale.ROOT).contains("quota")) {
@@ -384,7 +385,7 @@ final class SwiftStore extends HttpStore {
     return at();
   }
 
-  /** The encoded path of an object below the account. */
+  /** Returns the URL-encoded path of an object, relative to the account's URL. */
   String path(String key) {
     return "/" + at().bucket() + "/" + HttpApi.encoded(key).replace("%2F", "/");
   }

@@ -26,10 +26,11 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Writes a small object in one request, and a large one as segments and then their manifest.
+ * Uploads an object to Swift. An object of up to 12 MiB is written in one request. A larger one
+ * becomes a static large object: its segments are written under .segments/, followed by the
+ * manifest that lists them.
  *
- * <p>An object over 12 MiB is stored as a static large object, with its parts under .segments/. A
- * later backup deletes the parts of an interrupted upload once they are a day old.
+ * <p>A later backup deletes the segments of an interrupted upload once they are a day old.
  */
 final class SwiftUpload implements ChunkedUpload.Chunks {
   private static final Logger LOG = LoggerFactory.getLogger(SwiftUpload.class);
@@ -53,10 +54,10 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
   private long size;
 
   /**
-   * An entry of a manifest; Swift checks the ETag when the manifest is written and read.
+   * An entry of a manifest. Swift checks the ETag when the manifest is written and read.
    *
-   * @param size null if it is not known. Given a size, Ceph refuses an inner manifest, which it
-   *     would otherwise serve as if it were the data
+   * @param size the size in bytes; null if it is not known. Passing the size makes Ceph reject a
+   *     nested manifest, which it would otherwise serve as if it were the data
    */
   private record Part(String path, String etag, @SerializedName("size_bytes") Long size) {}
 
@@ -124,8 +125,8 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
   }
 
   /**
-   * Writes the object or its manifest. The condition is checked just before, because Swift only
-   * checks that an object is absent, and Ceph checks nothing.
+   * Writes the object or its manifest. The write condition is first checked with a HEAD request,
+   * because Swift enforces only the condition that an object is absent, and Ceph enforces none.
    */
   private StoredObject commit(
       String query, byte[] body, Map<String, String> given, Condition condition)
@@ -155,7 +156,8 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
     if (reply.status() == 202) {
       throw store.error(ErrorCode.UNREACHABLE, key, "a newer write may have won (202)");
     }
-    // Without the middleware for large objects, Swift stores the manifest as the content.
+    // Detect a Swift server without the middleware for large objects. Such a server stores the
+    // manifest as the object's content.
     if (!query.isEmpty() && written.version().equals(md5(body)) && isPlain()) {
       claimed.set(false);
       store.erase(key);

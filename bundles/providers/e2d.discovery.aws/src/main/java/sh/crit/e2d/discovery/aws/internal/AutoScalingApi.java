@@ -8,7 +8,7 @@ import java.util.Optional;
 import javax.xml.stream.XMLStreamException;
 import sh.crit.e2d.api.error.E2dException;
 
-/** The requests to Auto Scaling. */
+/** A client for the AWS Auto Scaling API. */
 record AutoScalingApi(AwsCalls calls) {
   static final String INSTANCES = "DescribeAutoScalingInstances";
   static final String GROUPS = "DescribeAutoScalingGroups";
@@ -17,7 +17,7 @@ record AutoScalingApi(AwsCalls calls) {
   static final String HEARTBEAT = "RecordLifecycleActionHeartbeat";
   private static final int DEFAULT_TIMEOUT_SECONDS = 3600;
 
-  /** A group, with the types of its health checks separated by commas. */
+  /** An autoscaling group. {@code healthChecks} is a comma-separated list of check types. */
   record Group(List<GroupInstance> instances, String healthChecks) {}
 
   /**
@@ -65,7 +65,7 @@ record AutoScalingApi(AwsCalls calls) {
     return Optional.of(new Group(instances, item.text("HealthCheckType")));
   }
 
-  /** Returns the hooks that are meant for e2d. All other hooks belong to other tools. */
+  /** Returns the group's lifecycle hooks whose names begin with "e2d". Other tools own the rest. */
   List<Hook> hooks(String group) throws E2dException {
     return list(
         HOOKS, Map.of("AutoScalingGroupName", group), "LifecycleHooks", AutoScalingApi::readHook);
@@ -85,9 +85,9 @@ record AutoScalingApi(AwsCalls calls) {
   }
 
   /**
-   * Sends {@link #COMPLETE} or {@link #HEARTBEAT}.
+   * Sends {@link #COMPLETE} or {@link #HEARTBEAT} for a lifecycle hook.
    *
-   * @return false if that hook does not hold the instance
+   * @return false if the instance is not waiting in that hook
    */
   boolean signal(String action, GroupInstance instance, String hook) throws E2dException {
     Map<String, String> parameters = new LinkedHashMap<>();

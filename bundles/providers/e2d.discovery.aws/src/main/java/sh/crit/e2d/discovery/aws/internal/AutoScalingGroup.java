@@ -17,13 +17,12 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**
- * Discovers the running instances of an autoscaling group: the configured group, or that of this
- * instance.
+ * Discovers the running instances of an autoscaling group: the configured group, or else the one
+ * that this instance belongs to.
  *
- * <p>An instance that the group holds back, replaces or considers unhealthy may be the one that has
- * the data. If it were left out, its replacements could bootstrap a second cluster alongside it.
- *
- * <p>Instances that are in standby, held by a lifecycle hook or unhealthy therefore count as peers.
+ * <p>Instances that are in Standby, paused by a lifecycle hook or unhealthy also count as peers.
+ * Such an instance may be the one that has etcd's data. If it were left out, its replacements could
+ * bootstrap a second cluster alongside it.
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=aws/autoscaling-group")
 public final class AutoScalingGroup implements DiscoveryProvider {
@@ -117,8 +116,8 @@ public final class AutoScalingGroup implements DiscoveryProvider {
   }
 
   /**
-   * Fails unless EC2 lists exactly the group's instances. An instance that EC2 does not list yet
-   * may be an important peer.
+   * Fails unless EC2 has returned exactly the instances that the autoscaling group reports. An
+   * instance that EC2 does not list yet may be a peer that discovery must not miss.
    */
   private static void requireAll(String name, List<String> ids, Set<String> listed, Answer found)
       throws E2dException {
@@ -136,7 +135,7 @@ public final class AutoScalingGroup implements DiscoveryProvider {
     }
   }
 
-  /** Returns the group of this instance. */
+  /** Looks up and remembers the name of the autoscaling group that this instance belongs to. */
   private String findOwnGroup(AwsCalls calls) throws E2dException {
     String id = platform.instanceId();
     Optional<GroupInstance> self = new AutoScalingApi(calls).instance(id);

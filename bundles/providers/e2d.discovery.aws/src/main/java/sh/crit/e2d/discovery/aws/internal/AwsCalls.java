@@ -33,8 +33,8 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.auth.spi.signer.SignedRequest;
 
 /**
- * Signed requests to Amazon's query APIs, for one discovery call. Credentials and signatures come
- * from the SDK; its EC2 client is not used, because it is 26 MB in size.
+ * Sends signed requests to the AWS query APIs during one discovery call. The AWS SDK provides the
+ * credentials and signatures. Its EC2 client is not used, because it is 26 MB in size.
  */
 final class AwsCalls implements AutoCloseable {
   private static final int AT_ONCE = 50;
@@ -53,15 +53,15 @@ final class AwsCalls implements AutoCloseable {
   private SdkHttpClient http;
   private Duration timeout = Duration.ZERO;
 
-  /** Reads an answer; fails if it is incomplete. */
+  /** Extracts a result from an XML response. Fails if the response is incomplete. */
   interface Reading<T> {
     T of(Xml answer) throws XMLStreamException;
   }
 
   /**
-   * Determines region and credentials.
+   * Determines the region and the credentials.
    *
-   * @param deadline for all requests together
+   * @param deadline the time limit for all requests together
    */
   AwsCalls(AwsEnvironment platform, Duration deadline) throws E2dException {
     this.platform = platform;
@@ -91,9 +91,9 @@ final class AwsCalls implements AutoCloseable {
   }
 
   /**
-   * Returns an HTTP client whose three timeouts (for the connection, the start of the response, and
-   * the rest) all fit into the remaining time. A blocked connection ignores both the deadline and
-   * interrupts.
+   * Returns an HTTP client whose three timeouts (to connect, to receive the start of the response,
+   * and to receive the rest) fit into the remaining time. Only these timeouts can end a blocked
+   * call, which ignores both the deadline and interrupts.
    */
   private SdkHttpClient http() {
     Duration left = Duration.ofNanos(endNanos - System.nanoTime());
@@ -111,7 +111,8 @@ final class AwsCalls implements AutoCloseable {
   }
 
   /**
-   * Converts a list to numbered parameters, split into as many requests as Amazon's limits require.
+   * Converts values to numbered request parameters (PREFIX1, PREFIX2 and so on). Returns one map
+   * per request, because AWS limits the number of values in a request.
    */
   static List<Map<String, String>> batches(String prefix, Collection<String> values) {
     List<Map<String, String>> batches = new ArrayList<>();
@@ -129,7 +130,7 @@ final class AwsCalls implements AutoCloseable {
   /**
    * Requests all pages.
    *
-   * @param reading reads a page, and returns the token of the next one; empty for none
+   * @param reading parses a page, and returns the next page's token, which is empty after the last
    * @throws E2dException as {@link #ask}
    */
   void pages(
@@ -155,10 +156,10 @@ final class AwsCalls implements AutoCloseable {
   }
 
   /**
-   * Sends a request and reads the answer.
+   * Sends a request and parses the response.
    *
-   * @throws E2dException REFUSED_FOR_NOW after too many requests, BAD_CONFIGURATION without
-   *     permission, UNREACHABLE for all other failures, including incomplete answers
+   * @throws E2dException REFUSED_FOR_NOW if AWS throttles the request, BAD_CONFIGURATION if
+   *     permission is denied, and UNREACHABLE for other failures, including incomplete responses
    */
   <T> T ask(AwsService service, String action, Map<String, String> parameters, Reading<T> reading)
       throws E2dException {
@@ -207,7 +208,8 @@ final class AwsCalls implements AutoCloseable {
       String reason = e.getMessage() == null ? kind : kind + ": " + firstLine(e.getMessage());
       return failure(ErrorCode.UNREACHABLE, service, "cannot be queried: " + reason, e);
     }
-    // Omit the exception and its message, which contain the secret header.
+    // The credentials contain a character that is invalid in a header. Omit the exception, because
+    // its message quotes that secret header.
     return failure(
         ErrorCode.BAD_CONFIGURATION,
         service,
@@ -272,7 +274,7 @@ final class AwsCalls implements AutoCloseable {
     }
   }
 
-  /** Reads a body, with limits on size and time, whatever the server sends. */
+  /** Reads a response body. Fails if it is too large, or if the deadline passes. */
   private byte[] bytes(InputStream in) throws IOException {
     ByteArrayOutputStream taken = new ByteArrayOutputStream();
     byte[] buffer = new byte[1 << 16];
