@@ -1,6 +1,6 @@
 /**
- * Shared functions, in one package for each subject. They need only Java, except that {@code json}
- * needs Gson, and they do not log. Each bundle that uses a package has a copy in its jar, so this
- * module is never installed, and no bundle depends on another one because of it.
+ * Shared utilities, in one package for each subject. They do not log, and depend only on the JDK,
+ * except that {@code json} needs Gson. Each OSGi bundle embeds the packages that it uses in its own
+ * jar. So this module is never installed, and creates no dependencies between bundles.
  */
 package sh.crit.e2d.common;

@@ -4,15 +4,15 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * e2d's record of its own cluster, which applications can watch like any other table. It is in the
- * table {@code cluster} of the passing (ephemeral) namespace {@value #NAMESPACE}. It is written
- * while a node's e2db service is in use, and is cleared after a restore, which creates another
- * cluster.
+ * A row that describes the etcd cluster that e2d runs. Applications can watch it like any other
+ * row. It is stored in the table {@code cluster} of the ephemeral ("passing") namespace {@value
+ * #NAMESPACE}. It is written while a node's e2db service is in use, and is deleted after a restore,
+ * because a restore creates a new cluster.
  *
  * @param id the cluster ID, in hexadecimal
  * @param requiredClusterSize how many members the cluster should have
- * @param members the cluster's members, by name
- * @param since when this record was first written
+ * @param members the cluster's members
+ * @param since when this row was first written
  */
 @Table("cluster")
 public record ClusterRecord(
@@ -25,11 +25,11 @@ public record ClusterRecord(
   }
 
   /**
-   * A member.
+   * A member of the cluster.
    *
-   * @param name empty for one that has not started yet
-   * @param peerUrl where its peers reach it
-   * @param clientUrl where clients reach it, empty for one that has not started yet
+   * @param name the member's name; empty if it has not started yet
+   * @param peerUrl the URL at which its peers reach it
+   * @param clientUrl the URL at which clients reach it; empty if it has not started yet
    */
   public record Seat(String name, String peerUrl, String clientUrl) {}
 }

@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A table that is read without its class, by its description in etcd; for shells and tools. Rows
- * are documents as they are stored, with {@link #ENCRYPTED} in place of encrypted values.
- * Read-only. Safe for use by several threads.
+ * Read-only access to a table without its Java class, for shells and tools. It uses the table's
+ * description (its schema) in etcd instead. Each row is returned as a document, a map of the stored
+ * fields, with {@link #ENCRYPTED} in place of encrypted values. Thread-safe.
  */
 @ProviderType
 public interface Documents {
-  /** Replaces an encrypted value in a document. */
+  /** The placeholder for an encrypted value in a document. */
   String ENCRYPTED = "(encrypted)";
 
   /** The document field that holds an encrypted row's primary key, as it is stored in etcd. */
@@ -28,19 +28,21 @@ public interface Documents {
   long count();
 
   /**
-   * Returns the row with a primary key.
+   * Returns the row with the given primary key.
    *
-   * @param key a text for each field of the key, in their order, as in a document
-   * @throws E2dbException BAD_QUERY if the number of texts is wrong, or one does not fit its field
+   * @param key the value of each key field, in order, as text in the form that documents use
+   * @throws E2dbException BAD_QUERY if the number of values is wrong, or a value does not fit its
+   *     field
    */
   Optional<Map<String, Object>> get(String... key);
 
   /**
-   * Returns the first rows whose fields have these values, in the order of a suitable index if
-   * there is one, else of their keys.
+   * Returns the first rows whose fields have the given values. Rows are ordered by a suitable index
+   * if there is one, and otherwise by primary key.
    *
-   * @param values by field, nested ones as {@code address.city}, as in a document; for a collection
-   *     one of its elements; all rows if there are none
+   * @param values the values to match, by field name (such as {@code address.city}), in the form
+   *     that documents use. A collection matches if it contains the value. An empty map matches all
+   *     rows
    * @param limit maximum number of rows
    * @throws E2dbException BAD_QUERY for unknown and encrypted fields, and for values that do not
    *     fit their field

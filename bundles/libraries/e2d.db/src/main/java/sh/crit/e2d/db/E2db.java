@@ -23,20 +23,20 @@ import sh.crit.e2d.db.lock.Locks;
 @ProviderType
 public interface E2db extends AutoCloseable {
   /**
-   * Connects when first used.
+   * Creates a client, which connects to etcd when it is first used.
    *
-   * @throws E2dbException BAD_CONFIGURATION, also if a library is too old. If gRPC is only too old
-   *     for watches, caches and locks, a warning is logged instead
+   * @throws E2dbException BAD_CONFIGURATION if a setting is invalid or a library is too old. If
+   *     gRPC is too old only for watches, caches and locks, a warning is logged instead
    */
   static E2db connect(E2dbConfig config) {
     return DefaultE2db.connect(config);
   }
 
   /**
-   * Opens the table of a record or class, and creates it if it does not exist.
+   * Opens the table for a model, which is a record or a class. Creates the table if it is missing.
    *
    * @throws E2dbException BAD_MODEL if the class cannot be a table, SCHEMA_DIFFERS if the table in
-   *     etcd does not fit the model, WRONG_SECRET if it is encrypted with another secret,
+   *     etcd does not fit the model, WRONG_SECRET if the table is encrypted with another secret,
    *     NOT_UNIQUE if two rows have the same value of a field that is newly unique
    */
   default <T> E2dbTable<T> table(Class<T> type) {
@@ -47,34 +47,38 @@ public interface E2db extends AutoCloseable {
   <T> E2dbTable<T> table(Class<T> type, TableOptions options);
 
   /**
-   * Waits until the rows and indexes of a table match its model, if it is migrated in the
-   * {@linkplain TableOptions#inBackground background}.
+   * Waits until a {@linkplain TableOptions#inBackground background} migration has updated the rows
+   * and indexes of a table to match its model.
    *
-   * @return false if it takes longer, or if etcd is unavailable
+   * @return false if the timeout expires first, or if etcd is unavailable
    * @throws E2dbException if the migration failed, for example NOT_UNIQUE if two rows have the same
-   *     value of a new unique field; change one of them and open the table again. Exceptions of a
-   *     migration function are thrown unchanged, and have the row as suppressed exception
+   *     value of a new unique field; change one of them and open the table again. An exception from
+   *     a migration function is rethrown unchanged, with a suppressed exception that identifies the
+   *     row
    */
   boolean awaitMigration(E2dbTable<?> table, Duration timeout);
 
   /** Lists the tables of the namespace. */
   List<TableInfo> tables();
 
-  /** Reads a table without its class. The table need not exist before it is used. */
+  /**
+   * Returns read-only access to a table without its Java class. The table need not exist until the
+   * returned object is used.
+   */
   Documents documents(String table);
 
   /**
-   * Runs work in a transaction, and repeats it, at most {@link E2dbConfig#retries} times, if other
-   * transactions have changed what it read.
+   * Runs work in a transaction. If other transactions have changed what the work read, it is
+   * retried, at most {@link E2dbConfig#retries} times.
    *
-   * <p>Other calls of the same thread become part of it. Writes to another {@code E2db} and reads
-   * by {@link #documents} do not, and cause a warning. Bulk writers, {@link #drop}, {@link
-   * #reindex} and {@link #rotate} are refused.
+   * <p>Other e2db calls on the same thread join the transaction. Writes to another {@code E2db} and
+   * reads through {@link #documents} do not, and cause a warning. Bulk writers, {@link #drop},
+   * {@link #reindex} and {@link #rotate} are refused.
    *
-   * @return what the work returned
-   * @throws X what the work throws; nothing is changed then
-   * @throws E2dbException CONFLICT, TOO_LARGE, OUTCOME_UNKNOWN, UNAVAILABLE, and what the
-   *     operations throw
+   * @return the result of the work
+   * @throws X if the work throws it; nothing is changed then
+   * @throws E2dbException CONFLICT, TOO_LARGE, OUTCOME_UNKNOWN, UNAVAILABLE, or the failure of an
+   *     operation in the transaction
    */
   <R, X extends Exception> R transact(Transaction.Work<R, X> work) throws X;
 
@@ -116,21 +120,21 @@ public interface E2db extends AutoCloseable {
   long reindex(E2dbTable<?> table);
 
   /**
-   * Encrypts a table with the first of the secrets that it was opened with, while it is in use.
-   * Every application that uses the table must already know that secret. If this is interrupted,
-   * the next application that opens the table continues.
+   * Re-encrypts a table with the first of the secrets that it was opened with. The table stays
+   * usable meanwhile. Every application that uses the table must already know that secret. If the
+   * rotation is interrupted, the next application that opens the table continues it.
    *
-   * @return false if it was already encrypted with that secret, or has no encrypted fields
+   * @return false if the table was already encrypted with that secret, or has no encrypted fields
    * @throws E2dbException WRONG_SECRET if another application began to use a third secret meanwhile
    */
   boolean rotate(E2dbTable<?> table);
 
   /**
-   * Deletes a table with its rows, in steps.
+   * Deletes a table with its rows, in several transactions.
    *
-   * @return whether there was one
-   * @throws E2dbException BAD_QUERY inside of a transaction; CONFLICT if a restore brought the
-   *     table back
+   * @return whether the table existed
+   * @throws E2dbException BAD_QUERY inside a transaction; CONFLICT if a restore brought the table
+   *     back
    */
   boolean drop(String table);
 

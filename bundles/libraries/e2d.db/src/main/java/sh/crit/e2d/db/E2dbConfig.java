@@ -16,25 +16,27 @@ import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.internal.model.ConvertedTypes;
 
 /**
- * The connection to etcd, and the namespace of the tables. Start with {@link #of}, which sets the
- * defaults.
+ * The settings for the connection to etcd, and the namespace of the tables. Start with {@link #of},
+ * which sets the defaults.
  *
  * @param endpoints client URLs of the members, all with {@code http://} or all with {@code
  *     https://}
- * @param namespace separates applications: letters, digits, {@code .}, {@code _} and {@code -}
+ * @param namespace a name that separates applications; may contain letters, digits, {@code .},
+ *     {@code _} and {@code -}
  * @param passing whether e2d clears the namespace after a restore of the cluster
  * @param tls the PEM files for {@code https://}
- * @param timeout for one request to etcd with all its attempts; a transaction takes a few requests
- * @param retries how often a transaction is repeated after conflicts
+ * @param timeout the time limit for one request to etcd, including its retries; a transaction takes
+ *     a few requests
+ * @param retries how many times a transaction is retried after conflicts
  * @param operationLimit maximum number of operations in one transaction, the value of etcd's {@code
  *     --max-txn-ops}
  * @param byteLimit maximum size of one transaction, the value of etcd's {@code --max-request-bytes}
  * @param codec how rows are stored
- * @param user for clusters with etcd's authentication; without a user, etcd may use the common name
- *     of the client's certificate
- * @param converters by the application's own types; see {@link #withConverter}
- * @param listener is notified of each finished call
- * @param fixed whether members are only reached by these endpoints; see {@link #withFixedEndpoints}
+ * @param user the user for etcd's authentication; without a user, etcd may use the common name of
+ *     the client's certificate
+ * @param converters the converters for the application's own types; see {@link #withConverter}
+ * @param listener the listener that is notified of each finished call
+ * @param fixed whether only the given endpoints are used; see {@link #withFixedEndpoints}
  */
 public record E2dbConfig(
     List<String> endpoints,
@@ -58,11 +60,11 @@ public record E2dbConfig(
   private static final int BYTES = 1536 * 1024;
 
   /**
-   * PEM files.
+   * The PEM files for TLS.
    *
    * @param ca the CAs that issue the members' certificates
-   * @param cert the client's certificate, for members that require one; needs its key
-   * @param key PKCS#8, PKCS#1 (RSA) or SEC1 (EC), without a passphrase
+   * @param cert the client's certificate, for members that require one; used only with {@code key}
+   * @param key the client's private key: PKCS#8, PKCS#1 (RSA) or SEC1 (EC), without a passphrase
    */
   public record Tls(Path ca, Optional<Path> cert, Optional<Path> key) {}
 
@@ -95,7 +97,7 @@ public record E2dbConfig(
     }
   }
 
-  /** Settings without a user, converters and a listener. */
+  /** Creates settings with no user, no converters and no listener. */
   public E2dbConfig(
       List<String> endpoints,
       String namespace,
@@ -208,12 +210,12 @@ public record E2dbConfig(
     return with(copy -> copy.timeout = time);
   }
 
-  /** Returns a copy with another limit for repetitions of a transaction; 0 means none. */
+  /** Returns a copy with another limit for retries of a transaction; 0 disables retries. */
   public E2dbConfig withRetries(int count) {
     return with(copy -> copy.retries = count);
   }
 
-  /** Returns a copy with the limits with which etcd was started. */
+  /** Returns a copy with other transaction limits, which should match those of etcd. */
   public E2dbConfig withLimits(int operations, int bytes) {
     return with(copy -> {
       copy.operationLimit = operations;
@@ -227,9 +229,9 @@ public record E2dbConfig(
   }
 
   /**
-   * Returns a copy with a user of etcd's authentication. Its role needs the permission {@code
-   * readwrite} for the prefix {@code /e2db/NAMESPACE/}, or {@code /_e2d/e2db/space/NAMESPACE/} for
-   * a passing namespace.
+   * Returns a copy with a user for etcd's authentication. The user's role needs the permission
+   * {@code readwrite} for the prefix {@code /e2db/NAMESPACE/}, or {@code
+   * /_e2d/e2db/space/NAMESPACE/} for a passing (ephemeral) namespace.
    */
   public E2dbConfig withUser(String name, String password) {
     return with(copy -> copy.user = Optional.of(new User(name, password)));
@@ -245,9 +247,9 @@ public record E2dbConfig(
   }
 
   /**
-   * Returns a copy that stores a type as another one. Rows are found and sorted by the stored form,
-   * so equal values must have the same stored form. Applications without the converter use the
-   * stored type for the same fields.
+   * Returns a copy that converts values of {@code type} to {@code stored} for storage. Rows are
+   * found and sorted by the stored form, so equal values must have the same stored form.
+   * Applications without the converter declare the same fields with the stored type.
    *
    * @throws E2dbException BAD_CONFIGURATION
    */
@@ -267,12 +269,12 @@ public record E2dbConfig(
   }
 
   /**
-   * Returns a copy that uses only the given endpoints, for example because they are those of a
-   * proxy. Otherwise e2db also uses the members that etcd lists, if they answer, unless it would
-   * send them a password without TLS.
+   * Returns a copy that uses only the given endpoints, for example those of a proxy. By default,
+   * e2db also uses the other reachable members that etcd lists, unless it would have to send them a
+   * password without TLS.
    *
-   * <p>The proxy should forward TCP connections. A gRPC proxy can hide a restore, so a write after
-   * a pause costs one additional read.
+   * <p>The proxy should forward TCP connections. A gRPC proxy keeps the connection open during a
+   * restore, so e2db must make one additional read before a write that follows an idle period.
    */
   public E2dbConfig withFixedEndpoints() {
     return with(copy -> copy.fixed = true);
@@ -284,7 +286,7 @@ public record E2dbConfig(
     return copy.config();
   }
 
-  /** A mutable copy of the components, for changing some of them. */
+  /** A mutable copy of the record's components, which the "with" methods change. */
   private static final class Copy {
     private final List<String> endpoints;
     private String namespace;

@@ -1,11 +1,11 @@
 package sh.crit.e2d.db;
 
 /**
- * An operation that e2db refused or could not complete. The message names the table or type, the
- * field, and the remedy.
+ * Reports an operation that e2db refused or could not complete. The message states the table or
+ * type, the field, and the remedy.
  *
- * <p>It is unchecked, because most causes are mistakes in the model or in a row, which show at the
- * first run.
+ * <p>The exception is unchecked, because most causes are mistakes in the model class or in a row,
+ * which show up on the first run.
  */
 public final class E2dbException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -30,19 +30,19 @@ public final class E2dbException extends RuntimeException {
     NOT_FOUND,
     /** The transaction has more operations or bytes than etcd accepts. Nothing was changed. */
     TOO_LARGE,
-    /** Other transactions changed the same rows at each attempt. Nothing was changed. */
+    /** Every attempt conflicted with other transactions on the same rows. Nothing was changed. */
     CONFLICT,
     /** The lock that the transaction depends on is lost. Nothing was changed. */
     LOCK_LOST,
-    /** The table in etcd and the model do not match. */
+    /** The table in etcd does not match the model class. */
     SCHEMA_DIFFERS,
     /** The revision to read has been compacted. */
     COMPACTED,
     /** Stored data is damaged, or was not written by e2db. */
     BAD_DATA,
-    /** The secret of stored data is wrong or missing. */
+    /** The secret needed to decrypt stored data is wrong or missing. */
     WRONG_SECRET,
-    /** etcd did not answer in time. It was a read, or a write of which nothing was applied. */
+    /** etcd did not answer in time. Nothing was changed. */
     UNAVAILABLE,
     /**
      * etcd did not report in time whether the transaction was applied. Check before repeating it.

@@ -5,13 +5,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Is notified of each finished call that reads or writes rows, for metrics, traces and logs. */
+/**
+ * A listener for metrics, traces and logs. It is notified of each finished call that reads or
+ * writes rows.
+ */
 @FunctionalInterface
 @ConsumerType
 public interface E2dbListener {
   /**
-   * Runs in the thread that made the call, before it returns, and so should be quick and not use
-   * the database. An exception is logged and has no effect.
+   * Called on the caller's thread, before the e2db call returns. This method should therefore be
+   * quick, and not use the database. If it throws, the exception is logged and ignored.
    */
   void finished(Call call);
 
@@ -35,7 +38,7 @@ public interface E2dbListener {
    *
    * @param table the table's name; for a transaction the names of all its tables, sorted and
    *     separated by commas
-   * @param attempts 1, and one more for each conflict
+   * @param attempts the number of attempts: 1, plus one for each conflict
    * @param rows how many rows were read, counted or written, if that is known
    * @param failure the exception that the caller gets instead of a result
    */

@@ -22,8 +22,8 @@ public interface E2dbTable<T> {
   /**
    * Adds a row.
    *
-   * @return the row with its generated number, if it gets one; for a class the given object, for a
-   *     record a new one
+   * @return the row, with its generated number if it has one. An instance of a class is returned
+   *     itself, and a record as a new object
    * @throws E2dbException DUPLICATE_KEY, NOT_UNIQUE, BAD_VALUE
    */
   T insert(T row);
@@ -37,8 +37,9 @@ public interface E2dbTable<T> {
   T update(T row);
 
   /**
-   * Changes a row without losing concurrent changes by others, so the function may be called
-   * several times. What it writes to other rows is stored together with the change, or not at all.
+   * Changes a row by applying a function to it. The function is called again if the row changes
+   * concurrently, so that no change is lost. The function's writes to other rows are committed
+   * atomically with the change.
    *
    * @param key the value of the primary key; for a composite key the list of its values
    * @return the new row
@@ -62,7 +63,7 @@ public interface E2dbTable<T> {
    */
   T getOrInsert(T row);
 
-  /** Returns the row with a primary key. Its values are given in the order of the fields. */
+  /** Returns the row with the given primary key. Pass the values in the order of the key fields. */
   Optional<T> get(Object... key);
 
   /** Returns the first row with this value. */
@@ -71,7 +72,7 @@ public interface E2dbTable<T> {
   /** Returns all rows with this value. */
   <V> List<T> find(Property<T, V> field, V value);
 
-  /** Returns the rows that match a filter. */
+  /** Returns a query for the rows that match a filter. */
   Query<T> where(Filter<T> filter);
 
   /** Returns a query for all rows, which can be refined. */
@@ -100,8 +101,8 @@ public interface E2dbTable<T> {
    * use creates the table again.
    *
    * @return whether the table existed
-   * @throws E2dbException BAD_QUERY inside of a transaction; SCHEMA_DIFFERS if the table has
-   *     another model by now
+   * @throws E2dbException BAD_QUERY inside a transaction; SCHEMA_DIFFERS if the table's model in
+   *     etcd has changed since the table was opened
    */
   boolean drop();
 
@@ -119,21 +120,21 @@ public interface E2dbTable<T> {
   Cache<T> cache(Filter<T> filter);
 
   /**
-   * Keeps one row in memory and up to date, as live configuration. Reads it before it returns. Not
-   * available inside of a transaction.
+   * Keeps one row in memory and up to date, for example as live configuration. Reads the row before
+   * returning. Not available inside a transaction.
    *
-   * @param otherwise provides the key of the row, and is the default while the row does not exist
+   * @param otherwise the default while the row does not exist; its primary key selects the row
    * @throws E2dbException BAD_QUERY, BAD_VALUE
    */
   Live<T> live(T otherwise);
 
   /**
-   * Copies the rows of a table that e2db for Go has written; existing ones with the same key are
-   * replaced. Names of fields are compared without regard to case and {@code _}. {@link Increment}
-   * continues after Go's last number. The Go table stays as it is. Not available inside of a
+   * Imports the rows of a table that the Go version of e2db has written, replacing existing rows
+   * with the same key. Field names are matched ignoring case and {@code _}. {@link Increment}
+   * continues after the Go table's last number. The Go table is not changed. Not available inside a
    * transaction.
    *
-   * @return how many rows there were
+   * @return the number of imported rows
    * @throws E2dbException NOT_FOUND, BAD_DATA, BAD_VALUE, WRONG_SECRET, NOT_UNIQUE
    */
   long importFrom(GoTable source);

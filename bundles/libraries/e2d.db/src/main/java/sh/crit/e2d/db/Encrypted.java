@@ -7,12 +7,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Stores a field, or all rows of a type, encrypted, including the copies in indexes. The table must
- * be opened with {@link TableOptions#withSecrets}.
+ * Encrypts a field or, on a type, whole rows, including their copies in indexes. The table must be
+ * opened with {@link TableOptions#withSecrets}.
  *
- * <p>In indexes, such a field, and every field of such a table outside of the primary key, is
- * replaced by a keyed hash. So indexes find equal values, but have no order. Primary keys stay
- * readable.
+ * <p>Index keys contain a keyed hash in place of each encrypted value, so indexes find equal
+ * values, but cannot order them. Primary keys stay readable, even if whole rows are encrypted.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The time after which a row is deleted, in a field of type {@link java.time.Instant}; null keeps
- * the row. Each application that has the table open deletes such rows every few seconds, once the
- * time has passed both by its own clock and by that of the application that set it. Until then
- * queries find them like any other row.
+ * Marks a field of type {@link java.time.Instant} as the row's expiry time; null means never. Every
+ * few seconds, each application that has the table open deletes the expired rows. A row is deleted
+ * only when the time has passed on the clocks of both the deleting application and the application
+ * that set the time. Until it is deleted, queries find it like any other row.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

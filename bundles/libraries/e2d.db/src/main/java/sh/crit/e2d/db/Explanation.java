@@ -3,10 +3,10 @@ package sh.crit.e2d.db;
 import java.util.List;
 
 /**
- * Describes how a query is answered.
+ * Describes how a query is executed.
  *
- * @param indexes the indexes that are read, in the order of the alternatives; empty if the rows
- *     themselves are read
+ * @param indexes the indexes that are read, in the order of the filter's {@code or} branches; empty
+ *     if the rows themselves are read
  * @param used the comparisons that limit which part of the index or the rows is read
  * @param examined the comparisons that are evaluated for each row that was read; empty for none
  * @param ranges how many ranges of keys are read

@@ -9,16 +9,16 @@ import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.query.GetterNames;
 
 /**
- * Selects rows. Created by the static methods, from a method reference, or from the name of a field
- * (nested ones as {@code address.city}) if there is no such method. Names are checked when the
- * filter is used.
+ * An immutable condition that selects rows. Create filters with the static methods. Specify a field
+ * by a method reference or, if it has no accessor, by its name, such as {@code address.city}. Names
+ * are checked when the filter is used.
  *
- * <p>Null equals only null, and is neither less nor greater than anything. Immutable.
+ * <p>Null equals only null, and is neither less nor greater than anything.
  *
  * @param <T> the row
  */
 public sealed interface Filter<T> {
-  /** The comparison of a field. */
+  /** The comparison operators. */
   enum Comparison {
     /** Equal to the value. */
     EQ,
@@ -40,7 +40,7 @@ public sealed interface Filter<T> {
     CONTAINS
   }
 
-  /** A comparison of a field. */
+  /** Matches if the comparison of a field with the values is true. */
   record Compared<T>(String field, Comparison comparison, List<Object> values)
       implements Filter<T> {
     /** Copies the values, which may be null. */

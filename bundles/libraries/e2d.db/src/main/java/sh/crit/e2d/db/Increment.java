@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Lets {@code insert} number the rows 1, 2, 3 … without gaps, if the field is 0 or null. It can
- * mark one field of the primary key, of type int or long. If the caller sets a number, it is kept,
- * and numbering continues after the highest.
+ * Makes {@code insert} number the rows 1, 2, 3 … without gaps, if the field is 0 or null. Only one
+ * field can have this annotation: a field of the primary key, of type int or long. If the caller
+ * sets a number, it is kept, and numbering continues after the highest number.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

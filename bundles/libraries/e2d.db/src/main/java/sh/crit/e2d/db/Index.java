@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * An index. On a field, it contains that field; for a collection, its elements. On a type, it
- * contains the named fields together, in that order.
+ * Declares an index. On a field, it indexes that field or, for a collection, its elements. On a
+ * type, it indexes the combination of the listed fields, in that order.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -19,7 +19,7 @@ public @interface Index {
   /** The name; by default the names of the fields joined by {@code -}. */
   String name() default "";
 
-  /** On a type: the fields, nested ones as {@code address.city}. On a field: empty. */
+  /** The indexed fields, such as {@code address.city}. Leave this empty when annotating a field. */
   String[] fields() default {};
 
   /** What each entry stores. */

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Some rows of a query.
+ * One page of a query's result.
  *
- * @param next the token for the next page, empty after the last one; a text that may be passed to
- *     another process
+ * @param next the token for the next page, which may be passed to another process; empty on the
+ *     last page
  */
 public record Page<T>(List<T> rows, Optional<String> next) {
   /** Copies the list. */

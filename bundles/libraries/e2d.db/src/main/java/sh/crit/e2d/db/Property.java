@@ -5,9 +5,9 @@ import java.util.function.Function;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A field, given as a reference to the method that reads it: {@code User::email} of a record,
- * {@code User::getEmail} or {@code User::isActive} of a class. Using anything else than a method
- * reference is an error.
+ * A field, given as a reference to its accessor: {@code User::email} for a record, {@code
+ * User::getEmail} or {@code User::isActive} for a class. Anything other than a method reference,
+ * such as a lambda, is an error.
  *
  * @param <T> the row
  * @param <V> the field's type

@@ -7,11 +7,11 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.watch.Watch;
 
 /**
- * Selects rows of a table. Immutable: each method that refines it returns another query. Nothing is
- * read before {@link #list} or another method that returns results.
+ * Selects rows of a table. A query is immutable: each method that refines it returns a new query.
+ * Nothing is read until {@link #list} or another method that returns results is called.
  *
- * <p>Outside of a transaction, each call reads all rows at one revision of etcd, the newest one
- * when the call begins. Inside of one, it reads at the transaction's revision and includes the
+ * <p>Outside a transaction, each call reads all rows at the etcd revision that is current when the
+ * call begins. Inside a transaction, it reads at the transaction's revision and sees the
  * transaction's own changes.
  *
  * @param <T> the row
@@ -22,9 +22,9 @@ public interface Query<T> {
   Query<T> where(Filter<T> filter);
 
   /**
-   * Sorts by a field, after the fields given before. Rows without a value come first, and rows with
-   * equal values are in the order of their keys. Without any order, rows come in the order of the
-   * index that is used, or of their keys.
+   * Sorts by a field; fields from earlier calls take precedence. Rows without a value come first,
+   * and rows with equal values are ordered by primary key. A query without {@code orderBy} returns
+   * rows in the order of the index that it uses, or else of their primary keys.
    */
   <V> Query<T> orderBy(Property<T, V> field);
 
@@ -32,9 +32,9 @@ public interface Query<T> {
   Query<T> orderBy(String field);
 
   /**
-   * Reverses the order. With a limit or a page size, etcd first counts keys to find the end of the
-   * range. With neither, or with a filter that no index covers, etcd sorts all rows again for each
-   * batch, as {@link #explain} reports.
+   * Reverses the order. If the query has a limit or a page size, etcd first counts keys to find the
+   * end of the range. If it has neither, or has a filter that no index covers, etcd sorts all rows
+   * again for each batch that it sends; {@link #explain} reports this.
    */
   Query<T> reverse();
 
@@ -51,9 +51,9 @@ public interface Query<T> {
   Optional<T> first();
 
   /**
-   * Returns all rows as a stream, which reads them page by page unless they have to be sorted.
-   * Inside of a transaction it reads them at once. The stream throws COMPACTED if it lasts longer
-   * than etcd keeps old revisions, or if a restore reverts rows that it has read.
+   * Returns all rows as a stream. The rows are read page by page, except inside a transaction or if
+   * they must be sorted in memory. The stream throws COMPACTED if etcd compacts the revision that
+   * is being read, or if a restore reverts rows that the stream has read.
    */
   Stream<T> stream();
 
@@ -75,10 +75,10 @@ public interface Query<T> {
   /**
    * Returns the next page of the same query, at the revision of the first page.
    *
-   * @param token {@link Page#next}
-   * @throws E2dbException BAD_CURSOR if the token belongs to another query, another version of e2db
-   *     or, inside of a transaction, another transaction, or if a restore has changed the earlier
-   *     pages; COMPACTED if etcd has compacted the revision: start again with the first page
+   * @param token the previous page's {@link Page#next}
+   * @throws E2dbException BAD_CURSOR if a restore has changed the earlier pages, or if the token
+   *     belongs to another query, another version of e2db or (inside a transaction) another
+   *     transaction; COMPACTED if etcd has compacted the revision: start again with the first page
    */
   Page<T> page(int size, String token);
 
@@ -91,25 +91,26 @@ public interface Query<T> {
   long delete();
 
   /**
-   * Watches the rows: first returns all that exist, then each transaction that changes one. The
-   * query must have no order, skip or limit. Not available inside of a transaction. Nothing is read
-   * before {@link Watch#next}.
+   * Watches the matching rows. The watch first returns all existing rows, and then the changes of
+   * each transaction that affects them. The query must have no order, skip or limit. Not available
+   * inside a transaction. Nothing is read before {@link Watch#next}.
    *
-   * @throws E2dbException BAD_QUERY if it has an order or a limit
+   * @throws E2dbException BAD_QUERY if the query has an order or a limit
    */
   Watch<T> watch();
 
   /**
-   * Continues a watch of the same query that has ended.
+   * Resumes an earlier watch of the same query. Returns the changes since that watch, or all rows
+   * if etcd has compacted those changes.
    *
-   * @param after {@link Watch#revision}: later changes are returned, or all rows if etcd has
-   *     compacted those changes
+   * @param after the last {@link Watch#revision} of the earlier watch
    */
   Watch<T> watch(long after);
 
   /**
-   * Explains how the rows would be found. {@code or} needs an index for each side. A sort in memory
-   * keeps only as many rows as {@link #skip} and {@link #limit} need.
+   * Explains how the query would be executed. An {@code or} filter can use indexes only if each of
+   * its branches has one. A sort in memory keeps only as many rows as {@link #skip} and {@link
+   * #limit} need.
    */
   Explanation explain();
 }

@@ -54,7 +54,8 @@ public final class Secret {
   }
 
   /**
-   * Creates a secret from a text in UTF-8, without white space around it; see {@link #of(byte[])}.
+   * Creates a secret from the UTF-8 bytes of a text, ignoring leading and trailing white space; see
+   * {@link #of(byte[])}.
    */
   public static Secret of(String text) {
     ArgumentChecks.notNull(
@@ -70,7 +71,7 @@ public final class Secret {
   public static Secret read(Path file) {
     ArgumentChecks.notNull(file, Reason.BAD_CONFIGURATION, "Secret", "the name of a file");
     try {
-      // Any bytes are allowed: only the white space around them is interpreted as text.
+      // ISO 8859-1 preserves any bytes, so only the surrounding white space is removed.
       String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
       return of(text.strip().getBytes(StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
@@ -95,8 +96,8 @@ public final class Secret {
   }
 
   /**
-   * Derives a key of 32 bytes for one purpose, with HKDF and SHA-256. For e2db's own use, because
-   * the key decrypts what e2db has encrypted.
+   * Derives a key of 32 bytes for one purpose, with HKDF and SHA-256. Only e2db should call this,
+   * because the returned key can decrypt the stored data.
    */
   public byte[] derive(String purpose) {
     return mac(root, (purpose + "\u0001").getBytes(StandardCharsets.UTF_8));

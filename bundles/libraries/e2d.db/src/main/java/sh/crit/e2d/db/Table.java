@@ -11,12 +11,12 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Table {
-  /** Letters, digits, {@code .}, {@code _} and {@code -}. */
+  /** The table name, which may contain letters, digits, {@code .}, {@code _} and {@code -}. */
   String value();
 
   /**
-   * The version of the model, at least 1. Raise it by one with each change that is more than an
-   * addition.
+   * The version of the annotated class's schema, at least 1. Increase it by one for each change
+   * that does more than add to the schema.
    */
   int version() default 1;
 }

@@ -11,10 +11,10 @@ import sh.crit.e2d.db.internal.ArgumentChecks;
 /**
  * Options for opening a table.
  *
- * @param migrations by the version from which each migrates; a migration changes a row's document
- *     and returns it
- * @param secrets for {@link Encrypted} fields: the first one encrypts, the others still decrypt
- *     older rows
+ * @param migrations the migrations, keyed by the version that they migrate from; each changes a
+ *     row's map of fields and returns it
+ * @param secrets the secrets for {@link Encrypted} fields: the first one encrypts, and the others
+ *     decrypt older rows
  * @param background whether the table can be used while its rows and indexes are migrated; see
  *     {@link #inBackground}
  */
@@ -36,8 +36,9 @@ public record TableOptions(
   /**
    * Returns a copy with secrets for {@link Encrypted} fields.
    *
-   * @param first encrypts new tables at once, and existing ones after {@link E2db#rotate}
-   * @param others decrypt older rows
+   * @param first the secret for encrypting; an existing table uses it only after {@link
+   *     E2db#rotate}
+   * @param others additional secrets for decrypting older rows
    */
   public TableOptions withSecrets(Secret first, Secret... others) {
     List<Secret> all = new ArrayList<>();
@@ -54,12 +55,12 @@ public record TableOptions(
   }
 
   /**
-   * Returns a copy with a migration.
+   * Returns a copy with a migration from one version of the table to the next.
    *
-   * @param from the version from which it migrates to the next one
-   * @param migration changes a row as it is stored, a map of fields. It must depend on that row
-   *     alone, because it may run several times until the row has been rewritten. It must not
-   *     change the primary key
+   * @param from the older of the two versions
+   * @param migration a function that changes a stored row, given as a map of fields. It may run
+   *     several times for a row until that row has been rewritten, so its result must depend only
+   *     on the row. It must not change the primary key
    */
   public TableOptions migrate(int from, UnaryOperator<Map<String, Object>> migration) {
     Map<Integer, UnaryOperator<Map<String, Object>>> all = new HashMap<>(migrations);
@@ -68,10 +69,10 @@ public record TableOptions(
   }
 
   /**
-   * Makes {@link E2db#table} return before rows are migrated and indexes are built: a thread of the
-   * {@link E2db} does that while the table is in use. Beforehand, the migration is only tested on
-   * all rows, which takes seconds for 100,000 rows. {@link E2db#awaitMigration} waits for the
-   * thread and reports failures.
+   * Returns a copy with which {@link E2db#table} does not wait for rows to be migrated and indexes
+   * to be built. A background thread of the {@link E2db} does that while the table is in use.
+   * Opening the table still tests the migration on all rows, which takes seconds for 100,000 rows.
+   * {@link E2db#awaitMigration} waits for the thread and reports failures.
    */
   public TableOptions inBackground() {
     return new TableOptions(migrations, secrets, true);

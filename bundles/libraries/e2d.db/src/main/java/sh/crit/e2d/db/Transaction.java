@@ -6,26 +6,27 @@ import sh.crit.e2d.db.lock.HeldLock;
 
 /**
  * Several operations that are applied together or not at all, isolated from all other transactions
- * (serializable). Usable until its work returns; threads that share it run one at a time.
+ * (serializable). This object is valid until the function that received it returns. If several
+ * threads share it, their operations run one at a time.
  */
 @ProviderType
 public interface Transaction {
   /**
-   * Returns the table inside of this transaction.
+   * Returns a view of the table whose calls are part of this transaction.
    *
-   * @param table of {@link E2db#table}
+   * @param table a table opened with {@link E2db#table}
    */
   <T> E2dbTable<T> in(E2dbTable<T> table);
 
   /**
-   * Makes the commit depend on a lock: etcd checks that it is still held.
+   * Makes the commit succeed only if the lock is still held, which etcd checks.
    *
-   * @throws E2dbException LOCK_LOST if it is already lost; if it is lost later, the commit throws
-   *     it
+   * @throws E2dbException LOCK_LOST if the lock is already lost; if it is lost later, the commit
+   *     throws LOCK_LOST
    */
   void holding(HeldLock lock);
 
-  /** The work of a transaction. It may run several times, so it should have no other effects. */
+  /** The body of a transaction. It may run several times, so it should have no side effects. */
   @FunctionalInterface
   @ConsumerType
   interface Work<R, X extends Exception> {

@@ -23,10 +23,10 @@ public @interface Unique {
   /** The name; by default the names of the fields joined by {@code -}. */
   String name() default "";
 
-  /** On a type: the fields, nested ones as {@code address.city}. On a field: empty. */
+  /** The unique fields, such as {@code address.city}. Leave this empty when annotating a field. */
   String[] fields() default {};
 
-  /** What each entry stores. */
+  /** What each entry of the constraint's index stores. */
   Index.Holds holds() default Index.Holds.ROW;
 
   /** Several constraints. */

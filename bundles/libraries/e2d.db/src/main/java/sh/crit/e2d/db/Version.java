@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Counts the changes of a row, in a field of type int or long. {@code update} then refuses a row
- * that somebody has changed since it was read (CONFLICT), so that no change is lost. All writes
- * return the row with its new number. A row that is deleted and inserted again starts at 1. An
- * application whose model lacks the field does not raise the number.
+ * Marks a field of type int or long that counts the changes of a row, for optimistic locking.
+ * {@code update} throws CONFLICT if the row has changed since it was read, so that no change is
+ * lost. All writes return the row with its new number. A row that is deleted and inserted again
+ * starts at 1. An application whose class lacks the field does not increment the number.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -10,18 +10,18 @@ import java.nio.charset.StandardCharsets;
 
 /** The result of one connection attempt to a port. */
 public enum PortState {
-  /** The machine says that nothing listens there. */
+  /** The machine refused the connection, because nothing listens on the port. */
   REFUSED,
   /** The machine is off or unreachable, or its name does not resolve. */
   UNREACHABLE,
-  /** The connection was made, and nothing came over it. */
+  /** The connection was established, but no response was received. */
   OPEN,
   /** A server has answered, or has closed the connection. */
   REACTS;
 
   /**
-   * A request that etcd answers without its database. From etcd 3.6 on, the path /version needs the
-   * database, and hangs when the database does.
+   * A request that etcd's Raft transport answers without using the database. The path /version is
+   * unsuitable: from etcd 3.6 on, it hangs when the database hangs.
    */
   private static final String OF_RAFT = "GET /raft/probing HTTP/1.0\r\n\r\n";
 

@@ -20,9 +20,10 @@ import java.util.zip.CRC32;
 import sh.crit.e2d.common.files.FileIdentity;
 
 /**
- * The conditions that must be unchanged for a binary to be restarted exactly as it ran before.
+ * The conditions that must be unchanged for the etcd binary to be restarted exactly as it ran
+ * before.
  *
- * @param values by human-readable names, such as {@code machine}
+ * @param values each condition's value, keyed by a readable name such as {@code machine}
  */
 public record StartConditions(Map<String, String> values) {
   private static final Path MACHINE_ID = Path.of("/etc/machine-id");
@@ -33,14 +34,14 @@ public record StartConditions(Map<String, String> values) {
   private static final String FOR_JAVA = "E2D_JAVA_OPTS";
 
   /**
-   * Examines the machine.
+   * Determines the current conditions.
    *
    * @param configuration the content of the configuration file
-   * @param environment the variables of this process, some of which are configuration too
-   * @param programs the binaries and their associated files; missing ones do not matter
-   * @param data the binary's data directory
-   * @param host the address at which other machines reach it
-   * @throws IOException if one of them cannot be examined
+   * @param environment this process's environment, whose E2D_ variables are also configuration
+   * @param programs the binaries and their associated files, which need not exist
+   * @param data etcd's data directory
+   * @param host the address at which other machines reach etcd
+   * @throws IOException if a file or the network interfaces cannot be examined
    */
   public static StartConditions of(
       byte[] configuration,
@@ -63,8 +64,8 @@ public record StartConditions(Map<String, String> values) {
   }
 
   /**
-   * Uses a CRC, because a digest from Java's security package would cost a fifth of the startup
-   * time.
+   * Returns a checksum. It is a CRC, because a digest from Java's security package would cost a
+   * fifth of the startup time.
    */
   private static String sum(byte[] content) {
     CRC32 sum = new CRC32();
@@ -84,7 +85,8 @@ public record StartConditions(Map<String, String> values) {
   }
 
   /**
-   * Includes the MAC addresses, because a cloned machine has the same ID but other network cards.
+   * Returns the machine ID and the MAC addresses. A cloned machine has the same ID, but other MAC
+   * addresses.
    */
   private static String identity() throws IOException {
     String id = Files.isReadable(MACHINE_ID) ? Files.readString(MACHINE_ID).strip() : "";

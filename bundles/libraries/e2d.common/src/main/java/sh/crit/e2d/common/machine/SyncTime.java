@@ -11,16 +11,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Measures what etcd waits for at each write: a small block that is written and synced. */
+/** Measures how long it takes to write and sync a small block, as etcd does for each write. */
 public final class SyncTime {
   private static final int BLOCK_BYTES = 4096;
 
   private SyncTime() {}
 
   /**
-   * Overwrites the first block of a file, and blocks for as long as the disk does.
+   * Measures a write to the first block of a file. The call has no timeout.
    *
-   * @param file is created if it is missing, but its directory is not; the caller deletes it
+   * @param file the file, which is created if it is missing; its directory must exist, and the
+   *     caller must delete the file
    */
   public static Duration measure(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS)) {

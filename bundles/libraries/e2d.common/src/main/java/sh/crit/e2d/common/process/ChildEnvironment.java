@@ -6,9 +6,9 @@ import java.util.Set;
 /**
  * The environment variables that etcd and its tools inherit from e2d.
  *
- * <p>This is an allowlist, not a denylist: etcd treats every {@code ETCD_*} variable as a flag,
- * e2d's environment has cloud credentials that nobody can list completely, and with {@code
- * NOTIFY_SOCKET} etcd would report e2d as ready to the service manager.
+ * <p>This is an allowlist for three reasons. etcd treats every {@code ETCD_*} variable as a flag.
+ * The variables that hold cloud credentials are too many to list. With {@code NOTIFY_SOCKET}, etcd
+ * would notify the service manager that e2d is ready.
  */
 public final class ChildEnvironment {
   private static final Set<String> PASSED_ON =
@@ -26,7 +26,7 @@ public final class ChildEnvironment {
           "GOMEMLIMIT",
           "GODEBUG",
           "GOTRACEBACK",
-          // etcd 3.4 does not start on arm64 without it.
+          // etcd 3.4 does not start on arm64 without this variable.
           "ETCD_UNSUPPORTED_ARCH",
           "SSL_CERT_FILE",
           "SSL_CERT_DIR");
@@ -34,8 +34,8 @@ public final class ChildEnvironment {
   private ChildEnvironment() {}
 
   /**
-   * Removes all other variables from a child's environment, and gives the child an empty standard
-   * input: a pipe from e2d would break when e2d dies.
+   * Removes the variables that are not on the allowlist from a child's environment. Also connects
+   * its standard input to /dev/null, because a pipe from e2d would break when e2d dies.
    */
   public static void isolate(ProcessBuilder builder) {
     builder.environment().keySet().retainAll(PASSED_ON);

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Starts a process that outlives this one. It runs in its own session, which neither Ctrl-C nor a
- * signal to this process group reaches. It has no pipe to this process, which would break, and a
- * reduced environment.
+ * Starts a child process that outlives e2d. The child runs in its own session, so neither Ctrl-C
+ * nor a signal to e2d's process group reaches it. It has a reduced environment, and no pipe to e2d,
+ * because a pipe would break when e2d exits.
  */
 public final class DetachedProcess {
   private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(10);
@@ -20,12 +20,12 @@ public final class DetachedProcess {
   private DetachedProcess() {}
 
   /**
-   * Starts the process, and returns when it has exited, or when setsid has executed the binary. If
-   * setsid is not installed, Ctrl-C stops the new process too.
+   * Starts the process, and waits until setsid has executed the binary or the process has exited.
+   * If setsid is not installed, Ctrl-C stops the new process too.
    *
    * @param commandLine the binary and at least one argument
-   * @param directory its working directory
-   * @param log the file to which its output is appended
+   * @param directory the working directory of the process
+   * @param log the file to which the output is appended
    */
   public static Process start(
       List<String> commandLine, Path directory, Path log, SearchPath searchPath)
@@ -55,9 +55,9 @@ public final class DetachedProcess {
   }
 
   /**
-   * Whether the process has executed the binary. Before that it is the JDK's helper, which has
-   * other arguments, and then setsid. The binary's name does not help, because it may be a script
-   * that executes another binary.
+   * Whether the process already runs the binary. A new process first runs the JDK's spawn helper,
+   * which has other arguments, and then setsid. An argument is checked instead of the binary's
+   * name, because the binary may be a script that executes another binary.
    */
   private static boolean isItself(Process process, String argument) {
     List<String> now = ProcessInfo.of(process.toHandle()).commandLine();

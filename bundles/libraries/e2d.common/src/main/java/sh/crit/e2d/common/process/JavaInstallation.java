@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Detects that an update has removed or replaced the Java that runs this process. Java reads some
- * of its files only at their first use, and throws an error that names no cause if they are gone.
+ * Detects that an update has removed or replaced the Java installation that runs this process. The
+ * JVM reads some of its files only on first use. If they are gone, it throws an error that does not
+ * explain why.
  */
 public final class JavaInstallation {
   private JavaInstallation() {}
@@ -25,8 +26,8 @@ public final class JavaInstallation {
   }
 
   /**
-   * Describes an unexpected failure. If the Java installation was replaced and that can cause the
-   * failure, returns the warning instead.
+   * Describes an unexpected failure. Returns the warning about a replaced Java installation if that
+   * can be the cause, and otherwise the failure's own text.
    */
   public static String describe(Throwable failure) {
     return explain(failure).orElseGet(failure::toString);
@@ -42,8 +43,8 @@ public final class JavaInstallation {
   }
 
   /**
-   * Compares /proc/self/exe with the installed Java. That link follows a binary that is renamed,
-   * and marks one that is deleted.
+   * Whether /proc/self/exe differs from the installed java binary. The link's target changes when
+   * the running binary is renamed or deleted.
    */
   private static boolean isReplaced(Path home) {
     try {

@@ -44,13 +44,13 @@ public final class ProcessInfo {
     return new ProcessInfo(process);
   }
 
-  /** Whether the process can still run. One that only waits to be reaped cannot. */
+  /** Whether the process can still run. A zombie process cannot. */
   public static boolean isAlive(ProcessHandle process) {
     char state = of(process).state();
     return state != 'Z' && state != 'X' && process.isAlive();
   }
 
-  /** The program and its arguments. */
+  /** Returns the executable and its arguments. */
   public List<String> commandLine() {
     try {
       String text =
@@ -74,7 +74,7 @@ public final class ProcessInfo {
     }
   }
 
-  /** The memory that it holds, without mapped files. */
+  /** Returns the resident memory of the process in bytes, excluding mapped files. */
   public long heldBytes() {
     try {
       return Files.readAllLines(directory.resolve("status"), StandardCharsets.ISO_8859_1).stream()
@@ -91,15 +91,17 @@ public final class ProcessInfo {
     return ofThreads("comm").anyMatch(text -> text.strip().equals(name));
   }
 
-  /** Whether one of its threads waits for a disk. No I/O counter shows a long sync. */
+  /**
+   * Whether a thread of the process waits for a disk. The I/O counters do not reveal a long sync.
+   */
   public boolean waitsForDisk() {
     return ofThreads("stat").anyMatch(text -> text.contains(") D "));
   }
 
   /**
-   * Returns a fingerprint for each thread that is running or waiting for a disk. A fingerprint
-   * changes when the thread begins something else, so one that is seen twice means one long piece
-   * of work. A thread that syncs a log repeatedly has a different fingerprint each time.
+   * Returns a fingerprint for each thread that is running or waiting for a disk. The fingerprint
+   * changes when the thread begins other work, so getting the same fingerprint twice indicates one
+   * long operation. A thread that syncs a log repeatedly has a different fingerprint each time.
    */
   public Set<String> busyThreads() {
     Set<String> marks = new HashSet<>();
@@ -114,7 +116,7 @@ public final class ProcessInfo {
     return marks;
   }
 
-  /** How often it has asked the kernel to read or to write. */
+  /** Returns how many read and write system calls the process has made. */
   public long readsAndWrites() {
     return counted("io", CALLS);
   }
@@ -135,7 +137,7 @@ public final class ProcessInfo {
         : OptionalLong.empty();
   }
 
-  /** Whether a signal has stopped it. A debugger that holds it does not count. */
+  /** Whether a signal has stopped the process. A stop by a debugger does not count. */
   public boolean isSuspended() {
     return state() == 'T';
   }
@@ -150,35 +152,35 @@ public final class ProcessInfo {
         .map(id -> "task/" + id + "/");
   }
 
-  /** The bytes that it has read and written so far, on disks and through system calls. */
+  /** Returns the bytes read and written so far, adding up disk I/O and system calls. */
   public long bytesMoved() {
     return counted("io", "rchar|wchar|read_bytes|write_bytes");
   }
 
   /**
-   * The bytes that it has written, or read from disks. Reads from the cache or the network are
-   * excluded.
+   * Returns the bytes that the process has written, plus those that it has read from disks. Reads
+   * from the page cache or the network are excluded.
    */
   public long bytesWrittenOrReadFromDisk() {
     return counted("io", "wchar|read_bytes|write_bytes");
   }
 
-  /** The bytes that it has written through system calls. */
+  /** Returns the bytes that the process has written through system calls. */
   public long bytesWritten() {
     return counted("io", "wchar");
   }
 
-  /** The bytes that it has read from disks. */
+  /** Returns the bytes that the process has read from disks. */
   public long bytesReadFromDisk() {
     return counted("io", "read_bytes");
   }
 
-  /** The bytes that it has read from disks, and the most that it has held in memory. */
+  /** Returns the bytes that the process has read from disks, plus its peak resident memory. */
   public long bytesLoaded() {
     return bytesReadFromDisk() + counted("status", "VmHWM") * 1024;
   }
 
-  /** The CPU time that it has used. */
+  /** Returns the CPU time that the process has used. */
   public Duration cpuTime() {
     return process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
@@ -199,13 +201,13 @@ public final class ProcessInfo {
     }
   }
 
-  /** Whether it runs as the current user. */
+  /** Whether the process runs as the current user. */
   public boolean isOfOurUser() {
     Optional<Object> user = user();
     return user.isPresent() && user.equals(of(ProcessHandle.current()).user());
   }
 
-  /** Whether it certainly runs as another user. */
+  /** Whether the process is known to run as another user. */
   public boolean isOfAnotherUser() {
     return user().isPresent() && !isOfOurUser();
   }
@@ -218,7 +220,7 @@ public final class ProcessInfo {
     }
   }
 
-  /** Returns its open files, by their last known names. */
+  /** Returns the open files of the process. A deleted file is listed under its last name. */
   public List<Path> openFiles() {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(directory.resolve("fd"))) {
@@ -232,8 +234,8 @@ public final class ProcessInfo {
   }
 
   /**
-   * Whether the process has a file of this name open, but only in another directory. That happens
-   * if the process's record was read from a copy of its directory.
+   * Whether the process has a file with this name open in another directory, but not this file
+   * itself. That happens if its process ID was read from a copy of its data directory.
    */
   public boolean holdsOnlyAnother(Path file) {
     List<Path> same =

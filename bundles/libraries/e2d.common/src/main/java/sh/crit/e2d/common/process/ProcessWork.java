@@ -7,8 +7,8 @@ import java.util.function.ToLongFunction;
 import sh.crit.e2d.common.files.FileTree;
 
 /**
- * Measures the work of a process, because neither etcd nor its tool reports its progress. Used by
- * one thread at a time.
+ * Measures the I/O and CPU time of a process, because neither etcd nor its command-line tool
+ * reports progress. Not thread-safe.
  */
 public final class ProcessWork {
   private final ProcessInfo process;
@@ -16,13 +16,13 @@ public final class ProcessWork {
   private long bytes;
   private Duration cpu;
 
-  /** The bytes that a process has moved, and the CPU time that it has used. */
+  /** The bytes that a process has read or written, and the CPU time that it has used. */
   public record Amount(long bytes, Duration processor) {}
 
   /**
-   * Begins to measure.
+   * Starts measuring.
    *
-   * @param counter which bytes count as work
+   * @param counter returns the process's total of the bytes that count as work
    */
   public ProcessWork(ProcessHandle handle, ToLongFunction<ProcessInfo> counter) {
     this.process = ProcessInfo.of(handle);
@@ -41,10 +41,10 @@ public final class ProcessWork {
 
   /**
    * Returns a byte count that grows while a process reads a database from disk, builds its index in
-   * memory, or receives or writes a database. A {@link StallDetector} detects when it stops
+   * memory, or receives or writes a database. A {@link StallDetector} detects when the count stops
    * growing.
    *
-   * @param directory where the database is; it counts as empty while it cannot be read
+   * @param directory the database's directory, whose size is added to the count if it can be read
    */
   public static long loaded(long pid, Path directory) {
     long loaded =

@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The output of a process, limited in time and size, because the process may never exit or never
- * stop printing.
+ * The output of a process, read with a time limit and a size limit, because the process may never
+ * exit or never stop printing.
  *
  * @param text the beginning of the output, one character for each byte
- * @param ended whether the process exited on its own in time
- * @param exitCode its exit code, meaningless unless it exited
+ * @param ended whether the process exited in time, without being killed
+ * @param exitCode the exit code; only meaningful if {@code ended} is true
  */
 public record ProgramOutput(String text, boolean ended, int exitCode) {
   private static final long POLL_MILLIS = 5;
 
-  /** Reads the output of a process, which does not outlive this call. */
+  /** Reads the output of a process, and then kills the process if it is still running. */
   public static ProgramOutput of(Process process, Duration timeout, int mostBytes)
       throws IOException, InterruptedException {
     return of(process, timeout, mostBytes, text -> false, Duration.ZERO);
@@ -27,8 +27,8 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
   /**
    * Reads the output of a process until it has printed enough, and then kills it.
    *
-   * @param enough receives all that was printed so far
-   * @param grace how long the output is still read after that, unless the process exits
+   * @param enough tests whether the output so far is sufficient
+   * @param grace how long to keep reading once the output is sufficient, unless the process exits
    */
   public static ProgramOutput of(
       Process process,
@@ -42,11 +42,12 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
     StringBuilder text = new StringBuilder();
     try (InputStream output = process.getInputStream()) {
       while (true) {
-        // Check the deadline before the last read, because this thread may stall while the process
-        // answers.
+        // Check the deadline before reading, so that output which arrives while this thread is
+        // stalled is still read.
         boolean late = System.nanoTime() - deadline > 0;
         boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        // Reads only what is there: a grandchild may keep the pipe open forever.
+        // Read only the available bytes, because a grandchild process may keep the pipe open
+        // forever.
         int there = Math.min(output.available(), mostBytes - text.length());
         text.append(new String(output.readNBytes(there), StandardCharsets.ISO_8859_1));
         if (ended || text.length() >= mostBytes || late) {

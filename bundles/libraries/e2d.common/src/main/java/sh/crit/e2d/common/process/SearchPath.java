@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The directories that are searched for commands.
  *
- * @param directories in this order
+ * @param directories the directories, in search order
  */
 public record SearchPath(List<Path> directories) {
   public SearchPath {
@@ -18,10 +18,10 @@ public record SearchPath(List<Path> directories) {
   }
 
   /**
-   * Parses the value of PATH. Relative entries are ignored: what is executed must not depend on
-   * where e2d was started.
+   * Parses the value of PATH. Relative entries are ignored, so that e2d's working directory does
+   * not affect which binary is executed.
    *
-   * @param path null when the variable is not set
+   * @param path the value of PATH, or null if it is not set
    */
   public static SearchPath parse(String path) {
     return new SearchPath(

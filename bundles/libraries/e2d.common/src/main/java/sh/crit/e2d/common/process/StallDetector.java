@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 /** Detects when another process has stopped making progress. Used by one thread at a time. */
 public final class StallDetector {
   /**
-   * The minimum that counts as progress, because even a waiting process writes its log and takes
-   * some memory.
+   * The minimum increase that counts as progress, because even a waiting process writes its log and
+   * allocates some memory.
    */
   private static final long MIN_BYTES = 16 << 20;
 
@@ -18,11 +18,11 @@ public final class StallDetector {
   private long since;
 
   /**
-   * Begins to watch.
+   * Starts watching.
    *
-   * @param limit how long there may be no progress
+   * @param limit how long the process may go without progress
    * @param nanos a monotonic clock
-   * @param work bytes that the process has dealt with; only a new highest value is progress
+   * @param work returns the bytes processed so far; only a new maximum counts as progress
    */
   public StallDetector(Duration limit, LongSupplier nanos, LongSupplier work) {
     this.limit = limit;

@@ -10,10 +10,11 @@ public final class Clauses {
   private Clauses() {}
 
   /**
-   * One clause.
+   * One of the comma-separated clauses of a header.
    *
-   * @param paths its first parts, for example package names
-   * @param parameters attributes by name and type, directives by name with a colon
+   * @param paths the parts that are not parameters, for example package names
+   * @param parameters the values, keyed by the text before the equals sign: an attribute's name
+   *     with its type, or a directive's name with its colon
    */
   public record Clause(List<String> paths, Map<String, String> parameters) {}
 

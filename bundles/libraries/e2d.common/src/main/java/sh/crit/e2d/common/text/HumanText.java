@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 public final class HumanText {
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
-  /** The first group matches keys and the arguments of commands, which must stay exact. */
+  /**
+   * Matches a timestamp with fractional seconds. The first group matches etcd keys and command
+   * arguments instead, so that they are left unchanged.
+   */
   private static final Pattern FRACTION =
       Pattern.compile(
           "(«[^»]*»|(?:--[\\w-]+|key|prefix) \\S+)|([ (][\\d-]{10}T[\\d:]{8})\\.\\d+(Z)");
@@ -32,7 +35,7 @@ public final class HumanText {
     return count(number, noun, noun + "s");
   }
 
-  /** A number with an irregular plural, as in {@code 1 node is} and {@code 3 nodes are}. */
+  /** Formats a number with the given singular or plural: {@code 1 node is}, {@code 3 nodes are}. */
   public static String count(long number, String one, String several) {
     return number + " " + (number == 1 ? one : several);
   }
@@ -62,7 +65,7 @@ public final class HumanText {
     return duration(Duration.ofMillis(millis));
   }
 
-  /** In UTC and to the second, which is a form that commands accept. */
+  /** Formats a time in UTC and to the second, a format that e2d's commands accept. */
   public static String time(Instant time) {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
@@ -70,7 +73,7 @@ public final class HumanText {
   /** Formats the time with its age. Do not use this in a text that is hashed or compared. */
   public static String time(Instant time, Instant now) {
     long age = now.getEpochSecond() - time.getEpochSecond();
-    // Tolerate one second, because the time may have been read just after the value of now.
+    // Tolerate one second in the future, because the caller may have read "time" just after "now".
     return time(time)
         + (age < -1 ? " (in " + seconds(-age) + ")" : " (" + seconds(Math.max(0, age)) + " ago)");
   }

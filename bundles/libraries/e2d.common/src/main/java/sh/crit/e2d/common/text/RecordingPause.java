@@ -5,17 +5,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The gap between two changes in the incremental backups. etcd keeps no timestamps, so a change
- * gets the time at which the recording node receives it. In the backup store, downtime of that node
- * looks like a period without writes.
+ * The gap between two consecutive changes in the incremental backups. etcd keeps no timestamps, so
+ * the node that backs up a change records the time at which it received the change. In the backups,
+ * downtime of that node therefore looks like a period without writes.
  */
 public record RecordingPause(Instant last, Instant next) {
-  /** The usual backup delay: any state in the store may lack the writes of this last period. */
+  /** The normal backup delay: any backup may lack the writes made this shortly before it. */
   private static final Duration USUAL = Duration.ofSeconds(10);
 
   /**
-   * Returns a warning if the wanted time is well within the pause, because the last state before
-   * the pause may lack writes up to that time.
+   * Returns a warning if the requested restore time lies in the gap, and more than the normal delay
+   * after its start. The last backup before the gap may then lack writes up to that time.
    */
   public Optional<String> note(Instant wanted) {
     if (!wanted.isAfter(last.plus(USUAL)) || !wanted.isBefore(next)) {

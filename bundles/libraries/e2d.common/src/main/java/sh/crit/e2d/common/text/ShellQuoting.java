@@ -1,6 +1,6 @@
 package sh.crit.e2d.common.text;
 
-/** Quotes words so that shells of the operating system and Gogo read them literally. */
+/** Quotes words so that both system shells and the OSGi Gogo shell read them literally. */
 public final class ShellQuoting {
   private ShellQuoting() {}
 

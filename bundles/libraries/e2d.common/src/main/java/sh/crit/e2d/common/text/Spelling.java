@@ -28,7 +28,10 @@ public final class Spelling {
     return Optional.ofNullable(best);
   }
 
-  /** The same text for {@code data-dir}, {@code data.dir}, {@code data_dir} and {@code DataDir}. */
+  /**
+   * Normalizes a word, so that {@code data-dir}, {@code data.dir}, {@code data_dir} and {@code
+   * DataDir} are equal.
+   */
   public static String plain(String word) {
     return word.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "").replace(".", "");
   }

@@ -34,7 +34,8 @@ public final class TypedTime {
   private TypedTime() {}
 
   /**
-   * Whether a time has a date and an offset, so that it means the same anywhere and at any time.
+   * Whether the text has a date and a UTC offset, so that its meaning does not depend on where or
+   * when it is parsed.
    */
   public static boolean hasOffset(String typed) {
     return typed.matches("(?i).*\\d[T ][\\d:.]+(Z|[+-][\\d:]+)");
@@ -48,8 +49,8 @@ public final class TypedTime {
   /**
    * Parses a time. A time of day means its most recent occurrence.
    *
-   * @param now its zone applies to a time without one
-   * @throws IllegalArgumentException with a sentence for the operator
+   * @param now the current time, whose zone is used if the text specifies none
+   * @throws IllegalArgumentException with a message for the operator
    */
   public static Instant parse(String typed, ZonedDateTime now) {
     if (typed.equals("now")) {

@@ -19,11 +19,12 @@ import java.util.stream.Stream;
 /**
  * A recurring time for maintenance, such as {@code Sat,Sun 02:00-04:00 Europe/Berlin}.
  *
- * <p>The days are those on which the window opens, and it may close on the next day. It follows the
- * zone's clock. If daylight saving time skips the opening time, the whole window moves by that gap.
+ * <p>The window opens on the given days, and may close on the following day. Times are local to the
+ * zone. If daylight saving time skips the opening time, the whole window is delayed by the skipped
+ * interval.
  *
  * @param start the opening time, counted from midnight
- * @param length by the zone's clock; at most a day
+ * @param length the duration in local clock time; at most a day
  */
 public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration length, ZoneId zone) {
   private static final Duration DAY = Duration.ofDays(1);
@@ -73,7 +74,7 @@ public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration le
     return text.isEmpty() ? Optional.empty() : Optional.of(parse(text));
   }
 
-  /** Whether the window is open. The closing time is outside it. */
+  /** Whether the window is open at the given time. The closing time is exclusive. */
   public boolean contains(Instant time) {
     LocalDate today = LocalDate.ofInstant(time, zone);
     return Stream.of(today.minusDays(1), today)
@@ -82,7 +83,7 @@ public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration le
   }
 
   private boolean containsFrom(LocalDate day, Instant time) {
-    // atZone moves a time that daylight saving skips to after the gap.
+    // If daylight saving time skips the opening time, atZone delays it by the skipped interval.
     LocalDateTime opens = day.atStartOfDay().plus(start).atZone(zone).toLocalDateTime();
     return !time.isBefore(opens.atZone(zone).toInstant())
         && time.isBefore(opens.plus(length).atZone(zone).toInstant());

@@ -1,14 +1,15 @@
 package sh.crit.e2d.common.waiting;
 
 /**
- * The states in which a node waits, each with what it waits for and what ends the wait. Both are
- * patterns, in which each {@code %s} takes one detail.
+ * The states in which a node waits. Each has a code and two format strings: what the node is
+ * waiting for, and how the wait can be ended.
  *
  * <p>{@code docs/repair/troubleshooting.md} has an entry for each code. Scripts match the codes, so
- * never change one. States with the same remedy share a code, and may share it with a warning too.
+ * never change one. States with the same remedy share a code, and a warning may use the same code
+ * too.
  */
 public enum WaitingState {
-  // Nobody has to act.
+  // The operator does not have to act.
   MOMENT("in-progress", "%s", "this wait needs no action"),
   RESTART("restarting", "%s to start after a planned %s", "this wait needs no action"),
   RETRY("retrying", "%s", "e2d keeps retrying"),
@@ -55,7 +56,7 @@ public enum WaitingState {
   CANNOT_LEAVE(
       "cannot-leave", "the operator: the data here is %s", "use e2d remove on another node"),
 
-  // The cluster may run, or may have been restored, where this node cannot see it.
+  // The cluster may be running, or may have been restored, on nodes that this node cannot reach.
   SILENT_SUCCESSOR(
       "restored-elsewhere", "%s", "if they are permanently lost, remove them from discovery"),
   UNMANAGED_SUCCESSOR(
@@ -187,7 +188,7 @@ public enum WaitingState {
     return code;
   }
 
-  /** This state with its details, in the order of the patterns. */
+  /** Returns this state's message, with the details filled into both format strings in order. */
   public Awaited of(Object... details) {
     String both = (what + '\0' + ending).formatted(details);
     int gap = both.lastIndexOf('\0');

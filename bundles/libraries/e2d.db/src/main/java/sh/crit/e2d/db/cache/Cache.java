@@ -7,8 +7,9 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * Rows in memory that follow the table with a short delay. Reads send no request. While etcd cannot
- * be reached, they return the state of the last {@link #revision}. Safe for use by several threads.
+ * An in-memory copy of a table's rows, which is updated with a short delay. Reads send no request
+ * to etcd. While etcd is unreachable, they return the rows as of the last {@link #revision}.
+ * Thread-safe.
  *
  * @param <T> the row
  */
@@ -21,10 +22,11 @@ public interface Cache<T> extends View<T>, AutoCloseable {
   <R> R read(Function<View<T>, R> work);
 
   /**
-   * Waits until the rows have the state of this revision or a later one. With the result of {@link
-   * sh.crit.e2d.db.E2db#revision}, later reads see everything that was written before that call.
+   * Waits until the cache has reached the given revision. Pass the result of {@link
+   * sh.crit.e2d.db.E2db#revision} to make later reads see everything that was written before that
+   * call.
    *
-   * @return false if that took longer
+   * @return false if the timeout expired first
    * @throws E2dbException CLOSED, UNAVAILABLE
    */
   boolean awaitRevision(long revision, Duration timeout);
@@ -35,7 +37,7 @@ public interface Cache<T> extends View<T>, AutoCloseable {
    */
   Duration age();
 
-  /** Returns why the rows are not kept up to date, one line; empty if they are. */
+  /** Returns a one-line reason why the rows are not being updated; empty if all is well. */
   Optional<String> problem();
 
   /** Discards the rows and ends the watch. */

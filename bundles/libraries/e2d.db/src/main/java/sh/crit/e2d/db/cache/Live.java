@@ -8,16 +8,16 @@ import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.db.E2dbException;
 
 /**
- * One row in memory that follows etcd within milliseconds, such as the configuration of an
- * application. Safe for use by several threads.
+ * An in-memory copy of one row, such as an application's configuration. Changes in etcd reach the
+ * copy within milliseconds. Thread-safe.
  *
  * @param <T> the row
  */
 @ProviderType
 public interface Live<T> extends Supplier<T>, AutoCloseable {
   /**
-   * Returns the current row without a request. While etcd cannot be reached, it is the last known
-   * one.
+   * Returns the current row without a request to etcd. While etcd is unreachable, returns the last
+   * known row.
    *
    * @throws E2dbException CLOSED
    */
@@ -25,8 +25,8 @@ public interface Live<T> extends Supplier<T>, AutoCloseable {
   T get();
 
   /**
-   * Calls the listener with the current row, and then with each later one. It should be quick, as
-   * the next change waits for it.
+   * Calls the listener with the current row, and again after each change. The listener should be
+   * quick, because it delays the next change.
    */
   void onChange(Consumer<T> listener);
 
@@ -36,7 +36,7 @@ public interface Live<T> extends Supplier<T>, AutoCloseable {
    */
   Duration age();
 
-  /** Returns why the row is not kept up to date, one line; empty if it is. */
+  /** Returns a one-line reason why the row is not being updated; empty if all is well. */
   Optional<String> problem();
 
   /** Ends the watch. */

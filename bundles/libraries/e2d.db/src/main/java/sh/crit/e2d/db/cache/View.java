@@ -14,18 +14,18 @@ import sh.crit.e2d.db.Query;
  */
 @ProviderType
 public interface View<T> {
-  /** Returns the revision of etcd whose state the rows have. */
+  /** Returns the etcd revision that the rows reflect. */
   long revision();
 
-  /** Returns the row with a primary key, whose values are given in the order of the fields. */
+  /** Returns the row with the given primary key. Pass the values in the order of the key fields. */
   Optional<T> get(Object... key);
 
   /**
-   * Returns the rows of a query that are in the cache. Indexes, order, skip and limit work as in
-   * etcd.
+   * Returns the cached rows that match a query. Indexes, order, skip and limit work as they do when
+   * the query reads from etcd.
    *
-   * @param query of the same table, created outside of transactions
-   * @throws E2dbException BAD_QUERY if it belongs to another table
+   * @param query a query of the same table, created outside any transaction
+   * @throws E2dbException BAD_QUERY if the query belongs to another table
    */
   List<T> list(Query<T> query);
 

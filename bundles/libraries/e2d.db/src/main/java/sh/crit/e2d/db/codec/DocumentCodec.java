@@ -4,15 +4,16 @@ import java.util.Map;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Converts documents to bytes. A document is a map in a stable order whose values are text, {@code
- * Long}, {@code BigInteger} beyond its range, {@code Double}, {@code Boolean}, lists, and such
- * maps; null is left out. Used by several threads at once.
+ * Converts documents to bytes and back. A document is a row as a map of its fields, in a stable
+ * order. The values are strings, {@code Long}, {@code BigInteger} (for integers that do not fit a
+ * long), {@code Double}, {@code Boolean}, lists, and nested maps. Null values are omitted.
+ * Implementations must be thread-safe.
  */
 @ConsumerType
 public interface DocumentCodec {
   /**
-   * The name of the codec. It is stored in each table's description, and a table can only be opened
-   * with its own codec.
+   * Returns the codec's name. The name is stored with each table's schema, and a table can only be
+   * opened with the codec that it was created with.
    */
   String name();
 

@@ -11,11 +11,11 @@ public final class ArgumentChecks {
   private ArgumentChecks() {}
 
   /**
-   * Returns the value.
+   * Returns the value if it is not null.
    *
-   * @param subject the type, table or method that received it
+   * @param subject the type, table or method that received the value
    * @param what the expected argument, for example "a filter"
-   * @throws E2dbException if it is null
+   * @throws E2dbException if the value is null
    */
   public static <T> T notNull(T value, Reason reason, String subject, String what) {
     if (value == null) {
@@ -25,11 +25,10 @@ public final class ArgumentChecks {
   }
 
   /**
-   * Returns the deadline of a wait, as a {@link System#nanoTime} value. A wait is capped at a
-   * century.
+   * Converts a timeout to a {@link System#nanoTime} deadline, at most a century away.
    *
-   * @param subject the method that received the wait
-   * @throws E2dbException BAD_QUERY if it is null
+   * @param subject the method that received the timeout
+   * @throws E2dbException BAD_QUERY if the timeout is null
    */
   public static long end(Duration wait, String subject) {
     Duration asked = notNullInQuery(wait, subject, "the time to wait");

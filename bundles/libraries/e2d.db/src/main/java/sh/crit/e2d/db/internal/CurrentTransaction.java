@@ -8,28 +8,28 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Transaction;
 
-/** Tracks which transaction of a database each thread is working in. */
+/** Tracks each thread's current transaction for one {@code E2db}. */
 final class CurrentTransaction {
   private static final Logger LOGGER = LoggerFactory.getLogger(CurrentTransaction.class);
 
-  /** The innermost transaction of the thread, of whichever database. */
+  /** The thread's innermost transaction, whichever {@code E2db} it belongs to. */
   private static final ThreadLocal<SharedTransaction> ANY = new ThreadLocal<>();
 
   /**
-   * The thread's transaction of this database. Not static, because a transaction of another
-   * database may run inside of it.
+   * The thread's transaction in this {@code E2db}. Not static, because a transaction of another
+   * {@code E2db} may be nested in it.
    */
   @SuppressWarnings("ThreadLocalUsage")
   private final ThreadLocal<SharedTransaction> own = new ThreadLocal<>();
 
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-  /** Returns the transaction whose work this thread runs; null if there is none. */
+  /** Returns this thread's current transaction; null if there is none. */
   SharedTransaction now() {
     return own.get();
   }
 
-  /** Runs the work of a transaction, up to its commit. */
+  /** Runs the work with {@code begun} as this thread's current transaction. Does not commit. */
   <R, X extends Exception> R run(SharedTransaction begun, Transaction.Work<R, X> work) throws X {
     SharedTransaction around = ANY.get();
     reportAnother();
@@ -46,7 +46,7 @@ final class CurrentTransaction {
     }
   }
 
-  /** Refuses work that uses transactions of its own, if this thread is in one. */
+  /** Throws if this thread is in a transaction. Called by operations that run their own. */
   void mustBeOutside(String subject) {
     if (now() != null) {
       throw new E2dbException(
@@ -55,7 +55,7 @@ final class CurrentTransaction {
     reportAnother();
   }
 
-  /** Reports a read that does not take part in the transaction of this thread. */
+  /** Logs a warning if this thread is in a transaction. Called by reads that cannot join it. */
   void readsApart(String subject) {
     if (now() != null) {
       report(subject + " reads outside the transaction in which it is used; use E2db.table there");

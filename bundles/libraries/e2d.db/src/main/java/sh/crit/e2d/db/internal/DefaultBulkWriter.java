@@ -20,8 +20,8 @@ import sh.crit.e2d.db.internal.txn.Scope;
 /** Writes rows in transactions that are as large as possible. */
 final class DefaultBulkWriter<T> implements BulkWriter<T> {
   /**
-   * The number of etcd operations that each transaction needs besides its rows: for the token, the
-   * table's description, the sequence and the deletion marker.
+   * The etcd operations that a transaction needs besides its rows: one each for the idempotency
+   * token, the table's schema, the row number counter and the key that every deletion writes.
    */
   private static final int OVERHEAD = 4;
 
@@ -40,16 +40,16 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
     this.table = table;
     this.scope = scope;
     this.running = running;
-    // A changed row adds an entry to each index and removes one.
+    // Changing a row writes the row, and adds and removes one entry in each index.
     int perRow = 1 + 2 * table.indexes(table.state()).size();
     this.usual = Math.max(1, (operationLimit - OVERHEAD) / perRow);
   }
 
   /**
-   * A row to write or delete.
+   * A pending write or deletion of one row.
    *
    * @param reads the keys that the work will read
-   * @param work returns whether it changed anything
+   * @param work performs the operation, and returns whether it changed anything
    */
   private record Step(List<ByteString> reads, Predicate<Attempt> work) {}
 
@@ -62,8 +62,8 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
   }
 
   /**
-   * Copies a row when it is added, because the caller may use the object again. An invalid row is
-   * refused here, so that it does not fail together with others.
+   * Copies a row when it is added, because the caller may reuse the object. An invalid row is
+   * refused here, so that it cannot make a whole batch fail.
    */
   private Map<String, Object> copy(T row) {
     ArgumentChecks.notNull(row, Reason.BAD_VALUE, table.model().typeName(), "a row");
@@ -158,7 +158,7 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
   }
 
   private long together(Attempt attempt, List<Step> steps) {
-    // One request reads all keys.
+    // Prefetch the keys of all steps in one request.
     attempt.keys(table, steps.stream().flatMap(s -> s.reads().stream()).map(table::row).toList());
     return steps.stream().filter(step -> step.work().test(attempt)).count();
   }
@@ -168,7 +168,7 @@ final class DefaultBulkWriter<T> implements BulkWriter<T> {
     return written;
   }
 
-  /** Flushes, unless the last flush failed and the caller has not corrected that. */
+  /** Flushes the pending rows, unless the most recent flush failed. */
   @Override
   public void close() {
     if (!failed) {

@@ -36,7 +36,7 @@ import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.txn.Transactions;
 import sh.crit.e2d.db.lock.Locks;
 
-/** The implementation of {@link E2db}, which connects its parts. */
+/** The implementation of {@link E2db}, which wires the internal components together. */
 public final class DefaultE2db implements E2db {
   private final E2dbConfig config;
   private final Layout layout;
@@ -79,7 +79,7 @@ public final class DefaultE2db implements E2db {
     return connect(config, Clock.systemUTC());
   }
 
-  /** Connects with another clock for expiry times. */
+  /** Connects with the given clock, which determines when rows expire. */
   public static DefaultE2db connect(E2dbConfig config, Clock clock) {
     ArgumentChecks.notNull(config, Reason.BAD_CONFIGURATION, "E2db.connect", "an E2dbConfig");
     try {
@@ -226,8 +226,9 @@ public final class DefaultE2db implements E2db {
   }
 
   /**
-   * Runs each operation in the thread's current transaction, or else in one of its own. So nothing
-   * is committed outside a transaction just because somebody forgot {@link Transaction#in}.
+   * Runs each operation in the thread's current transaction or, if there is none, in a new one. So
+   * a caller who forgets {@link Transaction#in} does not accidentally commit outside the
+   * transaction.
    */
   private final class Joining implements Scope {
     private Scope now() {
@@ -258,7 +259,8 @@ public final class DefaultE2db implements E2db {
     @Override
     public <R> R write(Function<Attempt, R> work) {
       SharedTransaction around = running.now();
-      // Begin a transaction, because the function of an update may also use the database.
+      // Make the new transaction the thread's current one, because the function passed to update()
+      // may also use the database.
       return around == null
           ? calls.write(Kind.WRITE, attempt -> begin(attempt, tx -> work.apply(attempt)))
           : around.write(work);

@@ -28,7 +28,7 @@ final class Deletion {
           .ifPresent(row -> table.entries(attempt.state(table), key, row, ByteString.EMPTY));
       return attempt.delete(table, key);
     } catch (E2dbException e) {
-      // BAD_VALUE means that no migration fits the row.
+      // The row is unreadable if it is damaged (BAD_DATA) or cannot be migrated (BAD_VALUE).
       if (e.reason() != Reason.BAD_DATA && e.reason() != Reason.BAD_VALUE) {
         throw e;
       }
@@ -61,7 +61,7 @@ final class Deletion {
     }
   }
 
-  /** Whether the entry of a unique constraint has a copy of the row, or its key. */
+  /** Whether a unique constraint's entry belongs to the row: it holds the row's key or a copy. */
   private static boolean isOf(
       OpenTable table, ByteString key, ByteString bytes, ByteString content) {
     try {

@@ -27,11 +27,11 @@ import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.SnapshotReader;
 import sh.crit.e2d.db.internal.txn.Transactions;
 
-/** Makes the calls that are not part of a transaction, and reports them to the listener. */
+/** Runs the calls that are not nested in a transaction, and reports them to the listener. */
 final class DirectCalls {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectCalls.class);
 
-  /** How often a read is repeated when the table's description changes meanwhile. */
+  /** The maximum number of attempts for a read while the table's schema keeps changing. */
   private static final int READ_ATTEMPTS = 20;
 
   private final Etcd etcd;
@@ -57,9 +57,9 @@ final class DirectCalls {
   }
 
   /**
-   * Reads; the work may be run several times.
+   * Runs read-only work, possibly several times.
    *
-   * @param revision 0 for the newest
+   * @param revision the revision to read at, or 0 for the newest
    */
   <R> R read(Kind kind, OpenTable table, long revision, Function<Reader, R> work) {
     return make(kind, attempts -> repeat(attempts, table, revision, work));
@@ -76,7 +76,7 @@ final class DirectCalls {
             work.apply(
                 new SnapshotReader(etcd, operationLimit, revision, of -> state(of, revision)));
         if (connection != etcd.connection()) {
-          // A restore may have reverted the table's description.
+          // The client has reconnected, possibly after a restore that reverted the table's schema.
           refresh.accept(table);
           if (used.revision() != table.state().revision() || used.contradicts(table.state())) {
             throw new Conflict("the description");
@@ -94,8 +94,8 @@ final class DirectCalls {
   }
 
   /**
-   * Returns the state of a table for reads at a revision. The current state may have indexes and
-   * secrets that the table did not have then.
+   * Returns the indexes and secrets that a table had at a revision, which may differ from its
+   * current ones.
    */
   private TableState state(OpenTable table, long revision) {
     TableState now = table.state();
@@ -127,7 +127,7 @@ final class DirectCalls {
     /**
      * Counts an attempt.
      *
-     * @param used the tables of the attempt, including those that are added later
+     * @param used a live view of the tables that the attempt uses
      */
     void next(Set<OpenTable> used) {
       count++;

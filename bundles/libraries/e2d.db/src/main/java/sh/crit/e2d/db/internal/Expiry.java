@@ -30,12 +30,13 @@ import sh.crit.e2d.db.internal.txn.Row;
 import sh.crit.e2d.db.internal.txn.Transactions;
 
 /**
- * Deletes the rows whose {@link Expires} has passed, both by this client's clock and by the {@link
- * WriterClocks}, in a thread that stops when the connection is closed.
+ * Deletes the rows whose {@link Expires} time has passed both on this client's clock and on the
+ * clocks that the writers have published ({@link WriterClocks}). Runs in a thread that stops when
+ * the connection is closed.
  *
- * <p>etcd's leases would delete rows without any application running. But they would leave behind
- * the index entries that an older application has written without the lease, and transactions do
- * not notice what leases delete.
+ * <p>etcd's leases could delete rows without any application running, but are not used for that.
+ * They would leave behind the index entries that an older application has written without the
+ * lease, and transactions do not detect deletions by leases.
  */
 final class Expiry {
   private static final Logger LOGGER = LoggerFactory.getLogger(Expiry.class);
@@ -44,12 +45,12 @@ final class Expiry {
   /** How many rows are deleted in one transaction, if that many fit. */
   private static final int ROWS = 16;
 
-  /** A writer's clock that is further behind than this is logged. */
+  /** A warning is logged if a writer's clock is further behind than this. */
   private static final Duration NOTABLE_LAG = Duration.ofMinutes(2);
 
   /**
-   * Failures that cause no warning: a dropped table has no rows, and a table with a newer model is
-   * left to the applications that have that model.
+   * Failures that cause no warning. SCHEMA_DIFFERS means that the table was dropped, or has a newer
+   * model. In the latter case, the applications with that model delete the expired rows.
    */
   private static final Set<Reason> QUIET = Set.of(Reason.CLOSED, Reason.SCHEMA_DIFFERS);
 
@@ -61,12 +62,12 @@ final class Expiry {
   private final Map<String, Expiring> tables = new ConcurrentHashMap<>();
 
   /**
-   * Why the expired rows of a table are not deleted, by table name, so that it is logged only once.
-   * Only for the expiry thread.
+   * The last logged failure for each table name, so that a failure is logged only once. Used only
+   * by the expiry thread.
    */
   private final Map<String, String> problems = new HashMap<>();
 
-  /** The tables for which a lagging clock was logged. Only for the expiry thread. */
+  /** The tables for which a lagging clock was logged. Used only by the expiry thread. */
   private final Set<String> lagging = new HashSet<>();
 
   private final AtomicBoolean running = new AtomicBoolean();
@@ -125,8 +126,8 @@ final class Expiry {
       clean(table);
       problems.remove(table.name());
     } catch (Throwable e) {
-      // Catch even what a migration throws, so that the rows of other tables keep expiring. Any
-      // failure may be temporary, such as a full database, so the next round tries again.
+      // Catch everything, even a migration's exceptions, so that the rows of other tables keep
+      // expiring. Any failure may be temporary, such as a full database, so the next round retries.
       String problem = e.toString();
       if (e instanceof E2dbException failure
           && (QUIET.contains(failure.reason()) || BackgroundMaintenance.isTemporary(failure))) {
@@ -141,8 +142,8 @@ final class Expiry {
   }
 
   /**
-   * Deletes the expired rows, except those whose time is between a writer's clock reading and that
-   * clock's horizon (the latest expiry time that it covers).
+   * Deletes the expired rows that no writer's clock protects. A clock protects the expiry times
+   * between its current time ("reading") and the latest time that it covers ("horizon").
    */
   private void clean(Expiring table) {
     List<Published> refreshed = table.clocks().refresh(table.table());
@@ -161,7 +162,8 @@ final class Expiry {
   }
 
   /**
-   * Finds the latest future expiry time whose writer has published no clock, as with e2db 1.1.0.
+   * Returns the latest future expiry time that no published clock covers. Such times come from
+   * writers that do not publish their clock, such as e2db 1.1.0.
    */
   private Optional<Instant> latestUnprotected(Expiring table, List<Published> clocks) {
     Instant after =
@@ -219,8 +221,8 @@ final class Expiry {
   }
 
   /**
-   * Whether a client that wrote the attempt's rows may have published its clock after the given
-   * clocks were read.
+   * Whether a clock has been published since the given clocks were read. Its owner may have written
+   * the rows that are about to be deleted.
    */
   private static boolean hasNewClock(Attempt attempt, Expiring table, List<Published> clocks) {
     List<Long> known = clocks.stream().map(Published::lease).toList();

@@ -16,14 +16,14 @@ import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.lock.HeldLock;
 
-/** Runs all operations in one transaction. Threads use it one at a time. */
+/** A transaction that several operations share. Threads use it one at a time. */
 final class SharedTransaction implements Scope, Transaction {
   private final Attempt attempt;
   private final Scope home;
   private final ReentrantLock turn = new ReentrantLock();
   private volatile boolean over;
 
-  /** Why a nested transaction failed; null if none has. Only for the thread that runs the work. */
+  /** Why a nested transaction failed; null if none has. Used only by the transaction's thread. */
   private Throwable failure;
 
   SharedTransaction(Attempt attempt, Scope home) {
@@ -36,7 +36,7 @@ final class SharedTransaction implements Scope, Transaction {
     return home;
   }
 
-  /** Runs the work of a transaction that was begun inside of this one. */
+  /** Runs the work of a nested transaction as part of this transaction. */
   <R, X extends Exception> R join(Transaction.Work<R, X> work) throws X {
     try {
       return work.run(this);
@@ -47,8 +47,8 @@ final class SharedTransaction implements Scope, Transaction {
   }
 
   /**
-   * Waits for a running operation to finish. Throws if a nested transaction has failed, so that no
-   * partial work is committed.
+   * Ends this transaction after any running operation has finished. Throws if a nested transaction
+   * has failed, so that no partial work is committed.
    */
   void finish() {
     takeTurn();
@@ -115,8 +115,8 @@ final class SharedTransaction implements Scope, Transaction {
   }
 
   /**
-   * Takes the lock, with a timeout, because the function of an update that holds it may be waiting
-   * for this thread.
+   * Acquires the lock. The wait has a timeout to avoid a deadlock: a function passed to {@code
+   * update} runs under the lock, and may be waiting for this thread.
    */
   private void takeTurn() {
     long millis = TimeUnit.MILLISECONDS.convert(home.etcd().timeout());

@@ -30,9 +30,9 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Row;
 import sh.crit.e2d.db.internal.txn.SnapshotReader;
 
-/** A table that is read without its class, by its description. */
+/** Reads a table without its Java class, using the description (schema) that is stored in etcd. */
 final class StoredTable implements Documents {
-  /** How often a read is repeated when the table's description changes meanwhile. */
+  /** The maximum number of attempts for a read while the table's description keeps changing. */
   private static final int ATTEMPTS = 20;
 
   private final String name;

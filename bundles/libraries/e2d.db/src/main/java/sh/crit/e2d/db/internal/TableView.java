@@ -25,7 +25,7 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 import sh.crit.e2d.db.internal.txn.Scope;
 
-/** A table in or outside of a transaction. */
+/** A handle for a table. Its scope determines which transaction the calls run in. */
 final class TableView<T> implements E2dbTable<T> {
   private final OpenTable table;
   private final Class<T> type;
@@ -40,8 +40,8 @@ final class TableView<T> implements E2dbTable<T> {
   }
 
   /**
-   * Returns the view of a table, which must belong to this database. A table of another database
-   * would write to the wrong rows in this one.
+   * Casts a table to this class, and checks that it belongs to the same database as {@code home}. A
+   * table from another database would write to the wrong rows.
    */
   static <T> TableView<T> of(String method, E2dbTable<T> table, Scope home) {
     TableView<T> view =

@@ -28,15 +28,15 @@ import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
- * The clocks of the clients that have written expiry times to a table. Safe for use by several
- * threads.
+ * The clocks of the clients that have written expiry times to a table. Thread-safe.
  *
  * <p>etcd does not report the time, but it counts leases down. So a writer publishes its clock as a
- * key with a lease, whose value is the time at which the lease expires. Every client can then read
- * that clock, even after the writer has gone. Clients whose clocks agree share one key.
+ * key with a lease. The key's value is the time on that clock at which the lease expires. By
+ * subtracting the remaining TTL, any client can read the clock, even after the writer has exited.
+ * Clients whose clocks agree share one key.
  *
- * <p>An election or a restart of etcd extends all leases, so a published clock can fall behind. The
- * clients that agreed with it before then replace it.
+ * <p>An election or a restart of etcd extends all leases, which makes a published clock fall
+ * behind. The clients that shared its key then publish a replacement.
  */
 final class WriterClocks {
   private static final Logger LOGGER = LoggerFactory.getLogger(WriterClocks.class);
@@ -45,20 +45,20 @@ final class WriterClocks {
   private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
   /**
-   * A published clock is replaced at this age. That limits how far it can fall behind through an
-   * election that no client notices.
+   * A published clock is replaced at this age. This limits how long a lag persists if an election
+   * has extended the lease and no client has noticed.
    */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   /**
-   * The minimum time by which a clock's horizon (the latest expiry time that it covers) exceeds a
-   * written expiry time, so that few writes must extend it.
+   * The minimum distance from a written expiry time to the clock's horizon, which is the latest
+   * expiry time that the clock covers. With this margin, few writes have to extend the horizon.
    */
   private static final Duration MARGIN = Duration.ofMinutes(5);
 
   /**
-   * The maximum lease of a published clock. If no client agrees with the clock, it expires after
-   * this time, because it may be wrong.
+   * The maximum TTL of a published clock's lease. A clock that no client agrees with may be wrong,
+   * so it expires after this time.
    */
   private static final Duration MAX_LEASE = Duration.ofDays(7);
 
@@ -68,7 +68,7 @@ final class WriterClocks {
   private final Clock clock;
   private final ByteString prefix;
 
-  /** Keeps threads from publishing the same clock at once, which would only be wasteful. */
+  /** Keeps threads from publishing the same clock at once. Doing so is harmless, but wasteful. */
   private final Semaphore turn = new Semaphore(1);
 
   private volatile Own own = new Own(Set.of(), Instant.MIN, Instant.EPOCH, 0, 0);
@@ -77,9 +77,9 @@ final class WriterClocks {
    * A writer's clock as published in etcd. Rows with an expiry time between its reading and its
    * horizon must not be deleted yet.
    *
-   * @param reading a lower bound for the time that it showed when it was read
-   * @param horizon an upper bound for the expiry times that its clients have written
-   * @param lag how far it was behind this client's clock
+   * @param reading a lower bound for the clock's time at the moment it was read
+   * @param horizon an upper bound for the expiry times written by the clients that share the clock
+   * @param lag how far the clock was behind this client's clock
    */
   record Published(long lease, Instant reading, Instant horizon, Duration lag, Duration age) {
     boolean agrees() {
@@ -88,12 +88,14 @@ final class WriterClocks {
   }
 
   /**
-   * The published clock that this client shares.
+   * The published clock that this client uses, and the values that reveal when it is outdated.
    *
-   * @param origin this client's time at which {@link System#nanoTime} was 0
-   * @param connection changes with a restore, which can revert the published clock
-   * @param description the revision of the table's description, because dropping the table deletes
-   *     the clock
+   * @param origin this client's time at which {@link System#nanoTime} was 0; changes if the system
+   *     clock jumps
+   * @param connection the connection ID; changes with a restore, which can revert the published
+   *     clock
+   * @param description the revision of the table's description; changes if the table is dropped,
+   *     which deletes the clock
    */
   private record Own(
       Set<Long> leases, Instant horizon, Instant origin, int connection, long description) {}
@@ -104,7 +106,9 @@ final class WriterClocks {
     this.prefix = prefix;
   }
 
-  /** Publishes this client's clock before it writes an expiry time, unless that has been done. */
+  /**
+   * Ensures that this client has published a clock that covers an expiry time it is about to write.
+   */
   void beforeWrite(OpenTable table, Instant expiry) {
     Instant now = clock.instant();
     Instant time = later(expiry, now);
@@ -147,7 +151,7 @@ final class WriterClocks {
     return clock.instant().minusNanos(System.nanoTime());
   }
 
-  /** Publishes this client's clock for all times up to this one, and returns all clocks. */
+  /** Publishes this client's clock with a horizon beyond the given time, and returns all clocks. */
   List<Published> extend(OpenTable table, Instant time) {
     Instant horizon = time.plus(MARGIN);
     return update(table, horizon.isAfter(LAST_TIME) ? LAST_TIME : horizon);
@@ -221,7 +225,7 @@ final class WriterClocks {
     }
   }
 
-  /** Publishes this client's clock, unless the horizon has passed. */
+  /** Publishes this client's clock, unless the given horizon is already in the past. */
   private Optional<Published> publish(Instant horizon) {
     Instant now = clock.instant();
     if (!horizon.isAfter(now)) {

@@ -15,7 +15,7 @@ import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 import sh.crit.e2d.db.internal.watch.TableFeed;
 
-/** Keeps rows in memory up to date, in a thread of its own. */
+/** Keeps the rows of a cache up to date, in a background thread. */
 final class CacheUpdater implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(CacheUpdater.class);
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,13 +36,13 @@ final class CacheUpdater implements AutoCloseable {
   /** The {@link RowChecksum} of the whole range, including rows that a filter leaves out. */
   private long checksum;
 
-  /** When the rows were last known to match etcd. */
+  /** The {@code System.nanoTime} at which the rows were last known to match etcd. */
   private volatile long current;
 
   /** The last error of the thread, which is logged once; empty if there is none. */
   private volatile String lastError = "";
 
-  /** A state that was read from etcd. */
+  /** The revision, cluster ID and checksum of the rows that were loaded from etcd. */
   record Present(long revision, long cluster, long checksum) {}
 
   /** The rows in memory. */
@@ -50,7 +50,7 @@ final class CacheUpdater implements AutoCloseable {
     /** Replaces the rows with those in etcd. */
     Present load();
 
-    /** Applies the changes of a later revision, of which there may be none. */
+    /** Applies the changes of a later revision. The list of changes may be empty. */
     void apply(Revision next);
 
     /** The revision of the rows. */
@@ -96,7 +96,7 @@ final class CacheUpdater implements AutoCloseable {
           load();
           lost = false;
         }
-        // Reload unless all changes get applied, so that unreadable rows are not skipped.
+        // Set the flag first, so that any failure causes a reload and no unreadable row is skipped.
         lost = true;
         feed.next(TURN_NANOS).ifPresent(this::apply);
         lost = false;

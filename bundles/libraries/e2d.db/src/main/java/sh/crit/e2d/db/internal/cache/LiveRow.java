@@ -31,15 +31,15 @@ public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
   private final CacheUpdater follower;
 
   /**
-   * The listeners. The list is also the lock under which they are called, so that each sees all
-   * values in order.
+   * The listeners. They are called while holding this list's monitor, so that each listener sees
+   * all values in order.
    */
   private final List<Consumer<T>> listeners = new ArrayList<>();
 
   private volatile T row;
   private volatile long revision;
 
-  /** Reads the row with the key of the given one, and keeps it up to date. */
+  /** Reads the row that has the same key as {@code otherwise}, and keeps it up to date. */
   public LiveRow(OpenTable table, Scope scope, Class<T> type, T otherwise) {
     this.table = table;
     this.scope = scope;

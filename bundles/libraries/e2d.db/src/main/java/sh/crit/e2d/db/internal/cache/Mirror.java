@@ -23,15 +23,15 @@ import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
 
 /**
- * The rows that match a condition, with their entries in all indexes, under the same keys as in
- * etcd. Callers must hold its lock.
+ * An in-memory copy of the rows that match a filter, and of their index entries, under the same
+ * keys as in etcd. Not thread-safe: callers must hold the cache's lock.
  */
 final class Mirror implements Reader {
   private final OpenTable table;
 
   /**
-   * The table state. A unique index with duplicates is marked as still building, so that queries
-   * avoid it.
+   * The state of the table's indexes and secrets. A unique index with duplicates is marked as still
+   * building, so that queries avoid it.
    */
   private TableState state;
 
@@ -45,7 +45,7 @@ final class Mirror implements Reader {
 
   Mirror(OpenTable table, BoundFilter condition) {
     this.table = table;
-    // Differs from the state in etcd, because every index is complete here.
+    // All indexes start out complete in the mirror, even those that are still being built in etcd.
     this.state =
         new TableState(
             0,
@@ -70,8 +70,8 @@ final class Mirror implements Reader {
   }
 
   /**
-   * A row that is decoded before the mirror changes, so that a failure leaves the mirror
-   * consistent.
+   * A row with its index entries. Rows are decoded before the mirror is changed, so that a failure
+   * leaves the mirror consistent.
    */
   private record DecodedRow(KeyValue row, Map<ByteString, ByteString> entries) {}
 
@@ -88,7 +88,7 @@ final class Mirror implements Reader {
   void apply(List<Event> events) {
     List<DecodedRow> fresh =
         read(events.stream().filter(event -> event.getType() == EventType.PUT).map(Event::getKv));
-    // Deletions first: a row may take the unique value that another one gives up.
+    // Remove all old entries first, because a row may take over another row's unique value.
     events.forEach(event -> remove(event.getKv().getKey()));
     fresh.forEach(this::put);
   }
@@ -126,17 +126,15 @@ final class Mirror implements Reader {
 
   private void putEntry(ByteString key, ByteString value) {
     if (keys.put(key, KeyValue.newBuilder().setKey(key).setValue(value).build()) != null) {
-      // Rows that are older than a unique constraint may share a value, but cannot share its index
-      // entry.
+      // Rows written before a unique constraint was added may share a value, but only one can have
+      // the index entry. Mark the index as incomplete.
       Set<String> incomplete = new HashSet<>(state.building());
       incomplete.add(table.indexOf(key).orElseThrow().name());
       state = state.withBuilding(incomplete);
     }
   }
 
-  /**
-   * Returns the row with a key as an object, which is shared with other callers if it is immutable.
-   */
+  /** Returns the row with the given key as an object. Immutable objects are cached and shared. */
   Optional<Object> object(ByteString row) {
     Object known = objects.get(row);
     if (known != null) {

@@ -183,7 +183,7 @@ public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
   private void confirm(long since) {
     Optional<Long> now = follower.feed().unchanged(since);
     if (now.isEmpty()) {
-      // The description may have changed; this reads it again.
+      // The table's schema may have changed. Any read checks for that, and reloads the schema.
       scope.read(table, reader -> reader.keys(table, List.of(table.removals())));
       return;
     }

@@ -27,17 +27,17 @@ public final class JsonCodec implements DocumentCodec {
   /** The shared instance. It only caches buffers, so sharing it is safe. */
   public static final JsonCodec INSTANCE = new JsonCodec();
 
-  /**
-   * Documents with more bytes than this in total are not copied into one array to be parsed
-   * together.
-   */
+  /** The maximum total size in bytes of the documents that {@code decodeAll} parses together. */
   private static final int MAX_TOGETHER = 4 << 20;
 
   /** Matches any JSON escape. The group captures the digits of a surrogate. */
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|.)");
 
-  /** Initialized on first use, so that {@code connect} can report a Jackson that is too old. */
+  /**
+   * Holds the JSON factory. It is created on first use, so that {@code E2db.connect} can first
+   * check whether Jackson is too old.
+   */
   private static final class LazyFactory {
     /**
      * The JSON factory, without length limits: names, strings and numbers may be as long as a value
@@ -111,8 +111,9 @@ public final class JsonCodec implements DocumentCodec {
   }
 
   /**
-   * The fallback after a failed parse. Older rows may have names with an unpaired surrogate, which
-   * Jackson accepts only unescaped and when it parses characters instead of bytes.
+   * Parses a document again after a first attempt has failed. Older rows may have field names with
+   * an unpaired surrogate. Jackson accepts those only if they are unescaped, and only if it parses
+   * characters instead of bytes.
    */
   private Map<String, Object> decode(byte[] bytes, IOException failure) {
     try {
@@ -149,8 +150,9 @@ public final class JsonCodec implements DocumentCodec {
    * Parses several documents with one parser, because creating a parser takes as long as parsing a
    * small row.
    *
-   * @param rows at least one
-   * @return empty if not all of them are documents; {@link #decode} then reports which one and why
+   * @param rows the encoded documents, at least one
+   * @return empty if the rows are too large in total, or if one is invalid; the caller then passes
+   *     each row to {@link #decode}, which reports any error
    */
   Optional<List<Map<String, Object>>> decodeAll(List<ByteString> rows) {
     int size = 1;

@@ -11,18 +11,18 @@ import sh.crit.e2d.db.internal.model.FieldModel;
 import sh.crit.e2d.db.internal.model.TableModel;
 
 /**
- * The functions that turn the rows of older versions into those of the model.
+ * The functions that migrate rows from older versions to the model's current version.
  *
- * @param steps by the version from which they migrate
+ * @param steps the functions, keyed by the version that they migrate from
  */
 record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Object>>> steps) {
 
   /**
    * Migrates a row.
    *
-   * @param from the version that wrote it
-   * @throws E2dbException BAD_VALUE if a function returns no row, one with another key, or one that
-   *     does not fit the model
+   * @param from the model version with which the row was written
+   * @throws E2dbException BAD_VALUE if a function returns null, a row with another key, or a row
+   *     that does not fit the model
    */
   Map<String, Object> apply(Map<String, Object> document, int from) {
     Map<String, Object> at = document;
@@ -45,7 +45,7 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
     return steps.keySet().stream().anyMatch(from -> from < model.version());
   }
 
-  /** Refuses a row that the model could not read or write again, before it is stored. */
+  /** Throws if the model cannot read or write a migrated row, so that the row is never stored. */
   private void mustFit(Map<String, Object> row, int version) {
     try {
       model.struct().toDocument(model.struct().fromDocument(row));
@@ -71,7 +71,7 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
     if (result == null) {
       throw bad(version, "returns null for the row " + key + "; return the changed document");
     }
-    // The row and its index entries stay at their keys, so nothing would find the row by a new key.
+    // A migration does not move the row or its index entries, so a new key could not be found.
     if (!model.keyText(result).equals(key)) {
       throw bad(
           version,
@@ -108,8 +108,8 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
   }
 
   /**
-   * Refuses a misspelt field name. Unknown fields that the row had before may stay, and are
-   * ignored.
+   * Throws if a migration has added a field that the model lacks, which suggests a typo. Unknown
+   * fields that the row already had are ignored.
    */
   private void mustKnow(Map<String, Object> row, Set<String> before, int version) {
     row.forEach((name, value) -> {

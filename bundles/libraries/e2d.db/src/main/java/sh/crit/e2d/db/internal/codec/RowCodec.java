@@ -18,11 +18,11 @@ import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.TableModel;
 
 /**
- * Converts rows between objects, documents and bytes. Documents are not encrypted: values are
- * encrypted only in the conversion to bytes, so that filters and indexes see the plain values.
+ * Converts rows between objects, documents (maps of fields) and bytes. Values are encrypted only in
+ * the conversion to bytes, so that filters and indexes see the plain values in documents.
  */
 public final class RowCodec {
-  /** The version of the model that wrote the row; omitted for version 1. */
+  /** The document field for the model version that wrote the row; omitted for version 1. */
   public static final String VERSION = "_v";
 
   /**
@@ -40,7 +40,7 @@ public final class RowCodec {
   /**
    * Creates a codec.
    *
-   * @param migrations by the version from which they migrate
+   * @param migrations the migration functions, keyed by the version that they migrate from
    */
   public RowCodec(
       TableModel model,
@@ -59,12 +59,12 @@ public final class RowCodec {
     return codec.name();
   }
 
-  /** Returns the ID of the secret for writing; empty without one. */
+  /** Returns the ID of the secret for writing; empty if the table was opened without secrets. */
   public String secret() {
     return sealer.secrets().stream().findFirst().orElse("");
   }
 
-  /** Returns the sealer with the secrets with which the table was opened. */
+  /** Returns the sealer, which encrypts and decrypts with the table's secrets. */
   public Sealer sealer() {
     return sealer;
   }
@@ -127,9 +127,10 @@ public final class RowCodec {
   }
 
   /**
-   * Returns the document of a row that was read at its key.
+   * Decodes the row that is stored under the given primary key.
    *
-   * @throws E2dbException BAD_DATA, also if its encrypted data belongs to another row; WRONG_SECRET
+   * @throws E2dbException BAD_DATA if the row is damaged or its encrypted data belongs to another
+   *     row; WRONG_SECRET
    */
   public Map<String, Object> decode(ByteString key, ByteString bytes) {
     Map<String, Object> document = current(read(key, bytes));
@@ -165,9 +166,9 @@ public final class RowCodec {
   }
 
   /**
-   * Decodes many rows in less time; see {@link #decode(ByteString)}.
+   * Like {@link #decode(ByteString)}, but faster for many rows.
    *
-   * @param places the keys where they were read
+   * @param places the etcd keys from which the rows were read, for error messages
    */
   public List<Map<String, Object>> decodeAll(List<ByteString> places, List<ByteString> rows) {
     Optional<List<Map<String, Object>>> together = Optional.empty();
@@ -191,7 +192,7 @@ public final class RowCodec {
     return from == model.version() ? document : migrated(document, from);
   }
 
-  /** Whether a row has the model's version, and all its encrypted data uses the secret. */
+  /** Whether a row has the model's version, and all its encrypted data uses the given secret. */
   public boolean isCurrent(String secret, ByteString bytes) {
     if (model.encrypted() && !Sealer.secretOf(model.name(), bytes.toByteArray()).equals(secret)) {
       return false;
@@ -206,8 +207,9 @@ public final class RowCodec {
   }
 
   /**
-   * Encodes a position in the order of a query, for a token that leaves the application. For
-   * encrypted rows it is encrypted, because it may contain values.
+   * Encodes a position in a query's result for a page token. If the table's rows are encrypted, the
+   * position is encrypted too, because it may contain field values and the token leaves the
+   * application.
    */
   public ByteString sealPlace(String secret, ByteString place) {
     return model.encrypted()
@@ -216,7 +218,7 @@ public final class RowCodec {
   }
 
   /**
-   * Decodes such a position.
+   * Decodes a position that {@code sealPlace} has encoded.
    *
    * @throws E2dbException BAD_DATA, WRONG_SECRET
    */
@@ -226,7 +228,9 @@ public final class RowCodec {
         : place;
   }
 
-  /** Returns a hash of a text, which depends on the secret if the table has encrypted data. */
+  /**
+   * Returns a hash of a text. If the table has encrypted data, the hash is keyed with the secret.
+   */
   public int fingerprint(String secret, String text) {
     return seals()
         ? sealer.hide(secret, model.name(), "", ByteString.copyFromUtf8(text)).hashCode()

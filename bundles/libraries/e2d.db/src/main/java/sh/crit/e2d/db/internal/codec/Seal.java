@@ -11,9 +11,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import sh.crit.e2d.db.Secret;
 
-/**
- * The cryptography for one secret: AES-256-GCM and keyed hashes. Used by several threads at once.
- */
+/** Encrypts (AES-256-GCM) and computes keyed hashes with one secret. Thread-safe. */
 final class Seal {
   private static final String HMAC = "HmacSHA256";
   private static final String CIPHER = "AES/GCM/NoPadding";
@@ -63,8 +61,8 @@ final class Seal {
   }
 
   /**
-   * Derives a key for each place (table, field and row), so that random nonces stay safe however
-   * long a table is written to. The place is also authenticated.
+   * Creates a cipher whose key is derived from the place (table, field and row). Separate keys keep
+   * random nonces safe however often a table is written. The place is also authenticated.
    */
   private Cipher cipher(int mode, byte[] place, byte[] nonce) throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance(CIPHER);
@@ -74,7 +72,9 @@ final class Seal {
     return cipher;
   }
 
-  /** Returns a hash that is equal for equal texts, and reveals nothing without the secret. */
+  /**
+   * Returns a keyed hash, which is equal for equal inputs and reveals nothing without the secret.
+   */
   byte[] hash(byte[] text) {
     return mac(indexes, text);
   }

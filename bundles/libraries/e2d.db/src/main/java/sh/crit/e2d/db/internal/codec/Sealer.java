@@ -22,24 +22,26 @@ import sh.crit.e2d.db.internal.key.Parts;
  * Thread-safe. {@code docs/reference/e2db-format.md} describes the format.
  */
 public final class Sealer {
-  /** The first byte of an encrypted row; no document begins with it. */
+  /** The first byte of an encrypted row. No unencrypted row begins with this byte. */
   private static final byte FORM = 1;
 
   private static final int ID_BYTES = 6;
   private static final int HASH_BYTES = 16;
   private static final String VALUE = "v";
 
-  /** The seals by secret ID, in the order in which the caller gave the secrets. */
+  /**
+   * The cryptography for each secret, by secret ID, in the order in which the secrets were given.
+   */
   private final Map<String, Seal> seals = new LinkedHashMap<>();
 
   /**
-   * The place of a value.
+   * The place where a value is stored.
    *
-   * @param field empty for a whole row
-   * @param key the row's key in etcd, without prefix
+   * @param field the field's name; empty if the value is a whole row
+   * @param key the row's key in etcd, without the table's prefix
    */
   record Place(String table, String field, ByteString key) {
-    /** Joins the three parts with a zero byte, which none of them contains. */
+    /** Joins the three parts, separated by zero bytes. None of the parts contains a zero byte. */
     byte[] bytes() {
       return join(table, field, key);
     }
@@ -120,7 +122,10 @@ public final class Sealer {
     return stored instanceof String text && text.startsWith(secret + ".");
   }
 
-  /** Encrypts a whole row together with its key, because copies in indexes have another key. */
+  /**
+   * Encrypts a whole row. The result includes the row's key, which decryption needs, because copies
+   * of the row in indexes are stored under other keys.
+   */
   byte[] sealRow(String secret, Place place, byte[] row) {
     byte[] sealed = seal(place.table(), secret).seal(place.bytes(), row);
     int head = 1 + ID_BYTES + Integer.BYTES + place.key().size();
@@ -142,7 +147,7 @@ public final class Sealer {
         .orElseThrow(() -> damaged(place));
   }
 
-  /** Returns the secret with which a row was encrypted. */
+  /** Returns the ID of the secret with which a row was encrypted. */
   static String secretOf(String table, byte[] stored) {
     return envelope(table, stored).secret();
   }

@@ -16,11 +16,11 @@ import sh.crit.e2d.db.E2dbException.Reason;
 final class CallFailures {
   /**
    * etcd's error for a write that was refused for lack of space. etcd also returns it for a write
-   * that used the last space and was applied.
+   * that was applied and used up the remaining space.
    */
   private static final String NO_SPACE = "database space exceeded";
 
-  /** Answers of etcd after which a retry does not help. */
+  /** Parts of etcd's error messages for which a retry does not help, with the reason to report. */
   private static final Map<String, Reason> FINAL =
       Map.of(
           // etcd says that the revision "has been compacted", or "is a future revision" after a
@@ -55,7 +55,7 @@ final class CallFailures {
 
   private CallFailures() {}
 
-  /** Returns the reason if etcd refused the call; empty if its outcome is unknown. */
+  /** Returns the exception to throw if etcd refused the call; empty for any other failure. */
   static Optional<E2dbException> refusal(StatusRuntimeException failure) {
     String text = String.valueOf(failure.getStatus().getDescription());
     for (Map.Entry<String, Reason> known : FINAL.entrySet()) {

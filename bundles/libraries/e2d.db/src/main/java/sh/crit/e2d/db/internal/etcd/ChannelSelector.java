@@ -38,18 +38,18 @@ final class ChannelSelector implements AutoCloseable {
   private final Optional<SslContext> tls;
   private final EventLoopGroup loop;
 
-  /** The URLs of the configuration. */
+  /** The URLs from the configuration. */
   private final Set<MemberUrl> given;
 
   private final Map<MemberUrl, ManagedChannel> open = new LinkedHashMap<>();
 
-  /** The channels that calls use. The other open channels are only being tried. */
+  /** The channels that calls use. The other open channels are still being verified. */
   private volatile List<ManagedChannel> used = List.of();
 
   private boolean closed;
 
   /**
-   * Connects when first used.
+   * Creates the channels, which connect when they are first used.
    *
    * @throws E2dbException BAD_CONFIGURATION
    */
@@ -69,15 +69,15 @@ final class ChannelSelector implements AutoCloseable {
     return used.size();
   }
 
-  /** Returns one of the channels; the number wraps around. */
+  /** Returns the channel at the given index, modulo the number of channels in use. */
   ManagedChannel get(int number) {
     List<ManagedChannel> now = used;
     return now.get(Math.floorMod(number, now.size()));
   }
 
   /**
-   * Opens a channel that no call uses yet. Empty if there already is one to that URL, or if the URL
-   * is not trusted.
+   * Opens a channel, without using it for calls yet. Returns empty if a channel to that URL is
+   * already open, or if the URL is not trusted.
    */
   synchronized Optional<ManagedChannel> open(MemberUrl url) {
     if (closed || open.containsKey(url) || !(given.contains(url) || isTrusted(url))) {
@@ -89,8 +89,8 @@ final class ChannelSelector implements AutoCloseable {
   }
 
   /**
-   * Whether a URL that was learned from etcd, and is not configured, may be used. Without TLS
-   * anybody may answer at that URL, and would get passwords, or data that is otherwise encrypted in
+   * Whether a URL that etcd lists, but the configuration does not, may be used. Without TLS,
+   * anybody could answer at that URL and receive passwords, or data that is otherwise encrypted in
    * transit.
    */
   private boolean isTrusted(MemberUrl url) {
@@ -109,7 +109,7 @@ final class ChannelSelector implements AutoCloseable {
     channel.shutdown();
   }
 
-  /** Returns the URLs that are not in the configuration. */
+  /** Returns the URLs of open channels that were learned from etcd instead of being configured. */
   synchronized List<MemberUrl> learned() {
     return open.keySet().stream().filter(url -> !given.contains(url)).toList();
   }
@@ -117,7 +117,8 @@ final class ChannelSelector implements AutoCloseable {
   private ManagedChannel channel(MemberUrl url) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
-    // gRPC also finds providers through this class loader, which must not see another gRPC.
+    // gRPC also loads providers through the context class loader, so use a loader that cannot see
+    // another copy of gRPC.
     thread.setContextClassLoader(ChannelSelector.class.getClassLoader());
     try {
       NettyChannelBuilder builder =
@@ -167,7 +168,7 @@ final class ChannelSelector implements AutoCloseable {
     }
   }
 
-  /** Fails all running calls. Later calls do nothing. */
+  /** Closes all channels, which fails all running calls. Closing again has no effect. */
   @Override
   public void close() {
     List<ManagedChannel> all;

@@ -11,16 +11,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Holds a random ID that changes with every reconnect. Safe for use by several threads.
+ * Holds a random ID that changes with every reconnect, so that callers can detect that etcd may
+ * have been restored. Thread-safe.
  *
  * <p>A gRPC proxy keeps the connection open during a restore, so the ID also changes if a response
  * header reveals a restore.
  */
 final class ConnectionTracker {
-  /**
-   * The time without a response after which a restore may have happened. Every restore takes
-   * longer.
-   */
+  /** After this long without a response, etcd may have been restored. No restore is faster. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final SecureRandom random = new SecureRandom();
@@ -66,7 +64,10 @@ final class ConnectionTracker {
     return last == null || System.nanoTime() - last.nanos() > IDLE_NANOS;
   }
 
-  /** Makes a linearizable call, and compares its response with one that arrived before. */
+  /**
+   * Makes a linearizable call, and changes the ID if its response header, compared with an earlier
+   * one, reveals a restore.
+   */
   <T> T track(Supplier<T> call, Function<T, ResponseHeader> headerOf) {
     Response earlier = latest;
     T response = call.get();

@@ -34,10 +34,10 @@ import sh.crit.e2d.transport.EtcdUser;
 import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
- * Calls any member of a cluster that answers. Blocks; safe for use by several threads.
+ * A blocking, thread-safe etcd client that calls any member that answers.
  *
- * <p>Reads are repeated at the next member until the timeout. A write is sent once: if there is no
- * answer, the caller must find out whether it was applied.
+ * <p>A failed read is retried at the next member until the timeout. A write is sent only once: if
+ * there is no answer, the caller must find out whether it was applied.
  */
 public final class Etcd implements AutoCloseable {
   /** The timeout of one attempt, long enough for an election; then the next member is tried. */
@@ -65,7 +65,7 @@ public final class Etcd implements AutoCloseable {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** Connects when first used. */
+  /** Creates a client, which connects when it is first used. */
   public Etcd(E2dbConfig config) {
     this.user =
         config
@@ -104,7 +104,8 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Returns a random ID that changes when a call follows a reconnect, as it does after a restore.
+   * Returns a random ID that changes with the first call after a reconnect. Every restore changes
+   * it.
    */
   public int connection() {
     return connection.id();
@@ -148,14 +149,14 @@ public final class Etcd implements AutoCloseable {
     }
   }
 
-  /** Runs a transaction that may be applied any number of times. */
+  /** Runs a transaction that is safe to apply more than once, and retries it after failures. */
   public TxnResponse repeatable(TxnRequest request) {
     return read((channel, millis) -> txn(channel, millis, request));
   }
 
   /**
-   * Runs a transaction that may be applied any number of times, and runs the precondition before
-   * each attempt.
+   * Runs a transaction that is safe to apply more than once. Runs the precondition before each
+   * attempt.
    */
   public TxnResponse repeatable(TxnRequest request, Runnable precondition) {
     return read((channel, millis) -> {
@@ -166,17 +167,18 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Runs a transaction that is applied at most once. It must compare a key.
+   * Runs a transaction so that it is applied at most once. The request must have at least one
+   * compare.
    *
    * @param precondition runs before each attempt to send the request
-   * @throws OutcomeUnknown if it may have been applied, or may still be
+   * @throws OutcomeUnknown if the transaction may have been applied, or may still be applied later
    */
   public TxnResponse once(TxnRequest request, Runnable precondition) throws OutcomeUnknown {
     Attempts attempts = new Attempts(timeout);
     while (true) {
       if (!connection.isConnected(channel()) || mayHaveStaleLogin()) {
-        // Read first. If etcd hangs on a login from before a restore, a read can be retried, but
-        // the write cannot.
+        // Send a read first. etcd may hang on an auth token from before a restore, and a read can
+        // then be retried, whereas the write cannot.
         revision(request.getCompare(0).getKey());
       }
       precondition.run();
@@ -202,8 +204,8 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Whether a restore may have invalidated the login unnoticed, which is possible because an HTTP/2
-   * proxy keeps the connection open during a restore.
+   * Whether an unnoticed restore may have invalidated the auth token. That is possible behind an
+   * HTTP/2 proxy, which keeps the connection open during a restore.
    */
   private boolean mayHaveStaleLogin() {
     return proxied && user.isNamed() && connection.isIdle();
@@ -211,8 +213,8 @@ public final class Etcd implements AutoCloseable {
 
   private TxnResponse txn(ManagedChannel channel, long millis, TxnRequest request) {
     Supplier<TxnResponse> call = () -> kv(channel, millis).txn(request);
-    // Do not track the response to a transaction without operations, because a member answers it
-    // from its own data, which may be stale.
+    // Do not check a transaction without operations for signs of a restore, because a member
+    // answers it from its own data, which may be stale.
     return request.getSuccessCount() == 0
         ? call.get()
         : connection.track(call, TxnResponse::getHeader);
@@ -226,7 +228,7 @@ public final class Etcd implements AutoCloseable {
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()));
   }
 
-  /** Returns the remaining whole seconds of a lease, which are -1 if it does not exist. */
+  /** Returns the remaining TTL of a lease in whole seconds, which is -1 if it does not exist. */
   public LeaseTimeToLiveResponse timeToLive(long lease) {
     return read((channel, millis) ->
         LeaseGrpc.newBlockingStub(channel)
@@ -250,7 +252,7 @@ public final class Etcd implements AutoCloseable {
         .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
   }
 
-  /** Waits, unless this object is closed meanwhile. */
+  /** Sleeps for the given time. Throws CLOSED as soon as this client is closed. */
   public void pause(long millis) {
     try {
       if (closed.await(millis, TimeUnit.MILLISECONDS)) {
@@ -332,8 +334,8 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Renews the login if necessary. Call this before opening a stream, because a stream cannot be
-   * retried after a new login.
+   * Renews the auth token if necessary. Call this before opening a stream, because a stream cannot
+   * be retried with a new token.
    *
    * @param key any key that the user may read
    */
