@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * @param state what the node is doing
  * @param reason the reason for the state, in one line
  * @param clusterId the cluster ID in hexadecimal, empty if there is no cluster yet
- * @param requiredClusterSize the configured size
+ * @param requiredClusterSize the configured size; on a companion, the current number of voters
  * @param members the members that the cluster lists, empty if no quorum answers
  * @param leader the leader's name, empty if unknown
  * @param etcdVersion the version of the etcd binary in use
@@ -34,15 +34,16 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * @param certificates the certificates that this node uses, empty if none are configured
  * @param waitingFor what must happen before this node can continue; empty if it waits for nothing
  * @param warnings problems that an operator should solve although the node works
- * @param alarms the warnings about alarms that make etcd refuse writes
+ * @param alarms a message for each etcd alarm that blocks writes
  * @param standby the cluster's role in a standby setup; empty if it neither has nor is a standby
  * @param ailments the health problems of members that are alive, the most urgent first
  * @param restores the restores in progress on this node
- * @param companion empty unless the cluster is managed externally. In that case the URLs belong to
- *     the member that this node reads from, and the client URL is empty while there is no such
- *     member
- * @param codedWaits {@code waitingFor} with codes; on a companion, why it waits for the cluster
- * @param codedWarnings {@code warnings} with codes
+ * @param companion the companion's status; empty unless the cluster is managed externally. On a
+ *     companion, the two URLs belong to the member that this node reads from, and the client URL is
+ *     empty while there is no such member
+ * @param codedWaits the entries of {@code waitingFor}, each with a machine-readable code. A
+ *     companion reports only here why it waits
+ * @param codedWarnings the warnings, each with a machine-readable code
  * @param backups whether the cluster is backed up
  */
 public record NodeStatusView(

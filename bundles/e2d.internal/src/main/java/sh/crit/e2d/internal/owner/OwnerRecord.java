@@ -11,19 +11,22 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
  * The record in a backup store that says which cluster owns the store. Other nodes ask whether the
- * owner is alive by writing a question into the same record, and the owner answers there. A
- * conditionally written claim of the store therefore cannot race with an answer.
+ * owner is alive by writing a question into the same record, and the owner answers there. Because
+ * claims and answers change the same object, a conditional write of a claim fails if the owner has
+ * answered in the meantime.
  *
  * @param fingerprints the fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
  * @param timeline the highest timeline in the store when the owner last wrote the record. A
  *     timeline is a numbered sequence of backups, and each new owner begins one
- * @param replaced previous owners, latest first, which may not simply start again
- * @param mayReturn the previous owners that get the store back if they serve and the owner does not
- *     answer
+ * @param replaced previous owners, latest first. A stopped node with their data checks for a
+ *     successor before it starts etcd
+ * @param mayReturn the previous owners that may claim the store again if they still have a quorum
+ *     and the current owner does not answer
  * @param exchange the questions that every node with the owner's data answers
- * @param boots the boot IDs of the kernels on which the owner has last served, by address. A record
- *     written by 1.0.0 has none, and nodes without data then ask the owner
+ * @param boots the kernel boot ID of each of the owner's machines, by address. Nodes without data
+ *     use them to prove that they are on those machines. A record written by 1.0.0 has none, so
+ *     these nodes must ask the owner
  * @param quorum the questions that only nodes with a quorum answer
  * @param replacedMillis when each previous owner, except the latest, was replaced. A record written
  *     by 1.0.0 lacks this, and the time of the last claim is used instead
@@ -67,7 +70,8 @@ public record OwnerRecord(
    *
    * @param asked the number of the last question
    * @param answered the number of the last question that the owner has answered
-   * @param rivals the last cluster that asked while it was serving, if any
+   * @param rivals a list of at most one element: the last cluster that asked while having a quorum
+   *     of its own
    * @param answeredBy the address of the node that answered; empty if unknown
    * @param answeredMillis the time of the answer by that node's clock; 0 if unknown
    * @param withoutQuorum whether that node reported that it had no quorum
@@ -104,8 +108,8 @@ public record OwnerRecord(
     }
 
     /**
-     * Sets the rivals. A new rival clears {@code withoutQuorum}, because such an answer is valid
-     * only for the rival that asked.
+     * Sets the rivals. Setting a rival clears {@code withoutQuorum}, because an answer from a node
+     * without a quorum applies only to the rival whose question it answered.
      */
     Exchange withRivals(List<Party> others) {
       return new Exchange(
@@ -138,9 +142,10 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns the stored record, or derives one from the history if it is missing or stale. It is
-   * stale if another cluster has a higher timeline, because builds before 1.0.0 wrote only
-   * timelines. A derived record does not know when its owner claimed the store.
+   * Returns the stored record, or derives one from the backups ({@code history}) if it is missing
+   * or stale. It is stale if another cluster has written backups in a higher timeline, which builds
+   * before 1.0.0 did without updating the record. A derived record does not know when its owner
+   * claimed the store.
    */
   public static OwnerRecord inForce(Optional<OwnerRecord> stored, History history) {
     return stored
@@ -282,8 +287,9 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns when each previous owner was replaced. A claim by a cluster that has never served does
-   * not count as a replacement.
+   * Returns the replacement times to keep when {@code next} claims the store. If the current owner
+   * never had a quorum, its claim is not recorded as the time at which its predecessor was
+   * replaced.
    */
   private Map<String, Long> replacementTimes(Party next) {
     Map<String, Long> times = new HashMap<>();

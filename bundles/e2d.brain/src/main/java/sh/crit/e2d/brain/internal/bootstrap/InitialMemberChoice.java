@@ -8,12 +8,12 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Chooses the initial members from as many zones as possible, and otherwise by their peer URLs.
+ * Chooses the initial members, spread over as many zones as possible. Peer URLs break ties.
  *
- * <p>Any two lists of initial members must have a node in common (see {@link LeftOutNodes}). That
- * always holds if there are too few nodes for two clusters. With more nodes, two rules ensure it:
- * zones are used only if every node has announced one, and a node that knows its zone lets only the
- * node with the lowest peer URL propose a list.
+ * <p>Different nodes may propose different lists. To prevent a split brain, any two lists must
+ * share a node (see {@link LeftOutNodes}). That always holds if there are too few nodes for two
+ * clusters. Otherwise, zones are used only if every node has announced one, and a node that knows
+ * its zone lets only the node with the lowest peer URL propose.
  */
 final class InitialMemberChoice {
   private InitialMemberChoice() {}
@@ -52,8 +52,11 @@ final class InitialMemberChoice {
   }
 
   /**
-   * Whether only the node with the lowest peer URL may propose the initial members, but that node
-   * takes no part in the bootstrap.
+   * Whether the bootstrap is blocked because the only node that may propose the initial members,
+   * the one with the lowest peer URL, does not take part.
+   *
+   * @param able the peers that could bootstrap a cluster
+   * @param aside those among them that do not take part
    */
   static boolean lacksProposer(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
     return couldBootstrapTwo(context)

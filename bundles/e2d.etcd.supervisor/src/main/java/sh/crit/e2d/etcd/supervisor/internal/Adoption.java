@@ -159,16 +159,17 @@ final class Adoption {
   }
 
   /**
-   * Returns a quota flag that fits the adopted database, if the configured quota is too low. It
-   * stands in for the old etcd's flags.
+   * Returns a quota flag that fits the adopted database, if the configured quota is too low. The
+   * old etcd's flags are unknown, so the caller treats this as the flags of the last start.
    */
   Optional<List<String>> previousFlags() throws E2dException {
     return plan().filter(AdoptionPlan::exceedsQuota).map(plan -> List.of(plan.quotaFlag()));
   }
 
   /**
-   * Updates the marker files for a start. This must happen before the start creates its own files,
-   * which would make another etcd's data look like e2d's.
+   * Records whether the data is foreign ({@link DataOrigin}), and whether default compaction is off
+   * ({@link KeptHistory}). Call this before the start creates other files, which would make foreign
+   * data look like e2d's.
    */
   void beforeStart(EtcdLaunch.Mode mode) throws E2dException {
     if (origin.isForeign() || mode == EtcdLaunch.Mode.BOOTSTRAP) {
@@ -227,8 +228,9 @@ final class Adoption {
   }
 
   /**
-   * Writes the marker files. Called once etcd serves, because a new member's directory exists by
-   * then.
+   * Marks the member directory as e2d's unless its data is foreign, and records there whether
+   * default compaction is off. Called once etcd serves, because a new member has no directory
+   * before it starts.
    */
   void served() throws E2dException {
     if (!origin.isForeign()) {

@@ -11,7 +11,10 @@ import java.time.Duration;
  * @param to a time after the last deletion
  */
 record DeletedKeys(String prefix, long count, long first, long last, long from, long to) {
-  /** The minimum number of keys in a mass deletion. */
+  /**
+   * The number of deleted keys from which a deletion can count as a mass deletion. {@link
+   * Teardowns} has its own, lower threshold.
+   */
   static final int MANY = 100;
 
   /** A mass deletion is considered finished when it has paused for longer than this. */

@@ -9,8 +9,8 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
  * The format of a backup.
  *
  * @param family the basic format, which determines the tools that can read the backup
- * @param packing the compression. If the backup is encrypted but not padded, gzip only wraps it,
- *     because encrypted data does not shrink
+ * @param packing the compression. For a backup that is encrypted but not padded, it is replaced
+ *     with uncompressed gzip framing, because encrypted data does not shrink
  * @param padded whether the data is compressed and padded before it is encrypted
  */
 public record BackupFormat(
