@@ -24,8 +24,8 @@ import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * Looks up OSGi services on demand, so that a node that makes no recovery bundles holds none of
- * them.
+ * Looks up OSGi services on demand. A node that never creates a recovery bundle therefore holds no
+ * references to these services.
  */
 record ServiceSources(BundleContext context) implements BundleSources {
   private <T> Optional<T> find(Class<T> type) {

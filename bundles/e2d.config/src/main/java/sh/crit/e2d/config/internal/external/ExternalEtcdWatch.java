@@ -37,8 +37,8 @@ public final class ExternalEtcdWatch {
   }
 
   /**
-   * Searches for etcd's files again and updates the watched paths. Returns true if the search finds
-   * settings or an unusable file.
+   * Searches for etcd's configuration files again, and updates the watched paths. Returns true if
+   * there is a file to reload, even an invalid one.
    */
   private boolean search() {
     ExternalEtcdFinder finder = finders.get();

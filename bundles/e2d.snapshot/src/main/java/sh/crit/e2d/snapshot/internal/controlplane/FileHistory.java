@@ -28,7 +28,10 @@ record FileHistory(List<FileVersion> versions) {
         all.stream().filter(v -> v.clusterId() == clusterId).sorted(BY_TIME).toList());
   }
 
-  /** Returns the version that each machine had at a time, latest first, except removed machines. */
+  /**
+   * Returns the last version that each machine had saved by the given time, newest first. Machines
+   * that counted as removed at that time are omitted; see {@link #STALE}.
+   */
   List<FileVersion> at(Instant time) {
     Map<String, FileVersion> last = new HashMap<>();
     upTo(time).forEach(version -> last.putIfAbsent(version.machine(), version));
@@ -40,8 +43,9 @@ record FileHistory(List<FileVersion> versions) {
   }
 
   /**
-   * Returns the versions that applied at a time, and all later ones. The later ones matter because
-   * Kubernetes may use a new secret key before the file with that key is saved.
+   * Returns the versions that applied at the given time, followed by all later ones. The later ones
+   * are needed because Kubernetes may use a new encryption or signing key before its file is backed
+   * up.
    */
   List<FileVersion> from(Instant time) {
     return Stream.concat(at(time).stream(), versions.stream().filter(v -> v.time().isAfter(time)))
@@ -56,7 +60,7 @@ record FileHistory(List<FileVersion> versions) {
     return Stream.concat(from(time).stream(), upTo(time)).distinct().toList();
   }
 
-  /** Whether any machine was saving its files at that time or later. */
+  /** Whether any version was saved after the given time, or less than {@link #STALE} before it. */
   boolean covers(Instant time) {
     return versions.stream().anyMatch(v -> v.time().isAfter(time.minus(STALE)));
   }

@@ -56,8 +56,9 @@ final class LiveReplay implements Replay {
   }
 
   /**
-   * Grants a lease. If an earlier lease has the same ID but another TTL, it is revoked first. The
-   * earlier lease has no keys left by then, so revoking it creates no revision.
+   * Grants a lease. If a lease with this ID exists with a different TTL and has no keys, it is
+   * revoked first, which creates no revision. Any other existing lease with this ID is left
+   * unchanged.
    */
   @Override
   public void regrant(long lease, long ttlSeconds) throws E2dException {
@@ -103,7 +104,8 @@ final class LiveReplay implements Replay {
   }
 
   /**
-   * Whether a lease has no keys. False for an expired lease, which {@link #hasLostLease} detects.
+   * Whether the lease still exists and has no keys. Expired leases are detected separately, by
+   * {@link #hasLostLease}.
    */
   private boolean isUnused(long lease) throws E2dException {
 

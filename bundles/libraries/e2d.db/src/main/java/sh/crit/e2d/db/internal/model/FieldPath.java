@@ -15,8 +15,8 @@ import sh.crit.e2d.db.internal.key.Parts;
  * @param name the names of the fields on the path, joined by dots
  * @param leaf the type of the last field, with any Optional unwrapped
  * @param nullable whether a row may have no value at this path
- * @param encrypted whether the first field is encrypted; for a path in an index, also true if whole
- *     rows are encrypted
+ * @param encrypted whether the value is in an encrypted field. If whole rows are encrypted, this is
+ *     also true for indexed paths outside the primary key
  */
 public record FieldPath(
     String owner,
@@ -26,8 +26,8 @@ public record FieldPath(
     boolean nullable,
     boolean encrypted) {
   /**
-   * The placeholder for a value whose type has no sort order, and so no key part (the sortable
-   * encoding used in etcd keys). Such values can only be compared with null.
+   * A key part is the sortable encoding of a value that is used in etcd keys. Types without a sort
+   * order have no such encoding, so all their values use this placeholder.
    */
   private static final ByteString SOMETHING = Parts.text("");
 
