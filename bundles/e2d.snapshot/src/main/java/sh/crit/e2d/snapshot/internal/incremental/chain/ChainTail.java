@@ -123,6 +123,11 @@ public final class ChainTail implements Replication.Tail {
     }
   }
 
+  /**
+   * Looks for the changes after a revision. Whether they are late is checked before the chains are
+   * read. The new backup's chain begins only after the previous chain has reached that backup's
+   * revision, so the reads then find those changes.
+   */
   private Optional<Changes> search(Catalog catalog, long revision) throws E2dException {
     awaited = Optional.empty();
     Listing listing = catalog.listing();
@@ -136,8 +141,6 @@ public final class ChainTail implements Replication.Tail {
     }
     List<Entry> bases = bases(listing, revision);
     watch(watched.stream().filter(any -> last.isPresent()).findFirst().orElse(newest), newest);
-    // Check this before reading the chains: the new backup's chain begins only after the previous
-    // chain has reached that backup's revision, so the reads below then find those changes.
     boolean late =
         newest.origin().revision() > revision && isLate(catalog, listing, bases, revision);
     String problem = "";
