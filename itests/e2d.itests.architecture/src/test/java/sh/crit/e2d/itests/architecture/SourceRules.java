@@ -113,18 +113,22 @@ final class SourceRules {
       List<Path> sources, BiConsumer<CompilationUnitTree, SourcePositions> reader) {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-      JavacTask task =
-          (JavacTask)
-              compiler.getTask(
-                  null,
-                  files,
-                  null,
-                  List.of("-proc:none"),
-                  null,
-                  files.getJavaFileObjectsFromPaths(sources));
-      SourcePositions positions = Trees.instance(task).getSourcePositions();
-      for (CompilationUnitTree unit : task.parse()) {
-        reader.accept(unit, positions);
+      // The syntax trees of all sources do not fit into a test's heap together.
+      for (int from = 0; from < sources.size(); from += 200) {
+        int to = Math.min(from + 200, sources.size());
+        JavacTask task =
+            (JavacTask)
+                compiler.getTask(
+                    null,
+                    files,
+                    null,
+                    List.of("-proc:none"),
+                    null,
+                    files.getJavaFileObjectsFromPaths(sources.subList(from, to)));
+        SourcePositions positions = Trees.instance(task).getSourcePositions();
+        for (CompilationUnitTree unit : task.parse()) {
+          reader.accept(unit, positions);
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
