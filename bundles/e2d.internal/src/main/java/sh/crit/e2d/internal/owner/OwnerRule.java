@@ -245,8 +245,11 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     boolean unchecked = started != 0 && !me.has(Mark.CHECKED);
     boolean wasDown = dated ? started != 0 && started > replaced + skewMillis : unchecked;
     if (wasDown && isReplaced() && hasSuccessorServed()) {
+      // While a node is asking, it reads the record every second. Any delay in reading the answer
+      // counts as clock skew, and could hide that the cluster started after its replacement.
       boolean certain = answer == Answer.ALIVE && (dated || me.has(Mark.UNLISTED));
-      return Ruling.of(Verdict.APART).with(certain ? Finding.OUTDATED : Finding.NONE);
+      return Ruling.of(answer == Answer.PENDING ? Verdict.ASKING : Verdict.APART)
+          .with(certain ? Finding.OUTDATED : Finding.NONE);
     }
     boolean mayReturn =
         (me.party().isAmong(record.mayReturn()) && !wasDown)

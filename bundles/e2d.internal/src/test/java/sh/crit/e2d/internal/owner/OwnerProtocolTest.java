@@ -240,6 +240,17 @@ class OwnerProtocolTest {
   }
 
   @Test
+  void aStartSecondsAfterTheClaimIsFoundByAskingAtShortIntervals() {
+    Node next = successor();
+    millis += 5000;
+    original.past = new Past(false, false, "", 0, millis, Set.of());
+    assertEquals(Verdict.ASKING, original.turn().verdict());
+    next.turn();
+    millis += StoreOwnership.ASKING_INTERVAL.toMillis();
+    assertEquals(Finding.OUTDATED, original.turn().finding());
+  }
+
+  @Test
   void anUndatedSuccessorStopsOnlyAStartOnTheRecordAlone() {
     store.history =
         new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
