@@ -242,8 +242,8 @@ class OwnerProtocolTest {
   @Test
   void aStartSecondsAfterTheClaimIsFoundByAskingAtShortIntervals() {
     Node next = successor();
-    millis += 5000;
-    original.past = new Past(false, false, "", 0, millis, Set.of());
+    long claimed = store.record.orElseThrow().millis();
+    original.past = new Past(false, false, "", 0, claimed + 5000, Set.of());
     assertEquals(Verdict.ASKING, original.turn().verdict());
     next.turn();
     millis += StoreOwnership.ASKING_INTERVAL.toMillis();
