@@ -308,7 +308,12 @@ class StoreOwnerTest {
     Claimant stale =
         new Claimant(
             Party.of(0xc1, 3, "n1"), SERVING, Claimant.Intent.CLAIM, Claimant.Place.UNKNOWN, late);
-    assertEquals(Verdict.APART, first.node().ownership().turn(stale).verdict());
+    BackupNode returned = first.node();
+    for (int second = 0; second < 30; second++) {
+      returned.ownership().turn(stale);
+      first.timing.pass(Duration.ofSeconds(1));
+    }
+    assertEquals(Verdict.APART, returned.ownership().turn(stale).verdict());
     assertEquals(
         Verdict.ASKING, first.node().ownership().turn(stale.with(Claimant.Past.NONE)).verdict());
   }
