@@ -91,6 +91,7 @@ public final class NodeRun {
       start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), most));
       // A signal that arrived early could not stop the framework, which was not running yet.
       if (stop.ending()) {
+        stop.awaitEtcd();
         host.stop();
       }
       logStart(node);

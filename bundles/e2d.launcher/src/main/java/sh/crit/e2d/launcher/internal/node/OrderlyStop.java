@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal.node;
 
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -31,6 +32,7 @@ final class OrderlyStop {
   private final FrameworkHost host;
   private final OrphanedEtcd etcd;
   private final boolean ownsEtcd;
+  private final CountDownLatch etcdStopped = new CountDownLatch(1);
   private volatile String awaited = "e2d to start";
   private boolean requested;
   private boolean detaching;
@@ -121,9 +123,17 @@ final class OrderlyStop {
       if (thread.isAlive()) {
         LOG.warn("etcd has not stopped within {} s; stopping e2d", FOR_ETCD.toSeconds());
       }
+      etcdStopped.countDown();
       stopBundles();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Waits for a requested stop of etcd, which needs the bundles to back up the last writes. */
+  void awaitEtcd() throws InterruptedException {
+    if (requested()) {
+      etcdStopped.await();
     }
   }
 
