@@ -89,6 +89,7 @@ public final class NodeRun {
 
       Duration most = mode == Mode.NODE ? HEAD_START : Duration.ZERO;
       start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), most));
+      stop.started();
       // A signal that arrived early could not stop the framework, which was not running yet.
       if (stop.ending()) {
         stop.awaitEtcd();
@@ -184,7 +185,7 @@ public final class NodeRun {
       host.register(RecentLog.class, LaunchLogging.recent());
       host.register(NodeLog.class, LaunchLogging.control());
       etcd.await(stop::ending);
-      if (!stop.ending()) {
+      if (!stop.cancelsStart()) {
         host.startLater(assembly);
       }
     } catch (E2dException | RuntimeException e) {

@@ -2,6 +2,7 @@ package sh.crit.e2d.launcher.internal.node;
 
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -20,6 +21,10 @@ import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 final class OrderlyStop {
   private static final Logger LOG = LoggerFactory.getLogger(OrderlyStop.class);
   private static final Duration FOR_ETCD = Duration.ofSeconds(55);
+
+  /** The part of {@link #FOR_ETCD} in which a start of e2d may finish. */
+  private static final Duration FOR_START = Duration.ofSeconds(15);
+
   private static final Duration FOR_BUNDLES = Duration.ofSeconds(15);
   private static final Duration FOR_ORPHAN = Duration.ofSeconds(5);
 
@@ -32,10 +37,12 @@ final class OrderlyStop {
   private final FrameworkHost host;
   private final OrphanedEtcd etcd;
   private final boolean ownsEtcd;
+  private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch etcdStopped = new CountDownLatch(1);
   private volatile String awaited = "e2d to start";
   private boolean requested;
   private boolean detaching;
+  private volatile boolean finishesStart;
   private long requestedAt;
 
   OrderlyStop(FrameworkHost host, OrphanedEtcd etcd, boolean ownsEtcd) {
@@ -58,6 +65,7 @@ final class OrderlyStop {
     if (!requested) {
       requested = true;
       requestedAt = now;
+      finishesStart = ownsEtcd && started.getCount() > 0 && etcdRuns();
       LOG.info("{}: stopping {}e2d", why, ownsEtcd ? "etcd, then " : "");
       DaemonThreads.start("orderly-stop", this::stop);
     } else if (now - requestedAt > SAME_REQUEST.toNanos()) {
@@ -77,6 +85,28 @@ final class OrderlyStop {
     detaching = true;
     LOG.info("{}: stopping e2d; etcd keeps serving", why);
     DaemonThreads.start("detach", this::stopBundles);
+  }
+
+  private boolean etcdRuns() {
+    try {
+      return etcd.find().isPresent();
+    } catch (E2dException e) {
+      LOG.debug("it is unknown whether etcd runs", e);
+      return false;
+    }
+  }
+
+  /** Called when the start of the bundles has ended. */
+  void started() {
+    started.countDown();
+  }
+
+  /**
+   * Whether the remaining bundles should not be started. If etcd runs, they are started despite a
+   * stop, because etcd may have accepted writes that only they can back up.
+   */
+  synchronized boolean cancelsStart() {
+    return ending() && !finishesStart;
   }
 
   private String etcdThatStays() {
@@ -155,6 +185,14 @@ final class OrderlyStop {
   }
 
   private void stopEtcd() {
+    try {
+      if (finishesStart && !started.await(FOR_START.toSeconds(), TimeUnit.SECONDS)) {
+        LOG.warn("e2d has not started in time; the last writes may not be backed up");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
     NodeService nodeService = (NodeService) host.service(NodeService.class.getName());
     if (nodeService == null) {
       LOG.info("the core is not active, so etcd is stopped by a signal");
