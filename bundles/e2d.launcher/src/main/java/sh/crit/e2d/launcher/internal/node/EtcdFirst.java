@@ -14,7 +14,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,6 +71,8 @@ public final class EtcdFirst {
   private static final Duration FOR_CLIENTS = Duration.ofMillis(300);
 
   private static final Duration FOR_ETCD = Duration.ofSeconds(20);
+  private static final Duration FOR_HANDLER = Duration.ofSeconds(10);
+  private static final CompletableFuture<Consumer<String>> ORDERLY_STOP = new CompletableFuture<>();
 
   /** The exit code after SIGTERM. */
   private static final int TERMINATED = 143;
@@ -161,19 +168,34 @@ public final class EtcdFirst {
 
   private void run(List<String> commandLine, NodeFiles files, EtcdHeadStart head)
       throws IOException {
-    // A shutdown hook handles stop signals until etcd serves, because loading the classes for
-    // signal handlers takes as long as etcd takes to start.
+    // A shutdown hook handles stop signals until etcd is executed, because loading the classes for
+    // signal handlers would delay that.
     Thread hook = new Thread(() -> stopBoth(files), "e2d-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       execute(commandLine, files);
       result = "etcd was started first, as it ran before";
-      head.await(() -> false);
-      LockSupport.parkNanos(FOR_CLIENTS.toNanos());
-      Signals.register("TERM", () -> stopBoth(files));
-      Signals.register("INT", () -> stopBoth(files));
+      Signals.register("TERM", () -> passOn("SIGTERM", files));
+      Signals.register("INT", () -> passOn("SIGINT", files));
     } finally {
       Runtime.getRuntime().removeShutdownHook(hook);
+    }
+    head.await(() -> false);
+    LockSupport.parkNanos(FOR_CLIENTS.toNanos());
+  }
+
+  /** Sets who handles a stop signal that has arrived since etcd was started first. */
+  static void passSignalsTo(Consumer<String> stop) {
+    ORDERLY_STOP.complete(stop);
+  }
+
+  /** Holds a signal until e2d can stop gracefully, which backs up what etcd has accepted. */
+  private static void passOn(String signal, NodeFiles files) {
+    try {
+      ORDERLY_STOP.get(FOR_HANDLER.toSeconds(), TimeUnit.SECONDS).accept(signal);
+    } catch (ExecutionException | TimeoutException | InterruptedException e) {
+      LoggerFactory.getLogger(EtcdFirst.class).warn("the last writes are not backed up", e);
+      stopBoth(files);
     }
   }
 

@@ -128,6 +128,7 @@ public final class NodeRun {
   private static void handleSignals(OrderlyStop stop) {
     Signals.register("TERM", () -> stop.request("SIGTERM"));
     Signals.register("INT", () -> stop.request("SIGINT"));
+    EtcdFirst.passSignalsTo(stop::request);
     Signals.register("USR1", () -> stop.detach("SIGUSR1"));
     // The end of a login session must not stop a node.
     Signals.register("HUP", () -> LOG.info("SIGHUP is ignored"));
