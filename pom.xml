@@ -129,6 +129,7 @@
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.ownership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.transport</artifactId><version>${project.version}</version></dependency>

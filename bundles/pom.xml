@@ -23,6 +23,7 @@
     <module>e2d.api</module>
     <module>e2d.spi</module>
     <module>e2d.internal</module>
+    <module>e2d.ownership</module>
     <module>e2d.brain</module>
     <module>e2d.core</module>
     <module>e2d.standby</module>

@@ -82,6 +82,7 @@
         <include>sh.crit.e2d:e2d.api</include>
         <include>sh.crit.e2d:e2d.spi</include>
         <include>sh.crit.e2d:e2d.internal</include>
+        <include>sh.crit.e2d:e2d.ownership</include>
         <include>sh.crit.e2d:e2d.config</include>
         <include>org.apache.felix:org.apache.felix.framework</include>
         <include>org.apache.felix:org.apache.felix.feature</include>
@@ -113,6 +114,7 @@
         <exclude>sh.crit.e2d:e2d.api</exclude>
         <exclude>sh.crit.e2d:e2d.spi</exclude>
         <exclude>sh.crit.e2d:e2d.internal</exclude>
+        <exclude>sh.crit.e2d:e2d.ownership</exclude>
         <exclude>sh.crit.e2d:e2d.cloud.*</exclude>
         <exclude>org.osgi:*</exclude>
       </excludes>

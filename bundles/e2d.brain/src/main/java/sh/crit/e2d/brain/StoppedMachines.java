@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Finds the machines that may come back with the cluster's data. Discovery omits stopped machines,
@@ -27,8 +27,7 @@ public final class StoppedMachines {
     this.seen = seen;
     this.placements = new Placements(spec, seen, nowNanos);
     this.platform = seen.peers().platform();
-    this.recorded =
-        seen.peers().signs().store().value().map(StoreStanding::machines).orElse(Set.of());
+    this.recorded = seen.peers().signs().store().value().map(Ownership::machines).orElse(Set.of());
   }
 
   /** The machines that this node waits for. */

@@ -3,7 +3,7 @@ package sh.crit.e2d.brain;
 import java.util.Map;
 import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * What a node without a quorum has found out about a successor: another cluster that may have
@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
  */
 public record SuccessorSigns(
     Map<HostPort, Occupant> addresses,
-    Fact<StoreStanding> store,
+    Fact<Ownership> store,
     long sinceNanos,
     Set<Long> outranked,
     boolean startedFirst) {
@@ -55,7 +55,7 @@ public record SuccessorSigns(
   public static final SuccessorSigns NONE =
       new SuccessorSigns(
           Map.of(),
-          new Fact.Known<>(StoreStanding.VACANT, "configuration", 0),
+          new Fact.Known<>(Ownership.VACANT, "configuration", 0),
           Long.MIN_VALUE,
           Set.of(),
           false);

@@ -41,7 +41,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * The situation of one case, built line by line. Defaults: node n1 of size 3, no data, no etcd, no
@@ -78,7 +78,7 @@ final class Facts {
   private final List<Heartbeat> heartbeats = new ArrayList<>();
   private Fact<BackupState> backup = known(BackupState.NOT_CONFIGURED, Duration.ZERO);
   private final Map<HostPort, Occupant> occupants = new HashMap<>();
-  private Fact<StoreStanding> restored = known(StoreStanding.VACANT, Duration.ZERO);
+  private Fact<Ownership> restored = known(Ownership.VACANT, Duration.ZERO);
   private Set<Long> outranked = Set.of();
   private boolean startedFirst;
   private long lookingSince = Long.MIN_VALUE;
@@ -252,15 +252,15 @@ final class Facts {
     String sign = words.take("a sign");
     switch (sign) {
       case "since" -> lookingSince = before(Terms.ago(words));
-      case "restored" -> standing(StoreStanding.Verdict.FREE, words.oneOf(RestoreTrace.class));
-      case "store" -> standing(words.oneOf(StoreStanding.Verdict.class), RestoreTrace.NONE);
+      case "restored" -> standing(Ownership.Verdict.FREE, words.oneOf(RestoreTrace.class));
+      case "store" -> standing(words.oneOf(Ownership.Verdict.class), RestoreTrace.NONE);
       case "record" -> restored = known(Machines.recorded(words), Duration.ZERO);
       case "started-first" -> startedFirst = true;
       case "outranked" -> outranked = Set.of(Terms.cluster(words));
       case "finding" ->
           restored =
               known(
-                  restored.value().orElseThrow().with(words.oneOf(StoreStanding.Finding.class)),
+                  restored.value().orElseThrow().with(words.oneOf(Ownership.Finding.class)),
                   Duration.ZERO);
       case "store-pending" -> restored = new Fact.Unknown<>("being read", "scenario", NOW, true);
       case "store-failed" -> restored = unknown("timeout", Duration.ZERO);
@@ -270,18 +270,11 @@ final class Facts {
     }
   }
 
-  private void standing(StoreStanding.Verdict verdict, RestoreTrace trace) {
+  private void standing(Ownership.Verdict verdict, RestoreTrace trace) {
     restored =
         known(
-            new StoreStanding(
-                verdict,
-                "cluster c9",
-                trace,
-                Set.of(),
-                Set.of(),
-                true,
-                "",
-                StoreStanding.Finding.NONE),
+            new Ownership(
+                verdict, "cluster c9", trace, Set.of(), Set.of(), true, "", Ownership.Finding.NONE),
             Duration.ZERO);
   }
 

@@ -13,7 +13,7 @@ import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.internal.cluster.Placement;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /** What a case says about machines. Node nK runs on machine mK, and has member #K. */
 final class Machines {
@@ -76,17 +76,17 @@ final class Machines {
         .toList();
   }
 
-  static StoreStanding recorded(Words words) {
+  static Ownership recorded(Words words) {
     Set<String> ids = Terms.nodes(words).stream().map(n -> "m" + n).collect(Collectors.toSet());
-    return new StoreStanding(
-        StoreStanding.Verdict.FREE,
+    return new Ownership(
+        Ownership.Verdict.FREE,
         "cluster c9",
         RestoreTrace.NONE,
         Set.of(),
         ids,
         true,
         "",
-        StoreStanding.Finding.NONE);
+        Ownership.Finding.NONE);
   }
 
   List<Placement> saved() {

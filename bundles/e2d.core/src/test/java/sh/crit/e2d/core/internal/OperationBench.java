@@ -43,7 +43,6 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
@@ -58,10 +57,11 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.internal.operation.Undeletions;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.standby.StandbyOperations;
 import sh.crit.e2d.internal.standby.StandbyView;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /** Node n1 of a cluster of three, with an engine that never acts by itself. */
 public final class OperationBench {
@@ -109,7 +109,7 @@ public final class OperationBench {
   public final List<String> progress = new ArrayList<>();
 
   /** Answers the question whether the cluster has a quorum elsewhere. */
-  public StoreOwnership probes = claimant -> StoreStanding.VACANT;
+  public StoreOwnership probes = participant -> Ownership.VACANT;
 
   public Optional<Orchestrator> orchestrator = Optional.empty();
   public final PodSetReader pods = new PodSetReader(() -> orchestrator, Map::of, scheduler::nanos);
@@ -137,10 +137,10 @@ public final class OperationBench {
         () -> Measurements.NONE,
         new OwnerParts(
             () ->
-                Optional.of(claimant ->
-                    claimant.intent() == Claimant.Intent.PROBE
-                        ? probes.turn(claimant)
-                        : StoreStanding.VACANT),
+                Optional.of(participant ->
+                    participant.intent() == Participant.Intent.PROBE
+                        ? probes.turn(participant)
+                        : Ownership.VACANT),
             new FileOwnerMemory(new NodeFiles(Path.of("/nonexistent"))),
             "",
             "",

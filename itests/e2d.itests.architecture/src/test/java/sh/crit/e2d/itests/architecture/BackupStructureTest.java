@@ -31,16 +31,17 @@ class BackupStructureTest {
 
   @Test
   void onlyTheAssemblyAsksForTheRole() {
-    assertEquals(Set.of("StoreParts"), callers("config.BackupSettings", "companion"));
+    assertEquals(Set.of("StoreParts"), callers(ROOT + "config.BackupSettings", "companion"));
   }
 
   @Test
   void oneClassDecidesTheRelationToTheHistory() {
-    assertEquals(Set.of("HistoryTracker"), callers("rules.HistoryRule", "decide"));
+    assertEquals(
+        Set.of("HistoryTracker"), callers("sh.crit.e2d.ownership.history.HistoryRule", "decide"));
   }
 
   private static Set<String> callers(String type, String method) {
-    return CodeBase.SHIPPED.get(ROOT + type).getMethodCallsToSelf().stream()
+    return CodeBase.SHIPPED.get(type).getMethodCallsToSelf().stream()
         .filter(call -> call.getName().equals(method))
         .map(call -> call.getOriginOwner().getSimpleName())
         .collect(Collectors.toSet());

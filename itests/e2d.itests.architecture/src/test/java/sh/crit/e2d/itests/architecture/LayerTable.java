@@ -38,9 +38,12 @@ final class LayerTable {
               Map.entry("api", Set.of()),
               Map.entry("spi", Set.of("api", "common")),
               Map.entry("internal", Set.of("api", "spi", "common")),
-              Map.entry("brain", Set.of("api", "internal", "common")),
-              Map.entry("core", Set.of("api", "spi", "internal", "common", "transport", "brain")),
-              Map.entry("standby", PROVIDER),
+              Map.entry("ownership", Set.of("api", "spi", "internal")),
+              Map.entry("brain", Set.of("api", "internal", "ownership", "common")),
+              Map.entry(
+                  "core",
+                  Set.of("api", "spi", "internal", "ownership", "common", "transport", "brain")),
+              Map.entry("standby", Set.of("api", "spi", "internal", "ownership", "common")),
               Map.entry("transport", Set.of("common")),
               Map.entry("commands", PROVIDER),
               Map.entry("etcd.data", PROVIDER),
@@ -52,7 +55,8 @@ final class LayerTable {
                   "etcd.supervisor", above("etcd.data", "etcd", "etcd.proxy", "etcd.restore")),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_TRANSPORT),
-              Map.entry("snapshot", Set.of("api", "spi", "internal", "common", "doctor")),
+              Map.entry(
+                  "snapshot", Set.of("api", "spi", "internal", "ownership", "common", "doctor")),
               Map.entry("storage.s3", PROVIDER_WITH_TRANSPORT),
               Map.entry("recoverybundle", PROVIDER),
               Map.entry("config", PROVIDER_WITH_TRANSPORT),
@@ -74,13 +78,15 @@ final class LayerTable {
                       "spi",
                       "internal",
                       "common",
+                      "ownership",
                       "transport",
                       "config",
                       "commands",
                       "doctor"))));
 
   /** Bundles that only use Java, so that everything else can be built on them. */
-  private static final Set<String> JAVA_ONLY = Set.of("common", "api", "spi", "internal", "brain");
+  private static final Set<String> JAVA_ONLY =
+      Set.of("common", "api", "spi", "internal", "ownership", "brain");
 
   /** Packages of Java's base module, and annotations without an effect at run time. */
   private static final List<String> OF_JAVA =

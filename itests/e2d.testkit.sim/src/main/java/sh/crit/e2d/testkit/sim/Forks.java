@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Gives one cluster ID two continuations, by a clone of the disks or by a recovery. Invariant 23
@@ -131,7 +131,7 @@ final class Forks {
   }
 
   private static boolean isApart(Site copy) {
-    return copy.serves() && copy.finds(s -> s.finding() == StoreStanding.Finding.COPY);
+    return copy.serves() && copy.finds(s -> s.finding() == Ownership.Finding.CLONE);
   }
 
   private void settle(Site site) {

@@ -8,8 +8,8 @@ import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
-import sh.crit.e2d.internal.owner.EarlyStart;
-import sh.crit.e2d.internal.owner.EarlyStart.Evidence;
+import sh.crit.e2d.ownership.start.EarlyStart;
+import sh.crit.e2d.ownership.start.EarlyStart.Evidence;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 

@@ -5,13 +5,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.OwnerBookmark;
-import sh.crit.e2d.internal.owner.OwnerProtocol;
-import sh.crit.e2d.internal.owner.OwnerRecord;
-import sh.crit.e2d.internal.owner.Party;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.OwnerBookmark;
+import sh.crit.e2d.ownership.record.OwnerProtocol;
+import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /** The real protocol for the ownership of a store, on the models of the store and of a disk. */
 final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.Ledger {
@@ -61,58 +61,57 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   }
 
   @Override
-  public StoreStanding turn(Claimant claimant) throws E2dException {
+  public Ownership turn(Participant participant) throws E2dException {
     if (sim.variant().has(Variant.Flaw.HIDES_RESTORES)) {
       sim.store().holdBack(machine.node(), false);
-      return StoreStanding.VACANT;
+      return Ownership.VACANT;
     }
-    Claimant me = completed(claimant);
-    StoreStanding standing =
-        sim.world().now() < listedAt && me.intent() != Claimant.Intent.ORDER
-            ? protocol.answer(this, me).orElse(StoreStanding.LISTING)
+    Participant me = completed(participant);
+    Ownership ownership =
+        sim.world().now() < listedAt && me.intent() != Participant.Intent.ORDER
+            ? protocol.answer(this, me).orElse(Ownership.LISTING)
             : protocol.turn(this, me);
-    if (me.intent() != Claimant.Intent.PROBE) {
-      remember(me, standing);
+    if (me.intent() != Participant.Intent.PROBE) {
+      remember(me, ownership);
     }
-    return standing;
+    return ownership;
   }
 
   /** Adds what the backup bundle knows. */
-  private Claimant completed(Claimant me) {
+  private Participant completed(Participant me) {
     boolean restored =
-        me.role() == Claimant.Role.SERVING
+        me.role() == Participant.Role.SERVING
             && machine
                 .host()
                 .disk()
                 .data()
                 .filter(d -> d.restored() && !sim.store().hasBackupOf(machine.node(), d))
                 .isPresent();
-    String instead = Party.of(machine.diskContent().restoredInstead(), 0, "").cluster();
-    Claimant.Past past = me.past().withRestore(restored, restored, instead);
+    String instead = ClusterInstance.of(machine.diskContent().restoredInstead(), 0, "").cluster();
+    Participant.Past past = me.past().withRestore(restored, restored, instead);
     long left =
         machine.diskContent().owner().copy()
             ? history().map(OwnerRecord.History::timeline).orElse(1L)
             : 0;
-    Claimant.Place place =
-        sim.variant().has(Variant.Flaw.TRUSTS_CLUSTER_IDS) ? Claimant.Place.UNKNOWN : me.place();
-    return new Claimant(me.party().leaving(left), me.role(), me.intent(), place, past);
+    Participant.Place place =
+        sim.variant().has(Variant.Flaw.TRUSTS_CLUSTER_IDS) ? Participant.Place.UNKNOWN : me.place();
+    return new Participant(me.instance().leaving(left), me.role(), me.intent(), place, past);
   }
 
-  private void remember(Claimant me, StoreStanding standing) {
+  private void remember(Participant me, Ownership ownership) {
     Saved before = machine.diskContent().owner();
-    boolean owns = standing.verdict() == StoreStanding.Verdict.OWNER;
-    boolean copy = !owns && (before.copy() || standing.finding() == StoreStanding.Finding.COPY);
+    boolean owns = ownership.verdict() == Ownership.Verdict.OWNER;
+    boolean copy = !owns && (before.copy() || ownership.finding() == Ownership.Finding.CLONE);
     Optional<Bookmark> bookmark =
-        read.filter(
-                r -> standing.finding() == StoreStanding.Finding.NONE && OwnerBookmark.fits(r, me))
+        read.filter(r -> ownership.finding() == Ownership.Finding.NONE && OwnerBookmark.fits(r, me))
             .map(r -> new Bookmark(r, OwnerBookmark.isShared(r, me)))
             .or(before::bookmark)
             .filter(any -> owns);
     machine.diskContent().owner(new Saved(before.content(), before.startedFirst(), copy, bookmark));
     boolean undecided =
-        me.role() != Claimant.Role.SERVING
-            || standing.verdict() == StoreStanding.Verdict.ASKING
-            || standing.finding() == StoreStanding.Finding.UNLISTED;
+        me.role() != Participant.Role.SERVING
+            || ownership.verdict() == Ownership.Verdict.ASKING
+            || ownership.finding() == Ownership.Finding.UNLISTED;
     sim.store().holdBack(machine.node(), copy || undecided);
   }
 

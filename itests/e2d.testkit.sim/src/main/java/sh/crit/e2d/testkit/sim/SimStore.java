@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.BackupState.Offer;
-import sh.crit.e2d.internal.owner.OwnerRecord;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.testkit.sim.etcd.Ids;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
@@ -128,7 +128,7 @@ final class SimStore {
 
   /** No restore uses such a backup, so the model leaves it out. */
   private boolean isKeptApart(int node, MemberData data) {
-    Party own = party(data);
+    ClusterInstance own = instance(data);
     return asksOwner
         && history(node)
             .filter(h ->
@@ -146,8 +146,8 @@ final class SimStore {
     return asksOwner;
   }
 
-  private Party party(MemberData data) {
-    return Party.of(data.clusterId(), asksOwner ? data.lastTerm() : 0, "");
+  private ClusterInstance instance(MemberData data) {
+    return ClusterInstance.of(data.clusterId(), asksOwner ? data.lastTerm() : 0, "");
   }
 
   /** Keeps a node's backups out of the history while its cluster may be a copy. */
@@ -200,7 +200,7 @@ final class SimStore {
     kept.computeIfAbsent(place(node), p -> new ArrayList<>()).add(offer);
     versions.put(id, data.version());
     writers.add(node);
-    Party cluster = party(data);
+    ClusterInstance cluster = instance(data);
     Optional<OwnerRecord.History> before = history(node);
     if (before.filter(h -> h.cluster().isSame(cluster)).isEmpty()) {
       histories.put(

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineState;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.operation.Operation;
-import sh.crit.e2d.internal.owner.OwnerRecord;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 
 /** Machines that find only each other, and share nothing with another site but the store. */
 final class Site {
@@ -124,13 +124,13 @@ final class Site {
         .isPresent();
   }
 
-  private static boolean isIn(Party owner, Machine machine) {
+  private static boolean isIn(ClusterInstance owner, Machine machine) {
     return owner.machines().containsKey(machine.host().address() + ":2380")
         && machine
             .host()
             .disk()
             .data()
-            .filter(d -> owner.isSame(Party.of(d.clusterId(), d.lastTerm(), "")))
+            .filter(d -> owner.isSame(ClusterInstance.of(d.clusterId(), d.lastTerm(), "")))
             .isPresent();
   }
 
@@ -140,9 +140,8 @@ final class Site {
 
   boolean owns() {
     return hasQuorum()
-        && finds(s ->
-            s.verdict() == StoreStanding.Verdict.OWNER
-                && s.finding() == StoreStanding.Finding.NONE);
+        && finds(
+            s -> s.verdict() == Ownership.Verdict.OWNER && s.finding() == Ownership.Finding.NONE);
   }
 
   boolean hasData() {
@@ -172,7 +171,7 @@ final class Site {
   }
 
   /** Whether all of its nodes have found this out about the store. */
-  boolean finds(Predicate<StoreStanding> what) {
+  boolean finds(Predicate<Ownership> what) {
     return all(s -> s.seen().peers().signs().store().value().filter(what).isPresent());
   }
 

@@ -1,7 +1,7 @@
 package sh.crit.e2d.testkit.sim;
 
 import java.util.Optional;
-import sh.crit.e2d.internal.owner.OwnerRecord;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 
 /**
  * Invariant 23 for one of two sites: replaced data does not serve again, and no other cluster is

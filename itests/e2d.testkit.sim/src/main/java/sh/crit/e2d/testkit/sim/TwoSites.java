@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Plays two sites with one store, which are switched on and off and lose their data at random
@@ -224,7 +224,7 @@ public final class TwoSites {
     boolean ownerAnswers =
         other(site).hasAnsweredFor(60 * SECOND)
             && other(site).serves()
-            && other(site).finds(s -> s.verdict() == StoreStanding.Verdict.OWNER);
+            && other(site).finds(s -> s.verdict() == Ownership.Verdict.OWNER);
     invariants.require(
         1,
         !(restored && ownerAnswers && site.hasAnsweredFor(60 * SECOND)),
@@ -270,7 +270,7 @@ public final class TwoSites {
     await(next::serves, "the command does not count for the whole cluster");
     rest.link(true);
     await(
-        () -> next.serves() && next.finds(s -> s.verdict() == StoreStanding.Verdict.OWNER),
+        () -> next.serves() && next.finds(s -> s.verdict() == Ownership.Verdict.OWNER),
         "the order does not end the wait");
     return guards.stream().anyMatch(SuccessionGuard::hasStopped) ? End.STOPPED : End.ONE_CLUSTER;
   }

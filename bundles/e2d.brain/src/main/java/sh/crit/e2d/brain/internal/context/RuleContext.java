@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * The input of the rules for one decision: this node's configuration, what it has observed, and
@@ -283,7 +283,7 @@ public final class RuleContext {
   }
 
   /** Which cluster owns the backup store. */
-  public Fact<StoreStanding> store() {
+  public Fact<Ownership> store() {
     return seen.peers().signs().store();
   }
 

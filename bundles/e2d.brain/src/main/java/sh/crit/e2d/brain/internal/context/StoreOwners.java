@@ -15,9 +15,9 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
 
 /**
  * Keeps a node from restoring or starting a cluster while another cluster owns the backup store
@@ -190,7 +190,7 @@ public final class StoreOwners {
    * written more backups since the initial members chose the backup to restore.
    */
   public static boolean wasAsked(RuleContext context) {
-    return context.store().value().filter(StoreStanding::asked).isPresent();
+    return context.store().value().filter(Ownership::asked).isPresent();
   }
 
   /** Waits for a store that has not answered yet, or whose owner could not be read. */

@@ -26,7 +26,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Detects successors, which are clusters that have replaced this one. While a cluster was switched
@@ -179,8 +179,8 @@ public final class Successors {
 
   private static List<Awaited> waitsForUnreachable(RuleContext context) {
     Fact<List<HostPort>> discovery = context.seen().peers().discovered();
-    Fact<StoreStanding> store = context.store();
-    RestoreTrace trace = store.value().map(StoreStanding::trace).orElse(RestoreTrace.NONE);
+    Fact<Ownership> store = context.store();
+    RestoreTrace trace = store.value().map(Ownership::trace).orElse(RestoreTrace.NONE);
     List<HostPort> unseen =
         discovery.value().orElse(List.of()).stream().filter(a -> !isKnown(context, a)).toList();
     List<Awaited> waits = new ArrayList<>();

@@ -30,8 +30,8 @@ import sh.crit.e2d.core.internal.engine.step.StepSlot;
 import sh.crit.e2d.core.internal.engine.step.Turn;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * The control loop. Each round observes the node and its cluster, lets {@code Brain} decide,
@@ -257,8 +257,8 @@ public final class Engine implements AutoCloseable {
    * Asks through the backup store whether this node's cluster has a quorum on other machines. This
    * runs one round of the protocol by which a cluster claims ownership of the store.
    */
-  public CompletableFuture<StoreStanding> probeQuorum() {
-    CompletableFuture<StoreStanding> done = new CompletableFuture<>();
+  public CompletableFuture<Ownership> probeQuorum() {
+    CompletableFuture<Ownership> done = new CompletableFuture<>();
     scheduler.execute(() -> observer.owner().probe(done));
     return done;
   }

@@ -37,10 +37,10 @@ import sh.crit.e2d.internal.node.Orchestrator;
 import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.operation.Undeletions;
-import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**

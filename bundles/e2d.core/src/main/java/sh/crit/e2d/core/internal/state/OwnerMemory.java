@@ -12,7 +12,7 @@ public interface OwnerMemory {
    *
    * @param store a digest of the store's URL; empty without a store
    * @param cluster the cluster ID of this node's data
-   * @param servedMillis see {@link sh.crit.e2d.internal.owner.Claimant.Past}
+   * @param servedMillis see {@link sh.crit.e2d.ownership.node.Participant.Past}
    * @param startedMillis see the same record
    * @param replacedBy the cluster that has replaced this one as the store's owner, or empty. If
    *     set, etcd does not start on this data until an operator intervenes

@@ -36,7 +36,8 @@ public final class SystemPackages {
           "org.osgi.util.promise",
           "e2d.api",
           "e2d.spi",
-          "e2d.internal");
+          "e2d.internal",
+          "e2d.ownership");
 
   private SystemPackages() {}
 

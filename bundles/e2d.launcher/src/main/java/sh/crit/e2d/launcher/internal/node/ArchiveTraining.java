@@ -23,10 +23,10 @@ import sh.crit.e2d.internal.crypto.CertificateFiles.Request;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.owner.OwnerBookmark;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
+import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**

@@ -40,8 +40,8 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
-import sh.crit.e2d.internal.owner.EarlyStart;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.ownership.start.EarlyStart;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**

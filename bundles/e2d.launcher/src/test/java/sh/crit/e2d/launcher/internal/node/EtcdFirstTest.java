@@ -32,8 +32,8 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
-import sh.crit.e2d.internal.owner.EarlyStart;
-import sh.crit.e2d.internal.owner.OwnerBookmark;
+import sh.crit.e2d.ownership.record.OwnerBookmark;
+import sh.crit.e2d.ownership.start.EarlyStart;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /** Another program stands in for etcd, and servers of the test for the other members. */

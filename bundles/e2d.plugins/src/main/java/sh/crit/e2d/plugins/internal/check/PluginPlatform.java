@@ -26,7 +26,8 @@ import sh.crit.e2d.common.text.Clauses;
 public record PluginPlatform(
     Map<String, Version> packages, List<Map<String, Object>> environments, int java) {
   private static final List<String> INTERFACES =
-      List.of("sh.crit.e2d.api.", "sh.crit.e2d.spi.", "sh.crit.e2d.internal.");
+      List.of(
+          "sh.crit.e2d.api.", "sh.crit.e2d.spi.", "sh.crit.e2d.internal.", "sh.crit.e2d.ownership");
   private static final String ENVIRONMENT = "osgi.ee";
 
   /** The difference between a class file's major version and the Java version. */

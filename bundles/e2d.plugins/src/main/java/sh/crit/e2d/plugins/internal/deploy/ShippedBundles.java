@@ -23,7 +23,7 @@ public final class ShippedBundles {
    * the replacements.
    */
   private static final Set<String> FIXED =
-      Set.of("e2d.api", "e2d.spi", "e2d.internal", "e2d.launcher", "e2d.plugins");
+      Set.of("e2d.api", "e2d.spi", "e2d.internal", "e2d.ownership", "e2d.launcher", "e2d.plugins");
 
   private static final String REMEDY =
       " it is not replaced while e2d runs: stop the node, replace the jar in"

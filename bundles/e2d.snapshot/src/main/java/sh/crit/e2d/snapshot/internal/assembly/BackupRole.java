@@ -8,7 +8,7 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.WatchedMember;
 import sh.crit.e2d.snapshot.internal.owner.CompanionHistory;
 import sh.crit.e2d.snapshot.internal.owner.CompanionRounds;
-import sh.crit.e2d.snapshot.internal.owner.HistoryWitness;
+import sh.crit.e2d.snapshot.internal.owner.HistoryInspector;
 import sh.crit.e2d.snapshot.internal.owner.NodeHistory;
 import sh.crit.e2d.snapshot.internal.recording.BackupDuty;
 import sh.crit.e2d.snapshot.internal.recording.RecorderElection;
@@ -27,7 +27,7 @@ enum BackupRole {
     }
 
     @Override
-    HistoryWitness witness(BackupSettings settings, Recorder.Sources sources) {
+    HistoryInspector inspector(BackupSettings settings, Recorder.Sources sources) {
       return new NodeHistory(settings.files(), settings.url(), sources.member());
     }
 
@@ -58,7 +58,7 @@ enum BackupRole {
     }
 
     @Override
-    HistoryWitness witness(BackupSettings settings, Recorder.Sources sources) {
+    HistoryInspector inspector(BackupSettings settings, Recorder.Sources sources) {
       return new CompanionHistory(
           settings.files().companionHistory(), new HistoryProbe(sources, Optional.empty()));
     }
@@ -82,7 +82,7 @@ enum BackupRole {
 
   abstract OwnMember member(BackupSettings settings, NodeParts parts);
 
-  abstract HistoryWitness witness(BackupSettings settings, Recorder.Sources sources);
+  abstract HistoryInspector inspector(BackupSettings settings, Recorder.Sources sources);
 
   abstract BackupDuty duty(StoreParts store);
 

@@ -80,7 +80,8 @@ final class StoreParts {
     points = new Points(chains, chunks);
     Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
     KnownStore plain = KnownStore.of(settings.url(), stores, settings, timing);
-    history = new HistoryTracker(role.witness(settings, sources(plain::open)), parts.takesTurns());
+    history =
+        new HistoryTracker(role.inspector(settings, sources(plain::open)), parts.takesTurns());
     known = plain.seenFrom(history::viewpoint);
     source = RestoreSource.of(settings, known);
     reader = new BackupReader(parts.cipher(), settings.caKey());
@@ -130,7 +131,7 @@ final class StoreParts {
   SnapshotService.Tools tools(WritingParts writing, RestoreTester tester) {
     LatestWrites latest = new LatestWrites(known, users, points, writing.recorder);
     ChainCopy copy = new ChainCopy(chains, chunks);
-    ExportOwner owner = new ExportOwner(history.witness(), chunks, points);
+    ExportOwner owner = new ExportOwner(history.inspector(), chunks, points);
     return new SnapshotService.Tools(
         writing.survey,
         reader,

@@ -82,7 +82,7 @@ final class WritingParts {
     recording = recorder.map(r -> new RecordingLoop(r, interval, watchdog, this::records, timing));
     leases = leases();
     owner = owner();
-    OtherHistory others = new OtherHistory(store.history.witness(), member, store.points, timing);
+    OtherHistory others = new OtherHistory(store.history.inspector(), member, store.points, timing);
     survey = new StoreSurvey(known, store.reader, owner, others, store::marker);
     disk = new DiskRounds(store.disks, store.pruner, known.status(), timing);
     runner = runner(cores);

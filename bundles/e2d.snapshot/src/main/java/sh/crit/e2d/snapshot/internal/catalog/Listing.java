@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
-import sh.crit.e2d.internal.owner.OwnerRecord;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
@@ -131,9 +131,9 @@ public record Listing(
             previous = lastOwnedBy(previous).map(e -> e.origin().timeline().follows()).orElse(0L);
           }
           return new OwnerRecord.History(
-              head.party(),
+              head.instance(),
               head.timeline().number(),
-              ancestors.stream().map(id -> Party.of(id, 0, "")).toList());
+              ancestors.stream().map(id -> ClusterInstance.of(id, 0, "")).toList());
         });
   }
 

@@ -2,8 +2,8 @@ package sh.crit.e2d.snapshot.internal.catalog;
 
 import java.util.Objects;
 import sh.crit.e2d.internal.etcd.data.Lineage;
-import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.ownership.ClusterInstance;
 
 /**
  * The cluster, node and position in history that a backup comes from. Unknown numbers are 0, and
@@ -70,7 +70,7 @@ public record Origin(
   }
 
   /** Returns the backup's cluster in the form that the store's owner record uses. */
-  public Party party() {
-    return Party.of(clusterId, term, Objects.requireNonNullElse(node, ""));
+  public ClusterInstance instance() {
+    return ClusterInstance.of(clusterId, term, Objects.requireNonNullElse(node, ""));
   }
 }

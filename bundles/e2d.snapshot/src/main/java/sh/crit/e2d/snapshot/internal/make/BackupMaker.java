@@ -219,7 +219,7 @@ public final class BackupMaker {
     boolean ordered = task.replaces();
     Optional<Entry> own = before.headOf(now.clusterId());
     boolean jumped =
-        own.filter(last -> history.witness().hasJumped(last.origin(), now)).isPresent();
+        own.filter(last -> history.inspector().hasJumped(last.origin(), now)).isPresent();
     // The recorder of incremental backups may have found a rollback since the side was chosen.
     boolean stale = task.side() == BackupPlacement.Side.CONTINUES && before.viewpoint().diverged();
     if (task.side() == BackupPlacement.Side.DIVERGED || (stale && !ordered)) {
@@ -287,7 +287,7 @@ public final class BackupMaker {
     return ("this cluster is at revision %s and %s. The backups reached revision %s,"
             + " which stays in the history as %s. To restore that state instead: %s")
         .formatted(
-            now.revision(), OLDER_DATA, stored, last, history.witness().restoreCommand(last));
+            now.revision(), OLDER_DATA, stored, last, history.inspector().restoreCommand(last));
   }
 
   /**

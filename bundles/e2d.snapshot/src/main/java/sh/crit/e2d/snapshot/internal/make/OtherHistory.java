@@ -18,7 +18,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.owner.HistoryWitness;
+import sh.crit.e2d.snapshot.internal.owner.HistoryInspector;
 
 /**
  * Detects that another cluster was restored from this cluster's backups while this cluster's data
@@ -33,7 +33,7 @@ public final class OtherHistory {
    */
   private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
-  private final HistoryWitness witness;
+  private final HistoryInspector inspector;
   private final OwnMember member;
   private final Points points;
   private final InstantSource clock;
@@ -45,8 +45,8 @@ public final class OtherHistory {
   private final Map<String, String> ends = new ConcurrentHashMap<>();
 
   public OtherHistory(
-      HistoryWitness witness, OwnMember member, Points points, InstantSource clock) {
-    this.witness = witness;
+      HistoryInspector inspector, OwnMember member, Points points, InstantSource clock) {
+    this.inspector = inspector;
     this.member = member;
     this.points = points;
     this.clock = clock;
@@ -71,7 +71,7 @@ public final class OtherHistory {
                     + " To restore that cluster's data instead: %s. To keep this data, or if that was a test, do nothing; this warning clears a day after this cluster's next backup")
                 .formatted(
                     HexId.format(other.origin().clusterId()),
-                    witness.restoreCommand(end(catalog, listing, other))));
+                    inspector.restoreCommand(end(catalog, listing, other))));
   }
 
   /**

@@ -9,7 +9,7 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains.Applied;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -98,7 +98,7 @@ public record RemainsKeeper(
       // Refuse while another cluster is being restored from the store. This backup would have
       // writes that the restored cluster lacks, and nobody would be warned.
       if (new OwnerObject(sources.chunks())
-              .trace(catalog, listing, Party.of(at.clusterId(), at.term(), ""))
+              .trace(catalog, listing, ClusterInstance.of(at.clusterId(), at.term(), ""))
           != RestoreTrace.NONE) {
         throw refusal("another cluster is being restored from the store");
       }

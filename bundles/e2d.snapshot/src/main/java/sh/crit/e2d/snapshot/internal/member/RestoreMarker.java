@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 
@@ -60,7 +60,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
             e.id().equals(base()) || (previous() != 0 && e.origin().clusterId() == previous()));
   }
 
-  public Claimant.Past addTo(Claimant.Past past, Listing listing) {
+  public Participant.Past addTo(Participant.Past past, Listing listing) {
     return past.withRestore(true, isFrom(listing), Objects.requireNonNullElse(instead, ""));
   }
 

@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Claimant.Intent;
-import sh.crit.e2d.internal.owner.Claimant.Role;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Intent;
+import sh.crit.e2d.ownership.node.Participant.Role;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
@@ -54,7 +54,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
       throws E2dException {
     owner.saw(listing);
     awaitCore(catalog);
-    boolean current = StoreOwner.isCurrent(listing, owner.review(listing, now.party()));
+    boolean current = StoreOwner.isCurrent(listing, owner.review(listing, now.instance()));
     if (listing.head().isEmpty()) {
       return history().isDiverged() && !ordered ? Side.DIVERGED : Side.BEGINS;
     }
@@ -62,7 +62,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
       confirm(catalog, listing, now, marker);
       return history().continues() ? Side.CONTINUES : Side.DIVERGED;
     }
-    boolean wasClone = history().witness().isClone();
+    boolean wasClone = history().inspector().isClone();
     if (settle(catalog, listing, now, ordered, marker) != Verdict.OWNER) {
       return Side.DIVERGED;
     }
@@ -111,7 +111,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     Duration end = timing.elapsed().plus(TIMEOUT);
     Verdict verdict;
     do {
-      verdict = owner.turn(catalog, claimant(listing, now, ordered), marker, () -> {}).verdict();
+      verdict = owner.turn(catalog, participant(listing, now, ordered), marker, () -> {}).verdict();
     } while (verdict == Verdict.ASKING && pauseBefore(end));
     return verdict;
   }
@@ -133,20 +133,20 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
    * Describes this node for the ownership check. If its cluster has backups in the store but no
    * quorum, the role stays DOWN, because one member does not prove that a previous owner is back.
    */
-  private Claimant claimant(Listing listing, Origin now, boolean ordered) {
-    Optional<Claimant> node = owner.node();
-    Optional<Claimant> reported = node.filter(c -> c.party().isSame(now.party()));
+  private Participant participant(Listing listing, Origin now, boolean ordered) {
+    Optional<Participant> node = owner.node();
+    Optional<Participant> reported = node.filter(c -> c.instance().isSame(now.instance()));
     boolean previous =
-        listing.entries().stream().anyMatch(e -> e.origin().party().isSame(now.party()));
+        listing.entries().stream().anyMatch(e -> e.origin().instance().isSame(now.instance()));
     return reported
         .filter(c -> previous && !ordered && c.role() == Role.DOWN)
         .orElseGet(() ->
-            new Claimant(
-                now.party().on(reported.map(c -> c.party().machines()).orElse(Map.of())),
+            new Participant(
+                now.instance().on(reported.map(c -> c.instance().machines()).orElse(Map.of())),
                 Role.SERVING,
                 ordered ? Intent.ORDER : Intent.CLAIM,
-                node.map(Claimant::place).orElse(Claimant.Place.UNKNOWN),
-                reported.map(Claimant::past).orElse(Claimant.Past.NONE)));
+                node.map(Participant::place).orElse(Participant.Place.UNKNOWN),
+                reported.map(Participant::past).orElse(Participant.Past.NONE)));
   }
 
   /**
@@ -154,7 +154,7 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
    * whether that is known afterwards.
    */
   public boolean identify() throws E2dException {
-    Optional<Claimant> node = owner.node();
+    Optional<Participant> node = owner.node();
     if (history().isUnknown() && node.isPresent()) {
       owner.turn(node.get());
     }
@@ -169,8 +169,8 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
       // A clone begins a history only on an operator's command, so claim the store with the
       // authority of that command. This could not be done earlier, because an empty store has no
       // owner record.
-      boolean ordered = history().witness().isClone() && !stored.timeline().diverged();
-      owner.turn(catalog, claimant(listing, stored, ordered), marker, () -> {});
+      boolean ordered = history().inspector().isClone() && !stored.timeline().diverged();
+      owner.turn(catalog, participant(listing, stored, ordered), marker, () -> {});
     } catch (E2dException e) {
       LOG.debug("the next turn brings the record of the store's owner up to date", e);
     }

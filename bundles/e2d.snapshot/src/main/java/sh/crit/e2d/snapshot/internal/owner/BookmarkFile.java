@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.OwnerBookmark;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.ObjectLink;
@@ -43,7 +43,7 @@ final class BookmarkFile {
   }
 
   /** Updates the bookmark with the result of an ownership check. */
-  void update(Catalog catalog, Claimant me, Verdict verdict, Optional<OwnerObject.Stored> read) {
+  void update(Catalog catalog, Participant me, Verdict verdict, Optional<OwnerObject.Stored> read) {
     if (verdict != Verdict.OWNER) {
       delete();
       return;
@@ -61,7 +61,7 @@ final class BookmarkFile {
     }
   }
 
-  private void save(Catalog catalog, Claimant me, OwnerObject.Stored read)
+  private void save(Catalog catalog, Participant me, OwnerObject.Stored read)
       throws E2dException, IOException {
     Duration now = timing.elapsed();
     if (linked.filter(at -> now.minus(at).compareTo(RENEWAL) < 0).isEmpty()) {
@@ -70,7 +70,7 @@ final class BookmarkFile {
     }
     boolean shared = OwnerBookmark.isShared(read.record(), me);
     Optional<OwnerBookmark> next =
-        link.map(to -> new OwnerBookmark(me.party().cluster(), to, read.content(), shared));
+        link.map(to -> new OwnerBookmark(me.instance().cluster(), to, read.content(), shared));
     if (next.isPresent() && !next.equals(saved) && Files.isDirectory(file.getParent())) {
       DurableFile.replace(file, next.get().text());
       saved = next;

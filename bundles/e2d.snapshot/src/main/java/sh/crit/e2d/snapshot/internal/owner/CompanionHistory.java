@@ -13,17 +13,17 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.history.HistoryRelation;
+import sh.crit.e2d.ownership.history.HistoryRule;
+import sh.crit.e2d.ownership.history.HistoryRule.Evidence;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 
 /**
  * Determines whether a companion's etcd continues the history, which is the sequence of backups
@@ -31,7 +31,7 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
  * of the initial members. The result is saved in a file, because new writes soon hide a rollback by
  * raising the revision again. Not thread-safe.
  */
-public final class CompanionHistory implements HistoryWitness {
+public final class CompanionHistory implements HistoryInspector {
 
   /**
    * The tolerance when a revision is compared with a Raft index. The two are not read atomically,
@@ -94,7 +94,7 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   @Override
-  public Set<Evidence> examine(Listing listing, Party cluster, boolean reported)
+  public Set<Evidence> examine(Listing listing, ClusterInstance cluster, boolean reported)
       throws E2dException {
     seen = member.origin();
     if (isOfAnotherStore(listing)) {
@@ -114,7 +114,7 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   @Override
-  public Party remember(Listing listing, Party cluster, HistoryRelation decided)
+  public ClusterInstance remember(Listing listing, ClusterInstance cluster, HistoryRelation decided)
       throws E2dException {
     String id = HexId.format(seen.clusterId());
     Optional<Entry> head = listing.lastOwnedBy(seen.clusterId());
@@ -137,7 +137,7 @@ public final class CompanionHistory implements HistoryWitness {
       Set<Long> members = known().members().containsAll(now) ? known().members() : now;
       saved.set(new Known(id, timeline(head.get()), "", 0, 0, members, null));
     }
-    return seen.party()
+    return seen.instance()
         .leaving(decided instanceof HistoryRelation.Diverged ? listing.timeline() : 0);
   }
 
@@ -146,7 +146,7 @@ public final class CompanionHistory implements HistoryWitness {
    * Such a backup alone proves no rollback, because it may come from a rehearsal.
    */
   @Override
-  public boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException {
+  public boolean hasOwnRollback(Listing listing, ClusterInstance cluster) throws E2dException {
     Optional<String> occasion = listing.divergedHead().map(e -> e.id() + "/" + cluster.term());
     if (occasion.isEmpty() || occasion.get().equals(probedFor) || listing.viewpoint().diverged()) {
       return false;
@@ -157,17 +157,18 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   @Override
-  public Claimant withOrigin(
-      Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
+  public Participant withOrigin(
+      Catalog catalog, Listing listing, Participant me, StoreOwner.Marker marker)
+      throws E2dException {
     boolean exported =
         new ExportMarks(probe.sources().chunks(), catalog).isOriginOf(listing, member.origin());
     // If the history has no backup with this cluster ID, treat the cluster as diverged. Nothing
     // then shows that it continues a previous owner of the store that had the same ID.
-    Party party =
-        listing.lastOwnedBy(HexId.parse(me.party().cluster())).isEmpty()
-            ? me.party().leaving(listing.timeline())
-            : me.party();
-    return me.with(party).with(me.past().withRestore(exported, exported, ""));
+    ClusterInstance instance =
+        listing.lastOwnedBy(HexId.parse(me.instance().cluster())).isEmpty()
+            ? me.instance().leaving(listing.timeline())
+            : me.instance();
+    return me.with(instance).with(me.past().withRestore(exported, exported, ""));
   }
 
   @Override
@@ -283,11 +284,12 @@ public final class CompanionHistory implements HistoryWitness {
    * another thread.
    */
   @Override
-  public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
-    return new CompanionHistory(file, probe).findStranger(listing, running);
+  public Optional<String> otherCluster(Listing listing, Optional<Origin> running)
+      throws E2dException {
+    return new CompanionHistory(file, probe).findOtherCluster(listing, running);
   }
 
-  private Optional<String> findStranger(Listing listing, Optional<Origin> running)
+  private Optional<String> findOtherCluster(Listing listing, Optional<Origin> running)
       throws E2dException {
     Optional<Entry> head = listing.head();
     if (head.isEmpty() || known().continued().equals(timeline(head.get()))) {

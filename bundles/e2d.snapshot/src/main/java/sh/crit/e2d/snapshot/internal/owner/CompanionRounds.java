@@ -4,12 +4,12 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
-import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
@@ -39,14 +39,14 @@ public final class CompanionRounds implements AutoCloseable {
     try {
       EtcdCluster.MemberStatus now = member.status();
       serves = now.leaderId() != 0;
-      Claimant me =
-          new Claimant(
-              Party.of(now.clusterId(), now.term(), member.node()),
-              Claimant.Role.SERVING,
-              Claimant.Intent.CLAIM,
-              Claimant.Place.UNKNOWN,
-              Claimant.Past.NONE);
-      if (serves && owner.turn(me).verdict() == StoreStanding.Verdict.ASKING) {
+      Participant me =
+          new Participant(
+              ClusterInstance.of(now.clusterId(), now.term(), member.node()),
+              Participant.Role.SERVING,
+              Participant.Intent.CLAIM,
+              Participant.Place.UNKNOWN,
+              Participant.Past.NONE);
+      if (serves && owner.turn(me).verdict() == Ownership.Verdict.ASKING) {
         return StoreOwnership.ASKING_INTERVAL;
       }
     } catch (E2dException e) {

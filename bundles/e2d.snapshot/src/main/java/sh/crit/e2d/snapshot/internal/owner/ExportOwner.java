@@ -6,7 +6,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.owner.OwnerRecord;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -19,14 +19,14 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
  * Prevents an export command that specifies no backup from exporting another cluster's data.
  * Thread-safe.
  */
-public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {
+public record ExportOwner(HistoryInspector inspector, ChunkStore chunks, Points points) {
   /**
    * Refuses the export if the backups that restores use do not belong to this node's cluster, and
    * never did.
    */
   public void requireOwn(Catalog catalog, Listing listing, Optional<Origin> running)
       throws E2dException {
-    Optional<String> own = witness.stranger(listing, running);
+    Optional<String> own = inspector.otherCluster(listing, running);
     if (own.isEmpty()) {
       return;
     }
@@ -44,11 +44,11 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
         "%s belongs to %s, %s. But this configuration may be for %s; %sspecify %s for the owner's newest state. With --url, you always get the owner's data"
             .formatted(
                 catalog.url(),
-                head.origin().party().describe(),
+                head.origin().instance().describe(),
                 head.origin().timeline().follows() == HexId.parse(own.get())
                     ? "which was restored from this cluster's data, perhaps as a test"
                     : "whose data restores use",
-                own.get().equals(head.origin().party().cluster())
+                own.get().equals(head.origin().instance().cluster())
                     ? "an etcd with that ID that is a clone, has lost its data or was rolled back"
                     : "cluster " + own.get(),
                 diverged.isEmpty()
@@ -70,7 +70,7 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
       notes.add(
           "later backups were skipped, because their cluster had lost data or did not own the store");
     }
-    if (!named && witness.isUnidentified()) {
+    if (!named && inspector.isUnidentified()) {
       notes.add(
           "e2d cannot determine which cluster this configuration is for, so check the one above");
     }

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
@@ -41,13 +41,13 @@ public final class FirstListing implements StoreOwnership {
   }
 
   @Override
-  public StoreStanding turn(Claimant me) throws E2dException {
-    if (owner.hasListed() || me.role() == Claimant.Role.EMPTY || !owner.describe(me)) {
+  public Ownership turn(Participant me) throws E2dException {
+    if (owner.hasListed() || me.role() == Participant.Role.EMPTY || !owner.describe(me)) {
       return owner.turn(me);
     }
     // Read the owner record before starting the listing, so that a store that is still booting does
     // not cause a failed listing.
-    Optional<StoreStanding> own = owner.answer(me);
+    Optional<Ownership> own = owner.answer(me);
     if (running.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "the listing of the backups", this::list);
     }
@@ -69,7 +69,7 @@ public final class FirstListing implements StoreOwnership {
           known.url(),
           known.url() + ": the listing of the backups is stalled");
     }
-    return StoreStanding.LISTING;
+    return Ownership.LISTING;
   }
 
   private void list() {

@@ -5,20 +5,20 @@ import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.history.HistoryRelation;
+import sh.crit.e2d.ownership.history.HistoryRelation.Reason;
+import sh.crit.e2d.ownership.history.HistoryRule;
+import sh.crit.e2d.ownership.history.HistoryRule.Evidence;
+import sh.crit.e2d.ownership.history.HistoryRule.Head;
+import sh.crit.e2d.ownership.history.HistoryRule.Identity;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
 
 /**
  * Tracks the cluster's {@link HistoryRelation}: whether it continues the history of backups that
@@ -26,33 +26,33 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
  * call to the backup store or to etcd.
  */
 public final class HistoryTracker {
-  private final HistoryWitness witness;
+  private final HistoryInspector inspector;
 
   private Identity identity;
   private Head head = Head.SAME_ID;
   private Set<Evidence> evidence = Set.of();
   private long timeline;
   private long clusterId;
-  private Claimant.Place place = Claimant.Place.UNKNOWN;
+  private Participant.Place place = Participant.Place.UNKNOWN;
   private boolean claimed;
   private boolean reviewed;
 
   /**
    * The number of the timeline in which a rollback was reported, until the report is passed to the
-   * HistoryWitness; 0 for none.
+   * HistoryInspector; 0 for none.
    */
   private long reported;
 
   /**
    * @param takesTurns whether the store's ownership is checked regularly, as on a running node
    */
-  public HistoryTracker(HistoryWitness witness, boolean takesTurns) {
-    this.witness = witness;
+  public HistoryTracker(HistoryInspector inspector, boolean takesTurns) {
+    this.inspector = inspector;
     this.identity = takesTurns ? Identity.PENDING : Identity.SETTLED;
   }
 
-  public HistoryWitness witness() {
-    return witness;
+  public HistoryInspector inspector() {
+    return inspector;
   }
 
   synchronized HistoryRelation relation() {
@@ -108,12 +108,12 @@ public final class HistoryTracker {
 
   /** Reports a rollback if the listing has a backup which shows that another node has found one. */
   public void reportListing(Listing listing, EtcdCluster.MemberStatus now) throws E2dException {
-    Party cluster = Party.of(now.clusterId(), now.term(), "");
+    ClusterInstance cluster = ClusterInstance.of(now.clusterId(), now.term(), "");
     // Until its first ownership check, a node does not know which backups its own members made.
     boolean informed = listing.viewpoint().clusterId() == now.clusterId();
     if (informed
         && head(listing, cluster) == Head.SAME_ID
-        && witness.hasOwnRollback(listing, cluster)) {
+        && inspector.hasOwnRollback(listing, cluster)) {
       reportRollback(listing.head().orElseThrow());
     }
   }
@@ -126,27 +126,27 @@ public final class HistoryTracker {
     synchronized (this) {
       reported = 0;
     }
-    witness.forgetRollback();
+    inspector.forgetRollback();
   }
 
-  synchronized void reportPlace(Claimant.Place own) {
+  synchronized void reportPlace(Participant.Place own) {
     place = own;
   }
 
   /** Reports the result of an ownership check. Must not be called concurrently. */
-  void reportStanding(Listing listing, Claimant me, StoreStanding standing) throws E2dException {
+  void reportOwnership(Listing listing, Participant me, Ownership ownership) throws E2dException {
     boolean wasClone = relation().is(Reason.CLONE);
     synchronized (this) {
-      boolean bootstraps = me.role() == Claimant.Role.EMPTY && listing.nothing();
+      boolean bootstraps = me.role() == Participant.Role.EMPTY && listing.nothing();
       identity =
           HistoryRule.identity(
               bootstraps ? Identity.PENDING : identity,
-              standing,
-              me.role() == Claimant.Role.SERVING);
-      claimed = standing.verdict() == StoreStanding.Verdict.OWNER;
+              ownership,
+              me.role() == Participant.Role.SERVING);
+      claimed = ownership.verdict() == Ownership.Verdict.OWNER;
     }
     if (wasClone != relation().is(Reason.CLONE)) {
-      review(listing, me.party().leaving(0));
+      review(listing, me.instance().leaving(0));
     }
   }
 
@@ -154,9 +154,9 @@ public final class HistoryTracker {
    * Gathers new evidence, and returns the cluster's identity for the store's owner record. Must not
    * be called concurrently.
    */
-  Party review(Listing listing, Party cluster) throws E2dException {
+  ClusterInstance review(Listing listing, ClusterInstance cluster) throws E2dException {
     long report;
-    boolean savedClone = witness.isClone();
+    boolean savedClone = inspector.isClone();
     synchronized (this) {
       // If the node has saved that its cluster is a clone, apply that only at the first review.
       // Before then, the clone's backups cannot be distinguished from those of the original
@@ -167,19 +167,19 @@ public final class HistoryTracker {
       clusterId = cluster.cluster().isEmpty() ? 0 : HexId.parse(cluster.cluster());
     }
     Listing own = listing.seenFrom(viewpoint());
-    Set<Evidence> found = witness.examine(own, cluster, report != 0 && report == own.timeline());
+    Set<Evidence> found = inspector.examine(own, cluster, report != 0 && report == own.timeline());
     synchronized (this) {
       timeline = own.timeline();
       head = head(own, cluster);
       evidence = found;
       reported = reported == report ? 0 : reported;
     }
-    return witness.remember(own, cluster, relation());
+    return inspector.remember(own, cluster, relation());
   }
 
-  static Head head(Listing listing, Party cluster) {
-    Optional<Party> maker = listing.head().map(e -> e.origin().party());
-    if (maker.filter(party -> party.cluster().equals(cluster.cluster())).isEmpty()) {
+  static Head head(Listing listing, ClusterInstance cluster) {
+    Optional<ClusterInstance> maker = listing.head().map(e -> e.origin().instance());
+    if (maker.filter(instance -> instance.cluster().equals(cluster.cluster())).isEmpty()) {
       return maker.isEmpty() ? Head.NONE : Head.OTHER_ID;
     }
     if (maker.get().isSame(cluster)) {

@@ -9,8 +9,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.history.HistoryRelation;
+import sh.crit.e2d.ownership.history.HistoryRule.Evidence;
+import sh.crit.e2d.ownership.history.HistoryRule.Head;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -18,15 +21,12 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 
 /**
  * Gathers evidence on whether the cluster continues the backup history, on a node that runs its own
  * etcd.
  */
-public final class NodeHistory implements HistoryWitness {
+public final class NodeHistory implements HistoryInspector {
   private final NodeFiles files;
   private final OwnMember member;
 
@@ -55,7 +55,7 @@ public final class NodeHistory implements HistoryWitness {
   }
 
   @Override
-  public Set<Evidence> examine(Listing listing, Party cluster, boolean reported)
+  public Set<Evidence> examine(Listing listing, ClusterInstance cluster, boolean reported)
       throws E2dException {
     Set<Evidence> evidence = EnumSet.noneOf(Evidence.class);
     if (HistoryTracker.head(listing, cluster) != Head.SAME_ID) {
@@ -77,7 +77,7 @@ public final class NodeHistory implements HistoryWitness {
   }
 
   @Override
-  public boolean hasOwnRollback(Listing listing, Party cluster) {
+  public boolean hasOwnRollback(Listing listing, ClusterInstance cluster) {
     return listing
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
@@ -86,7 +86,7 @@ public final class NodeHistory implements HistoryWitness {
         .filter(e ->
             !e.origin().source().equals(DivergedSource.UNKNOWN)
                 || !e.time().isBefore(listing.head().orElseThrow().time()))
-        .map(e -> e.origin().party())
+        .map(e -> e.origin().instance())
         .filter(maker -> maker.isSame(cluster) && maker.term() <= cluster.term())
         .isPresent();
   }
@@ -96,7 +96,8 @@ public final class NodeHistory implements HistoryWitness {
    * store's owner, because no restore may replace it while it serves clients.
    */
   @Override
-  public Party remember(Listing listing, Party cluster, HistoryRelation decided) {
+  public ClusterInstance remember(
+      Listing listing, ClusterInstance cluster, HistoryRelation decided) {
     if (decided.is(HistoryRelation.Reason.CLONE)) {
       saved.set(new Divergence(store, true, "", 0));
       return cluster.leaving(Math.max(1, listing.timeline()));
@@ -130,9 +131,10 @@ public final class NodeHistory implements HistoryWitness {
   }
 
   @Override
-  public Claimant withOrigin(
-      Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
-    return listing.seenFrom(Viewpoint.NONE).headOf(HexId.parse(me.party().cluster())).isEmpty()
+  public Participant withOrigin(
+      Catalog catalog, Listing listing, Participant me, StoreOwner.Marker marker)
+      throws E2dException {
+    return listing.seenFrom(Viewpoint.NONE).headOf(HexId.parse(me.instance().cluster())).isEmpty()
         ? marker.run().map(found -> me.with(found.addTo(me.past(), listing))).orElse(me)
         : me;
   }
@@ -148,11 +150,13 @@ public final class NodeHistory implements HistoryWitness {
    * first.
    */
   @Override
-  public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
+  public Optional<String> otherCluster(Listing listing, Optional<Origin> running)
+      throws E2dException {
     Optional<Long> other =
         running
             .filter(now -> listing.head().isPresent())
-            .filter(now -> isClone() || HistoryTracker.head(listing, now.party()) == Head.OTHER_ID)
+            .filter(
+                now -> isClone() || HistoryTracker.head(listing, now.instance()) == Head.OTHER_ID)
             .map(Origin::clusterId);
     boolean restored =
         other.isPresent()

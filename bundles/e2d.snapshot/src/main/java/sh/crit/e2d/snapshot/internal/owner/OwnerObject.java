@@ -7,9 +7,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.owner.OwnerBookmark;
-import sh.crit.e2d.internal.owner.OwnerRecord;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.record.OwnerBookmark;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
@@ -93,7 +93,8 @@ public final class OwnerObject {
   }
 
   /** Returns the store's evidence, if any, that a restored cluster has replaced the given one. */
-  public RestoreTrace trace(Catalog catalog, Listing listing, Party cluster) throws E2dException {
+  public RestoreTrace trace(Catalog catalog, Listing listing, ClusterInstance cluster)
+      throws E2dException {
     Optional<OwnerRecord> stored = read(catalog);
     return listing
         .history()

@@ -1,9 +1,9 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
@@ -12,24 +12,24 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
  * Builds the operator's warnings for a cluster that is not the undisputed owner of its backup
  * store.
  */
-record OwnerProblems(String url, HistoryWitness witness, Points points) {
+record OwnerProblems(String url, HistoryInspector inspector, Points points) {
   private static final String TAKE_OVER =
       "; to replace the stored history with this cluster's data: e2d snapshot --replace-newer";
 
   /** Returns the warning for a cluster whose data does not continue the backups with its ID. */
-  String rolledBack(Catalog catalog, Listing listing, Party own) throws E2dException {
+  String rolledBack(Catalog catalog, Listing listing, ClusterInstance own) throws E2dException {
     String restore =
-        witness.restoreCommand(points.lastState(catalog, listing, listing.head().orElseThrow()));
+        inspector.restoreCommand(points.lastState(catalog, listing, listing.head().orElseThrow()));
     return line(
         "cluster %s has lost its data, was rolled back, or is another cluster with the same ID, so restores keep using the earlier backups. To restore that data: %s"
                 .formatted(own.cluster(), restore)
             + TAKE_OVER);
   }
 
-  String undecided(StoreStanding standing) {
+  String undecided(Ownership ownership) {
     return line(
         "this cluster cannot determine whether %s still runs elsewhere, so its backups are marked as diverged. Check that the store has free space and that e2d runs on all members"
-                .formatted(standing.owner())
+                .formatted(ownership.owner())
             + TAKE_OVER);
   }
 
@@ -39,21 +39,21 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
   }
 
   /** Returns the warning if another cluster owns or also uses the store; otherwise empty. */
-  String of(StoreStanding standing, Party own) {
-    if (standing.verdict() == StoreStanding.Verdict.APART) {
+  String of(Ownership ownership, ClusterInstance own) {
+    if (ownership.verdict() == Ownership.Verdict.APART) {
       return line(
           "it belongs to %s, so the backups of this cluster, %s, are marked as diverged, and no automatic restore uses them. If this cluster has lost its data, restore it. If both clusters are running, give one of them another snapshot.file"
-                  .formatted(standing.owner(), own.cluster())
+                  .formatted(ownership.owner(), own.cluster())
               + TAKE_OVER);
     }
     String clone =
-        standing.rival().contains(own.cluster()) ? ", and may be a clone of this one" : "";
-    return standing.rival().isEmpty()
+        ownership.rival().contains(own.cluster()) ? ", and may be a clone of this one" : "";
+    return ownership.rival().isEmpty()
         ? ""
         : line(
             BackupProblems.STILL_OWNER
                 + "%s also uses it%s. Stop one of them, or give it another snapshot.file. This warning then clears within two minutes"
-                    .formatted(standing.rival(), clone));
+                    .formatted(ownership.rival(), clone));
   }
 
   /** Formats a warning. The URL comes last, because alerts truncate long lines. */

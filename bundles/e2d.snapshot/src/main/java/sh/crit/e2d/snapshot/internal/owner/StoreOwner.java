@@ -8,14 +8,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Claimant.Intent;
-import sh.crit.e2d.internal.owner.Claimant.Role;
-import sh.crit.e2d.internal.owner.OwnerProtocol;
-import sh.crit.e2d.internal.owner.Party;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Intent;
+import sh.crit.e2d.ownership.node.Participant.Role;
+import sh.crit.e2d.ownership.record.OwnerProtocol;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
@@ -51,11 +51,11 @@ public final class StoreOwner implements StoreOwnership {
   private final OwnerProtocol protocol;
   private final OwnerProblems problems;
   private final ReentrantLock lock = new ReentrantLock();
-  private volatile Optional<Claimant> node = Optional.empty();
+  private volatile Optional<Participant> node = Optional.empty();
   private Duration askingSince = Duration.ZERO;
   private long timeline;
   private boolean diverged;
-  private StoreStanding last = StoreStanding.VACANT;
+  private Ownership last = Ownership.VACANT;
 
   /** Finds out from which backup the cluster was restored. */
   public interface Marker extends Failures.Attempt<Optional<RestoreMarker>> {}
@@ -81,7 +81,7 @@ public final class StoreOwner implements StoreOwnership {
     this.bookmark = new BookmarkFile(bookmark, timing);
     this.newTimeline = newTimeline;
     this.problems =
-        new OwnerProblems(known.url(), history.witness(), new Points(new Chains(chunks), chunks));
+        new OwnerProblems(known.url(), history.inspector(), new Points(new Chains(chunks), chunks));
     this.ledger = new StoreLedger(chunks, timing);
     this.protocol = new OwnerProtocol(() -> timing.elapsed().toNanos(), timing::millis);
   }
@@ -96,22 +96,22 @@ public final class StoreOwner implements StoreOwnership {
   }
 
   @Override
-  public StoreStanding turn(Claimant claimant) throws E2dException {
-    describe(claimant);
+  public Ownership turn(Participant participant) throws E2dException {
+    describe(participant);
     try (Catalog catalog = known.open()) {
-      return turn(catalog, claimant, ownMarker, () -> request.accept(BackupCause.OWNER_CHANGED));
+      return turn(catalog, participant, ownMarker, () -> request.accept(BackupCause.OWNER_CHANGED));
     }
   }
 
   /**
-   * Saves the claimant as the description of this node, unless its intent is PROBE or ORDER.
+   * Saves the participant as the description of this node, unless its intent is PROBE or ORDER.
    * Returns whether it was saved.
    */
-  boolean describe(Claimant claimant) {
-    boolean regular = claimant.intent() != Intent.PROBE && claimant.intent() != Intent.ORDER;
+  boolean describe(Participant participant) {
+    boolean regular = participant.intent() != Intent.PROBE && participant.intent() != Intent.ORDER;
     if (regular) {
-      node = Optional.of(claimant);
-      history.reportPlace(claimant.place());
+      node = Optional.of(participant);
+      history.reportPlace(participant.place());
     }
     return regular;
   }
@@ -123,8 +123,8 @@ public final class StoreOwner implements StoreOwnership {
   /**
    * See {@link OwnerProtocol#answer}. Unlike a turn, this reports nothing to the HistoryTracker.
    */
-  Optional<StoreStanding> answer(Claimant me) throws E2dException {
-    if (history.witness().isClone()) {
+  Optional<Ownership> answer(Participant me) throws E2dException {
+    if (history.inspector().isClone()) {
       return Optional.empty();
     }
     try (Catalog catalog = known.open()) {
@@ -133,32 +133,32 @@ public final class StoreOwner implements StoreOwnership {
   }
 
   /** Returns the description of this node that {@code describe} saved last. */
-  Optional<Claimant> node() {
+  Optional<Participant> node() {
     return node;
   }
 
-  StoreStanding turn(Catalog catalog, Claimant given, Marker marker, Runnable onChange)
+  Ownership turn(Catalog catalog, Participant given, Marker marker, Runnable onChange)
       throws E2dException {
     return locked(() -> {
       StoreLedger.Transaction transaction =
           ledger.new Transaction(catalog, given.role() == Role.EMPTY ? INTERVAL : LISTING);
       boolean probes = given.intent() == Intent.PROBE;
       Listing listing = transaction.open(probes || last.verdict() == Verdict.ASKING);
-      Claimant me = given.with(review(listing, given.party()));
+      Participant me = given.with(review(listing, given.instance()));
       boolean newcomer =
           me.role() == Role.SERVING
               && listing.head().isPresent()
-              && !isCurrent(listing, me.party());
+              && !isCurrent(listing, me.instance());
       if (newcomer) {
-        me = history.witness().withOrigin(catalog, listing, me, marker);
+        me = history.inspector().withOrigin(catalog, listing, me, marker);
       }
-      StoreStanding standing = protocol.turn(transaction, me);
+      Ownership ownership = protocol.turn(transaction, me);
       if (probes) {
-        return standing;
+        return ownership;
       }
-      StoreStanding before = last;
-      last = standing;
-      history.reportStanding(listing, me, last);
+      Ownership before = last;
+      last = ownership;
+      history.reportOwnership(listing, me, last);
       bookmark.update(catalog, me, last.verdict(), ledger.last());
       updateStatus(catalog, listing, before, me);
       boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
@@ -170,9 +170,9 @@ public final class StoreOwner implements StoreOwnership {
   }
 
   /** See {@link HistoryTracker#review}. */
-  Party review(Listing listing, Party party) throws E2dException {
+  ClusterInstance review(Listing listing, ClusterInstance instance) throws E2dException {
     return locked(() -> {
-      Party named = history.review(listing, party);
+      ClusterInstance named = history.review(listing, instance);
       if (timeline != 0 && (timeline != listing.timeline() || diverged != history.isDiverged())) {
         newTimeline.run();
       }
@@ -182,11 +182,11 @@ public final class StoreOwner implements StoreOwnership {
     });
   }
 
-  static boolean isCurrent(Listing listing, Party party) {
-    return listing.head().filter(head -> head.origin().party().isSame(party)).isPresent();
+  static boolean isCurrent(Listing listing, ClusterInstance instance) {
+    return listing.head().filter(head -> head.origin().instance().isSame(instance)).isPresent();
   }
 
-  private void updateStatus(Catalog catalog, Listing listing, StoreStanding before, Claimant me)
+  private void updateStatus(Catalog catalog, Listing listing, Ownership before, Participant me)
       throws E2dException {
     if (last.verdict() == Verdict.OWNER && before.verdict() != Verdict.OWNER && before.asked()) {
       String what =
@@ -208,17 +208,17 @@ public final class StoreOwner implements StoreOwnership {
     }
   }
 
-  private String problem(Catalog catalog, Listing listing, Claimant me) throws E2dException {
+  private String problem(Catalog catalog, Listing listing, Participant me) throws E2dException {
     if (me.role() != Role.SERVING) {
       return "";
     }
-    if (history.witness().isClone()) {
+    if (history.inspector().isClone()) {
       return problems.cloned();
     }
-    boolean beginsTimeline = me.party().leftTimeline() != 0 && last.verdict() == Verdict.OWNER;
+    boolean beginsTimeline = me.instance().leftTimeline() != 0 && last.verdict() == Verdict.OWNER;
     return history.isDiverged() && !beginsTimeline
-        ? problems.rolledBack(catalog, listing, me.party())
-        : problems.of(last, me.party());
+        ? problems.rolledBack(catalog, listing, me.instance())
+        : problems.of(last, me.instance());
   }
 
   /**

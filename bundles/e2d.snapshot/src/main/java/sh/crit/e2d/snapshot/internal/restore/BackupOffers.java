@@ -13,9 +13,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
-import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -231,7 +231,7 @@ public final class BackupOffers implements Backups {
   public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
     try (Catalog catalog = known.open()) {
       return new OwnerObject(fetcher.replayer().chunks())
-          .trace(catalog, catalog.listing(), Party.of(clusterId, 0, ""));
+          .trace(catalog, catalog.listing(), ClusterInstance.of(clusterId, 0, ""));
     }
   }
 

@@ -22,10 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.BackupState;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /**
@@ -177,26 +177,26 @@ class AnyOrderTest {
   private void takeTurns() {
     for (int i = 0; i < NODES; i++) {
       String name = "n" + i;
-      Party party =
-          Party.of(world.etcd.clusterId, world.etcd.term, name)
+      ClusterInstance instance =
+          ClusterInstance.of(world.etcd.clusterId, world.etcd.term, name)
               .on(Map.of("n0", "", "n1", "", "n2", ""));
-      Map<String, String> present = new HashMap<>(party.machines());
-      present.replaceAll((address, id) -> party.cluster());
-      Claimant.Place place =
-          new Claimant.Place(
-              name, "", present, Set.of(), Duration.ofMinutes(5), "boot", party.machines());
+      Map<String, String> present = new HashMap<>(instance.machines());
+      present.replaceAll((address, id) -> instance.cluster());
+      Participant.Place place =
+          new Participant.Place(
+              name, "", present, Set.of(), Duration.ofMinutes(5), "boot", instance.machines());
       try {
         machines
             .get(i)
             .node()
             .ownership()
             .turn(
-                new Claimant(
-                    party,
-                    Claimant.Role.SERVING,
-                    Claimant.Intent.CLAIM,
+                new Participant(
+                    instance,
+                    Participant.Role.SERVING,
+                    Participant.Intent.CLAIM,
                     place,
-                    Claimant.Past.NONE));
+                    Participant.Past.NONE));
       } catch (E2dException e) {
         assertTrue(machines.get(i).isBroken(), () -> done + ", " + e);
       }

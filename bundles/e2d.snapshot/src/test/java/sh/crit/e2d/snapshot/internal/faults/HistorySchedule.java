@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 
 /**
@@ -242,7 +242,7 @@ final class HistorySchedule {
     production.nodes.forEach(SiteNode::wipe);
     production.nodes.forEach(SiteNode::restart);
     for (int seconds = 0;
-        production.nodes.get(0).verdict != StoreStanding.Verdict.OWNER;
+        production.nodes.get(0).verdict != Ownership.Verdict.OWNER;
         seconds += 5) {
       store.require(seconds < 60, "production may not restore its backups");
       run(5);

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
-import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Snapshots;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
@@ -35,7 +35,7 @@ final class SiteNode {
   private int disks;
 
   BackupNode backups;
-  StoreStanding.Verdict verdict;
+  Ownership.Verdict verdict;
 
   SiteNode(Site site, int id, SharedStore store) {
     this.site = site;
@@ -107,39 +107,39 @@ final class SiteNode {
 
   private void turn(Timing core) {
     try {
-      verdict = backups.ownership().turn(claimant()).verdict();
+      verdict = backups.ownership().turn(participant()).verdict();
     } catch (E2dException e) {
       verdict = null;
     }
     core.after(
-        verdict == StoreStanding.Verdict.ASKING
+        verdict == Ownership.Verdict.ASKING
             ? StoreOwnership.ASKING_INTERVAL
             : StoreOwnership.INTERVAL,
         () -> turn(core));
   }
 
-  private Claimant claimant() {
+  private Participant participant() {
     boolean empty = site.data == null;
-    Party party =
+    ClusterInstance instance =
         empty
-            ? Party.of(0, 0, "n" + id)
-            : Party.of(site.data.base().clusterId(), site.data.term(), "n" + id);
-    Claimant.Place place =
-        new Claimant.Place(
+            ? ClusterInstance.of(0, 0, "n" + id)
+            : ClusterInstance.of(site.data.base().clusterId(), site.data.term(), "n" + id);
+    Participant.Place place =
+        new Participant.Place(
             address(),
             fingerprint(),
-            byAddress(any -> party.cluster()),
+            byAddress(any -> instance.cluster()),
             Set.of(),
             Duration.ofMinutes(5),
             fingerprint(),
             byAddress(SiteNode::fingerprint));
-    Claimant.Role idle = empty ? Claimant.Role.EMPTY : Claimant.Role.DOWN;
-    return new Claimant(
-        party.on(byAddress(any -> "")),
-        site.serves ? Claimant.Role.SERVING : idle,
-        Claimant.Intent.CLAIM,
+    Participant.Role idle = empty ? Participant.Role.EMPTY : Participant.Role.DOWN;
+    return new Participant(
+        instance.on(byAddress(any -> "")),
+        site.serves ? Participant.Role.SERVING : idle,
+        Participant.Intent.CLAIM,
         place,
-        site.moved ? Claimant.Past.NONE.with(Claimant.Mark.MOVED) : Claimant.Past.NONE);
+        site.moved ? Participant.Past.NONE.with(Participant.Mark.MOVED) : Participant.Past.NONE);
   }
 
   private Map<String, String> byAddress(Function<SiteNode, String> value) {

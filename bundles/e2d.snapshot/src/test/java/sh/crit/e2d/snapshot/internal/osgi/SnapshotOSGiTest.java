@@ -47,6 +47,8 @@ class SnapshotOSGiTest {
     "sh.crit.e2d.api.",
     "sh.crit.e2d.spi.",
     "sh.crit.e2d.internal.",
+    "sh.crit.e2d.ownership",
+    "sh.crit.e2d.ownership.",
     "com.google.gson",
     "com.google.gson.reflect",
     "com.google.gson.stream",

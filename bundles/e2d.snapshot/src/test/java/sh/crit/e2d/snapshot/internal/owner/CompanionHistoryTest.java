@@ -3,7 +3,7 @@ package sh.crit.e2d.snapshot.internal.owner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.internal.owner.Claimant.Role.SERVING;
+import static sh.crit.e2d.ownership.node.Participant.Role.SERVING;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package sh.crit.e2d.snapshot.internal.owner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.internal.owner.Claimant.Role.DOWN;
-import static sh.crit.e2d.internal.owner.Claimant.Role.EMPTY;
-import static sh.crit.e2d.internal.owner.Claimant.Role.SERVING;
+import static sh.crit.e2d.ownership.node.Participant.Role.DOWN;
+import static sh.crit.e2d.ownership.node.Participant.Role.EMPTY;
+import static sh.crit.e2d.ownership.node.Participant.Role.SERVING;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.common.files.FileTree;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.OwnerBookmark;
-import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -303,11 +303,15 @@ class StoreOwnerTest {
   void aSiteThatStartedWhileItsStoreFailedDoesNotTakeItBack() throws Exception {
     Bench next = successor();
     next.backup(next.node(), 5000);
-    Claimant.Past late =
-        new Claimant.Past(false, false, "", Long.MAX_VALUE, first.timing.millis(), Set.of());
-    Claimant stale =
-        new Claimant(
-            Party.of(0xc1, 3, "n1"), SERVING, Claimant.Intent.CLAIM, Claimant.Place.UNKNOWN, late);
+    Participant.Past late =
+        new Participant.Past(false, false, "", Long.MAX_VALUE, first.timing.millis(), Set.of());
+    Participant stale =
+        new Participant(
+            ClusterInstance.of(0xc1, 3, "n1"),
+            SERVING,
+            Participant.Intent.CLAIM,
+            Participant.Place.UNKNOWN,
+            late);
     BackupNode returned = first.node();
     for (int second = 0; second < 30; second++) {
       returned.ownership().turn(stale);
@@ -315,7 +319,7 @@ class StoreOwnerTest {
     }
     assertEquals(Verdict.APART, returned.ownership().turn(stale).verdict());
     assertEquals(
-        Verdict.ASKING, first.node().ownership().turn(stale.with(Claimant.Past.NONE)).verdict());
+        Verdict.ASKING, first.node().ownership().turn(stale.with(Participant.Past.NONE)).verdict());
   }
 
   private Optional<OwnerBookmark> bookmark() throws Exception {

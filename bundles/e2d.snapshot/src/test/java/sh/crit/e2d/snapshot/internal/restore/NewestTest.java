@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.common.files.FileTree;
-import sh.crit.e2d.internal.owner.Claimant;
 import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
@@ -236,7 +236,7 @@ class NewestTest {
 
     bench.etcd.keys.clear();
     bench.etcd.clusterId = 0xc1;
-    bench.settle(node, Claimant.Role.SERVING);
+    bench.settle(node, Participant.Role.SERVING);
     bench.timing.pass(Duration.ofMinutes(1));
     assertNotEquals(copy.id(), newest(bench));
     assertEquals(stored + 1, node.service().list().size(), "once");
@@ -257,7 +257,7 @@ class NewestTest {
 
     bench.etcd.keys.clear();
     bench.etcd.clusterId = 0xc1;
-    bench.settle(node, Claimant.Role.SERVING);
+    bench.settle(node, Participant.Role.SERVING);
     bench.timing.pass(Duration.ofMinutes(1));
     assertNotEquals(copy.id(), newest(bench));
   }

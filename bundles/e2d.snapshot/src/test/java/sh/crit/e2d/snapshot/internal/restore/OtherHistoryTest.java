@@ -9,8 +9,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.owner.Claimant;
 import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
@@ -55,7 +55,7 @@ class OtherHistoryTest {
     BackupOffers offers = bench.node().offers();
     assertEquals(RestoreTrace.NONE, offers.restoreTrace(0xc1, 150));
 
-    bench.settle(bench.node(), Claimant.Role.EMPTY);
+    bench.settle(bench.node(), Participant.Role.EMPTY);
     assertEquals(RestoreTrace.BEGUN, offers.restoreTrace(0xc1, 150));
     assertEquals(
         RestoreTrace.NONE,

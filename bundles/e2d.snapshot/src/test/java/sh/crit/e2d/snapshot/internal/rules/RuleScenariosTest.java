@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.history.HistoryRelation;
+import sh.crit.e2d.ownership.history.HistoryRule;
 
 class RuleScenariosTest {
   @ParameterizedTest(name = "{0}")
@@ -41,13 +43,13 @@ class RuleScenariosTest {
   void identity(
       String scenario,
       HistoryRule.Identity before,
-      StoreStanding.Verdict verdict,
-      StoreStanding.Finding finding,
+      Ownership.Verdict verdict,
+      Ownership.Finding finding,
       boolean serves,
       HistoryRule.Identity after) {
     assertEquals(
         after,
-        HistoryRule.identity(before, StoreStanding.of(verdict, "").with(finding), serves),
+        HistoryRule.identity(before, Ownership.of(verdict, "").with(finding), serves),
         scenario);
   }
 

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -163,22 +163,24 @@ public final class Bench {
   }
 
   /** Takes a turn in the ownership of the store, as core does. */
-  public StoreStanding.Verdict turn(BackupNode node, Claimant.Role role) {
-    Party party =
-        Party.of(role == Claimant.Role.EMPTY ? 0 : etcd.clusterId, etcd.term, name)
+  public Ownership.Verdict turn(BackupNode node, Participant.Role role) {
+    ClusterInstance instance =
+        ClusterInstance.of(role == Participant.Role.EMPTY ? 0 : etcd.clusterId, etcd.term, name)
             .on(Map.of(name, ""));
-    Claimant.Place place =
-        new Claimant.Place(
+    Participant.Place place =
+        new Participant.Place(
             name,
             fingerprint,
-            Map.of(name, party.cluster()),
+            Map.of(name, instance.cluster()),
             Set.of(),
             Duration.ofMinutes(5),
             "boot",
             Map.of(name, fingerprint));
     try {
       return node.ownership()
-          .turn(new Claimant(party, role, Claimant.Intent.CLAIM, place, Claimant.Past.NONE))
+          .turn(
+              new Participant(
+                  instance, role, Participant.Intent.CLAIM, place, Participant.Past.NONE))
           .verdict();
     } catch (E2dException e) {
       throw new AssertionError(e);
@@ -186,8 +188,8 @@ public final class Bench {
   }
 
   /** Takes turns until the owner has answered, or has had its time. */
-  public StoreStanding.Verdict settle(BackupNode node, Claimant.Role role) {
-    for (int i = 0; i < 30 && turn(node, role) == StoreStanding.Verdict.ASKING; i++) {
+  public Ownership.Verdict settle(BackupNode node, Participant.Role role) {
+    for (int i = 0; i < 30 && turn(node, role) == Ownership.Verdict.ASKING; i++) {
       timing.pause(Duration.ofSeconds(1));
     }
     return turn(node, role);

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.owner.StoreQuestion;
+import sh.crit.e2d.ownership.record.StoreQuestion;
 import sh.crit.e2d.standby.internal.follow.PrimaryMonitor;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
 import sh.crit.e2d.standby.internal.state.ClusterRole;

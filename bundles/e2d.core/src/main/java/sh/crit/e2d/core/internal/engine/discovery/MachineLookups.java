@@ -11,7 +11,7 @@ import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.observe.FactPoller;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Asks the cloud platform about individual machines that are missing from its list. They are the
@@ -54,13 +54,13 @@ final class MachineLookups {
   }
 
   /** Selects the machines to look up. No new lookup begins while the platform's list is empty. */
-  void follow(StoreStanding store, List<CloudMachine> listed) {
+  void follow(Ownership store, List<CloudMachine> listed) {
     List<String> ids =
         store.machines().stream()
             .filter(id -> listed.stream().noneMatch(m -> m.id().equals(id)))
             .toList();
     lookups.keySet().retainAll(ids);
-    boolean free = store.verdict() == StoreStanding.Verdict.FREE;
+    boolean free = store.verdict() == Ownership.Verdict.FREE;
     if (free && !storeWasFree) {
       // Look up running machines again: the cluster that owns the store may have stopped answering
       // because they were stopped after the last lookup.

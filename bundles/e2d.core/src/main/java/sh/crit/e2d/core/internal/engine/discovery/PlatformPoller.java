@@ -23,7 +23,7 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.observe.FactPoller;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Polls the platform (such as a cloud) for the states of this machine and the other nodes'
@@ -98,14 +98,14 @@ public final class PlatformPoller {
    * Selects the machines to look up individually. Must be called before the engine decides, because
    * the decision depends on which lookups are pending.
    */
-  public void follow(Fact<StoreStanding> store, Fact<DataDescriptor> data, boolean hasCluster) {
+  public void follow(Fact<Ownership> store, Fact<DataDescriptor> data, boolean hasCluster) {
     if (hasCluster || data.value().filter(DataDescriptor::isIntact).isPresent()) {
       lookups.clear();
     } else if (data.value().isPresent()) {
       store
           .value()
-          .ifPresent(
-              standing -> lookups.follow(standing, report().machines().value().orElse(List.of())));
+          .ifPresent(ownership ->
+              lookups.follow(ownership, report().machines().value().orElse(List.of())));
     }
   }
 
@@ -243,7 +243,7 @@ public final class PlatformPoller {
    */
   private static Set<String> recordedUnderOtherIds(Observation seen) {
     Set<String> recorded =
-        seen.peers().signs().store().value().map(StoreStanding::machines).orElse(Set.of());
+        seen.peers().signs().store().value().map(Ownership::machines).orElse(Set.of());
     boolean unrecorded =
         seen.peers().platform().own().filter(m -> !recorded.contains(m.id())).isPresent();
     return unrecorded && seen.cluster().value().isEmpty() ? recorded : Set.of();
@@ -258,8 +258,8 @@ public final class PlatformPoller {
         .signs()
         .store()
         .value()
-        .filter(s -> seen.cluster().value().isEmpty() && s.verdict() != StoreStanding.Verdict.OWNER)
-        .map(StoreStanding::machines)
+        .filter(s -> seen.cluster().value().isEmpty() && s.verdict() != Ownership.Verdict.OWNER)
+        .map(Ownership::machines)
         .orElse(Set.of());
   }
 

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Polls, in the background, all facts that the engine bases its decisions on. The methods must be
@@ -176,9 +176,9 @@ public final class Observer {
       EngineConfig config,
       NodeState state,
       Optional<Observation.StepReport> lastStep) {
-    Fact<StoreStanding> standing = owner.standing(config, state, data.fact());
-    rereadAfterOwner(standing);
-    platform.follow(standing, data.fact(), cluster.fact().value().isPresent());
+    Fact<Ownership> ownership = owner.ownership(config, state, data.fact());
+    rereadAfterOwner(ownership);
+    platform.follow(ownership, data.fact(), cluster.fact().value().isPresent());
     List<PeerSighting> sightings = parts.gossip().sightings();
     Observation seen =
         new Observation(
@@ -190,7 +190,7 @@ public final class Observer {
                 discovered.fact(),
                 process.running() ? offers.verifiedSightings(sightings, state, config) : sightings,
                 heartbeat.heartbeats(),
-                successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
+                successors.signs(ownership, owner.outranked(), owner.isStartedFirst()),
                 platform.report()),
             cluster.fact(),
             backup(config, state),
@@ -217,12 +217,11 @@ public final class Observer {
    * Rereads the backup store when the cluster that owns it has just stopped answering, because that
    * cluster may have stored more backups since the last read.
    */
-  private void rereadAfterOwner(Fact<StoreStanding> standing) {
+  private void rereadAfterOwner(Fact<Ownership> ownership) {
     boolean lived = ownerLives;
-    ownerLives =
-        standing.value().filter(s -> s.verdict() == StoreStanding.Verdict.TAKEN).isPresent();
+    ownerLives = ownership.value().filter(s -> s.verdict() == Ownership.Verdict.TAKEN).isPresent();
     if (lived && !ownerLives) {
-      backup.reset(Fact.Unknown.failed("not checked yet", "backup store", standing.atNanos()));
+      backup.reset(Fact.Unknown.failed("not checked yet", "backup store", ownership.atNanos()));
     }
   }
 

@@ -17,7 +17,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.owner.LoadingPause;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Probes the discovered addresses for a successor: a cluster that has replaced this node's cluster.
@@ -48,7 +48,7 @@ public final class SuccessorPoller {
     this.loading = new LoadingPause(parts.scheduler(), parts.owner().loadedClasses());
   }
 
-  SuccessorSigns signs(Fact<StoreStanding> store, Set<Long> outranked, boolean startedFirst) {
+  SuccessorSigns signs(Fact<Ownership> store, Set<Long> outranked, boolean startedFirst) {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));

@@ -11,11 +11,11 @@ import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
 import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo.State;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Claimant.Mark;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Mark;
 
 /**
  * What a node knows about whether another cluster has replaced its own as the owner of the backup
@@ -43,8 +43,8 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /** Whether both the owner record and the listing of backups show this cluster as the owner. */
-  static boolean isOwner(StoreStanding standing) {
-    return standing.verdict() == Verdict.OWNER && standing.finding() != Finding.UNLISTED;
+  static boolean isOwner(Ownership ownership) {
+    return ownership.verdict() == Verdict.OWNER && ownership.finding() != Finding.UNLISTED;
   }
 
   boolean isReplaced() {
@@ -85,23 +85,23 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /** Returns the knowledge after a round of the protocol that decides who owns the store. */
-  OwnerKnowledge after(StoreStanding standing) {
-    if (isOwner(standing)) {
+  OwnerKnowledge after(Ownership ownership) {
+    if (isOwner(ownership)) {
       return cleared();
     }
     if (saved.cluster() == 0 || saved.stopped()) {
       return this;
     }
-    if (standing.verdict() == Verdict.VACANT) {
+    if (ownership.verdict() == Verdict.VACANT) {
       return of(saved.withTimes(0, 0));
     }
-    if (standing.verdict() == Verdict.TAKEN && !isReplaced()) {
-      return with(saved.withSuccessor(standing.owner(), false));
+    if (ownership.verdict() == Verdict.TAKEN && !isReplaced()) {
+      return with(saved.withSuccessor(ownership.owner(), false));
     }
-    return switch (standing.finding()) {
+    return switch (ownership.finding()) {
       case SERVED_THROUGH -> of(saved.withTimes(Long.MAX_VALUE, 0).withColdStart(0));
       case OUTDATED -> new OwnerKnowledge(saved, unlisted, startMillis() != 0);
-      case COPY -> cleared();
+      case CLONE -> cleared();
       case NONE, UNLISTED -> this;
     };
   }
@@ -130,15 +130,15 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   /**
    * Returns the knowledge after etcd was started while the cluster had no running quorum.
    *
-   * @param standing the store's last answer about its owner
+   * @param ownership the store's last answer about its owner
    * @param directory whether the store is a directory
    */
-  OwnerKnowledge startedAt(long millis, Optional<StoreStanding> standing, boolean directory) {
+  OwnerKnowledge startedAt(long millis, Optional<Ownership> ownership, boolean directory) {
     long start = Math.max(1, millis);
     Content next = saved.withColdStart(directory ? start : 0);
-    return standing.filter(s -> s.finding() != Finding.UNLISTED).isPresent()
+    return ownership.filter(s -> s.finding() != Finding.UNLISTED).isPresent()
         ? with(next)
-        : new OwnerKnowledge(next.withTimes(0, start), standing.isPresent(), outdated);
+        : new OwnerKnowledge(next.withTimes(0, start), ownership.isPresent(), outdated);
   }
 
   /**
@@ -163,16 +163,13 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
    * Returns the knowledge, updated from the other members' gossip. The cluster is stopped only if a
    * majority finds it outdated, because a single node may have restarted while the others served.
    */
-  OwnerKnowledge afterPeerAnnouncements(MemberNodes nodes, Optional<StoreStanding> standing) {
-    if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+  OwnerKnowledge afterPeerAnnouncements(MemberNodes nodes, Optional<Ownership> ownership) {
+    if (ownership.filter(OwnerKnowledge::isOwner).isPresent()) {
       return this;
     }
-    if (nodes.isMajority(Set.of(State.OUTDATED), state(standing))) {
+    if (nodes.isMajority(Set.of(State.OUTDATED), state(ownership))) {
       String successor =
-          standing
-              .map(StoreStanding::owner)
-              .filter(name -> !name.isEmpty())
-              .orElse("another cluster");
+          ownership.map(Ownership::owner).filter(name -> !name.isEmpty()).orElse("another cluster");
       return saved.stopped()
           ? this
           : with(saved.withTimes(0, saved.startedMillis()).withSuccessor(successor, true));
@@ -191,9 +188,9 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /** Returns the knowledge after a round of the engine in which the cluster has a quorum. */
-  OwnerKnowledge servingAt(String home, MemberNodes nodes, StoreStanding standing) {
-    if (!isOwner(standing)) {
-      return standing.verdict() == Verdict.VACANT && saved.home().equals(JOINED) ? at(home) : this;
+  OwnerKnowledge servingAt(String home, MemberNodes nodes, Ownership ownership) {
+    if (!isOwner(ownership)) {
+      return ownership.verdict() == Verdict.VACANT && saved.home().equals(JOINED) ? at(home) : this;
     }
     return with(
         saved.servedAt(
@@ -203,17 +200,19 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
   }
 
   /** Returns the state to announce to the other members, given the store's current answer. */
-  State state(Optional<StoreStanding> standing) {
+  State state(Optional<Ownership> ownership) {
     if (outdated || saved.stopped()) {
       return State.OUTDATED;
     }
     if (isUnchecked()) {
       return State.UNCHECKED;
     }
-    if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+    if (ownership.filter(OwnerKnowledge::isOwner).isPresent()) {
       return State.OWNER;
     }
-    return standing.filter(s -> s.finding() == Finding.COPY).isPresent() ? State.COPY : State.NONE;
+    return ownership.filter(s -> s.finding() == Finding.CLONE).isPresent()
+        ? State.COPY
+        : State.NONE;
   }
 
   /**
@@ -221,13 +220,13 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
    * started without checking the store, it does not know their start time. It then assumes the
    * worst: that they started after any replacement.
    */
-  Claimant.Past past(MemberNodes nodes, String home) {
+  Participant.Past past(MemberNodes nodes, String home) {
     Set<Mark> marks = EnumSet.noneOf(Mark.class);
     if (!saved.home().equals(home)) {
       marks.add(Mark.MOVED);
     }
     if (nodes.isAnyOther(State.COPY)) {
-      marks.add(Mark.COPY);
+      marks.add(Mark.CLONE);
     }
     if (unlisted) {
       marks.add(Mark.UNLISTED);
@@ -239,7 +238,7 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     if (!joined && !isUnchecked()) {
       marks.add(Mark.CHECKED);
     }
-    return new Claimant.Past(
+    return new Participant.Past(
         false, false, "", saved.servedMillis(), joined ? Long.MAX_VALUE : startMillis(), marks);
   }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.core.internal.engine.discovery.MachineId;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /**
  * The dependencies that the engine needs to find out which cluster owns its backup store.

@@ -21,10 +21,10 @@ import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
 
 /**
  * Tracks which cluster owns the backup store. Updates the {@link OwnerKnowledge} from the store's
@@ -113,7 +113,7 @@ public final class OwnerPoller {
   }
 
   /** Returns what is known about the store's owner, from the view of this node's cluster. */
-  public Fact<StoreStanding> standing(
+  public Fact<Ownership> ownership(
       EngineConfig config, NodeState state, Fact<DataDescriptor> data) {
     follow(config, cluster(state, data));
     if (config.backupUrl().isEmpty()) {
@@ -122,8 +122,8 @@ public final class OwnerPoller {
     takeAnswer();
     long now = scheduler.nanos();
     if (ordered || known.isReplaced()) {
-      StoreStanding settled =
-          StoreStanding.of(ordered ? Verdict.OWNER : Verdict.TAKEN, known.saved().replacedBy())
+      Ownership settled =
+          Ownership.of(ordered ? Verdict.OWNER : Verdict.TAKEN, known.saved().replacedBy())
               .afterAsking();
       return new Fact.Known<>(
           known.saved().stopped() ? settled.with(Finding.OUTDATED) : settled,
@@ -164,7 +164,7 @@ public final class OwnerPoller {
 
   private void takeAnswer() {
     boolean owned = turns.is(Verdict.OWNER);
-    Optional<StoreStanding> answer = turns.takeAnswer();
+    Optional<Ownership> answer = turns.takeAnswer();
     if (owned && turns.is(Verdict.TAKEN)) {
       endStoreTakeover();
     }
@@ -207,7 +207,7 @@ public final class OwnerPoller {
       MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
       noteStart(config, at, nodes);
       noteMembers(config, nodes);
-      turns.poll(new Claimants(config, at, parts, nodes), known);
+      turns.poll(new Participants(config, at, parts, nodes), known);
       repeatStoreTakeover(nodes);
     }
     save();
@@ -295,14 +295,14 @@ public final class OwnerPoller {
   }
 
   private void noteMembers(EngineConfig config, MemberNodes nodes) {
-    Optional<StoreStanding> standing = turns.current().value();
+    Optional<Ownership> ownership = turns.current().value();
     if (!ordered) {
-      known = known.afterPeerAnnouncements(nodes, standing);
+      known = known.afterPeerAnnouncements(nodes, ownership);
     }
     if (nodes.quorum().isPresent()) {
       endStoreTakeover();
-      if (standing.isPresent() && !startedFirst) {
-        known = known.servingAt(parts.home(config.peerUrl()), nodes, standing.get());
+      if (ownership.isPresent() && !startedFirst) {
+        known = known.servingAt(parts.home(config.peerUrl()), nodes, ownership.get());
       }
     }
   }
@@ -354,7 +354,7 @@ public final class OwnerPoller {
 
   private void order(Runnable then) {
     turns.once(
-        Claimant.Intent.ORDER,
+        Participant.Intent.ORDER,
         result -> {
           ordered = true;
           known = known.ordered();
@@ -365,11 +365,11 @@ public final class OwnerPoller {
 
   /**
    * Asks through the backup store whether this node's cluster has a quorum elsewhere. See {@link
-   * Claimant.Intent#PROBE}.
+   * Participant.Intent#PROBE}.
    */
-  public void probe(CompletableFuture<StoreStanding> done) {
+  public void probe(CompletableFuture<Ownership> done) {
     turns.once(
-        Claimant.Intent.PROBE,
+        Participant.Intent.PROBE,
         result -> {
           if (result.ok()) {
             done.complete(result.value());

@@ -13,11 +13,11 @@ import sh.crit.e2d.core.internal.engine.observe.FactPoller;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /**
  * Runs this node's turns (rounds) of the protocol that decides which cluster owns the backup store,
@@ -43,20 +43,20 @@ final class OwnerTurns {
 
   private final OwnerParts parts;
   private final Scheduler scheduler;
-  private final FactPoller<StoreStanding> turns;
+  private final FactPoller<Ownership> turns;
   private final LoadingPause loading;
-  private Fact<StoreStanding> last;
+  private Fact<Ownership> last;
   private OptionalLong takenNanos = OptionalLong.empty();
   private long answeredNanos;
   private OptionalLong failingSince = OptionalLong.empty();
-  private Optional<Claimant> claimant = Optional.empty();
+  private Optional<Participant> participant = Optional.empty();
   private List<Member> membersAtRest = List.of();
   private boolean begun;
 
   OwnerTurns(OwnerParts parts, Scheduler scheduler, Runnable onNews) {
     this.parts = parts;
     this.scheduler = scheduler;
-    this.turns = new FactPoller<StoreStanding>(scheduler, SOURCE, onNews).lasting();
+    this.turns = new FactPoller<Ownership>(scheduler, SOURCE, onNews).lasting();
     this.loading = new LoadingPause(scheduler, parts.loadedClasses());
     forget();
   }
@@ -69,18 +69,18 @@ final class OwnerTurns {
     turns.reset(last);
     takenNanos = OptionalLong.empty();
     failingSince = OptionalLong.empty();
-    claimant = Optional.empty();
+    participant = Optional.empty();
     begun = false;
   }
 
-  private Fact<StoreStanding> pending() {
+  private Fact<Ownership> pending() {
     return new Fact.Unknown<>(BackupState.STILL_READ, SOURCE, answeredNanos, true);
   }
 
   /** Returns the verdict (who owns the store) if a turn has ended since the last call. */
-  Optional<StoreStanding> takeAnswer() {
+  Optional<Ownership> takeAnswer() {
     pauseWhileLoading();
-    Fact<StoreStanding> fact = turns.fact();
+    Fact<Ownership> fact = turns.fact();
     if (fact.value().isEmpty()) {
       failingSince =
           fact.isPending() ? failingSince : OptionalLong.of(failingSince.orElse(fact.atNanos()));
@@ -92,12 +92,12 @@ final class OwnerTurns {
     takenNanos = OptionalLong.of(fact.atNanos());
     answeredNanos = scheduler.nanos();
     failingSince = OptionalLong.empty();
-    StoreStanding standing = fact.value().get();
-    if (standing.equals(StoreStanding.LISTING)) {
+    Ownership ownership = fact.value().get();
+    if (ownership.equals(Ownership.LISTING)) {
       last = pending();
     } else {
-      boolean asked = last.value().filter(StoreStanding::asked).isPresent();
-      last = asked ? new Fact.Known<>(standing.afterAsking(), SOURCE, fact.atNanos()) : fact;
+      boolean asked = last.value().filter(Ownership::asked).isPresent();
+      last = asked ? new Fact.Known<>(ownership.afterAsking(), SOURCE, fact.atNanos()) : fact;
     }
     return last.value();
   }
@@ -109,12 +109,12 @@ final class OwnerTurns {
   }
 
   /** The last verdict, however old it is. */
-  Fact<StoreStanding> last() {
+  Fact<Ownership> last() {
     return last;
   }
 
   /** The last verdict, unless the store has since become unreachable. */
-  Fact<StoreStanding> current() {
+  Fact<Ownership> current() {
     if (!isUnresponsive()) {
       return last;
     }
@@ -135,10 +135,10 @@ final class OwnerTurns {
   }
 
   /**
-   * Runs a turn if one is due, or if this node's description (its {@code Claimant}) has changed.
+   * Runs a turn if one is due, or if this node's description (its {@code Participant}) has changed.
    * Building the description takes time, so an idle, healthy node does it only when a turn is due.
    */
-  void poll(Claimants self, OwnerKnowledge known) {
+  void poll(Participants self, OwnerKnowledge known) {
     Duration interval = isAwaited() ? StoreOwnership.ASKING_INTERVAL : StoreOwnership.INTERVAL;
     List<Member> members =
         self.at()
@@ -152,11 +152,11 @@ final class OwnerTurns {
       return;
     }
     membersAtRest = members;
-    Claimant now = self.of(known, claimant.map(c -> c.party().term()).orElse(0L));
-    if (!claimant.equals(Optional.of(now))) {
+    Participant now = self.of(known, participant.map(c -> c.instance().term()).orElse(0L));
+    if (!participant.equals(Optional.of(now))) {
       turns.refresh();
     }
-    claimant = Optional.of(now);
+    participant = Optional.of(now);
     Optional<StoreOwnership> service = parts.service().get();
     if (service.isPresent()) {
       answeredNanos = begun ? answeredNanos : scheduler.nanos();
@@ -173,8 +173,8 @@ final class OwnerTurns {
   }
 
   /** Runs one extra turn with the given intent, for an operator's command. */
-  void once(Claimant.Intent intent, Consumer<Scheduler.Result<StoreStanding>> then) {
-    Optional<Claimant> me = claimant.map(c -> c.with(intent));
+  void once(Participant.Intent intent, Consumer<Scheduler.Result<Ownership>> then) {
+    Optional<Participant> me = participant.map(c -> c.with(intent));
     scheduler.call(
         SOURCE,
         () -> {

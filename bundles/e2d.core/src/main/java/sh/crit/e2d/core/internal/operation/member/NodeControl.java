@@ -34,10 +34,10 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Gives operations access to this node: its observations of etcd and the other nodes, the engine
@@ -319,8 +319,8 @@ public final class NodeControl {
   }
 
   /** Calls {@link Engine#probeQuorum} and waits for the result. */
-  public StoreStanding probeQuorum(Duration timeout) throws E2dException {
-    CompletableFuture<StoreStanding> asked = engine.probeQuorum();
+  public Ownership probeQuorum(Duration timeout) throws E2dException {
+    CompletableFuture<Ownership> asked = engine.probeQuorum();
     CompletableFuture<Void> done = asked.thenRun(() -> {});
     long begin = nanos();
     while (!endsSoon(done)) {

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /**
  * Checks, before a recovery from quorum loss, whether the members that would be abandoned still
@@ -29,7 +29,7 @@ public record QuorumQuestion(NodeControl control) {
       return unasked("snapshot.file is not set");
     }
     progress.accept("asking the other members through the backup store, for up to half a minute");
-    StoreStanding result;
+    Ownership result;
     try {
       result = await();
     } catch (E2dException e) {
@@ -49,15 +49,15 @@ public record QuorumQuestion(NodeControl control) {
     };
   }
 
-  private StoreStanding await() throws E2dException {
+  private Ownership await() throws E2dException {
     long begin = control.nanos();
     long answered = begin;
     while (true) {
       try {
-        StoreStanding standing = control.probeQuorum(HANGING);
+        Ownership ownership = control.probeQuorum(HANGING);
         answered = control.nanos();
-        if (standing.verdict() != StoreStanding.Verdict.ASKING || control.isOver(begin, AT_MOST)) {
-          return standing;
+        if (ownership.verdict() != Ownership.Verdict.ASKING || control.isOver(begin, AT_MOST)) {
+          return ownership;
         }
       } catch (E2dException e) {
         if (control.isOver(answered, FAILING)) {

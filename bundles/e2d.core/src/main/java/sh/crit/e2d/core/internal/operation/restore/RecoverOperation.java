@@ -17,9 +17,9 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
+import sh.crit.e2d.ownership.Ownership;
 
 /**
  * Recovers a cluster from this node's data alone, when the operator knows that the other members
@@ -49,12 +49,8 @@ public final class RecoverOperation {
               + " e2d resume first");
     }
     DataDescriptor own = usableData(seen);
-    Optional<StoreStanding> taken =
-        seen.peers()
-            .signs()
-            .store()
-            .value()
-            .filter(s -> s.verdict() == StoreStanding.Verdict.TAKEN);
+    Optional<Ownership> taken =
+        seen.peers().signs().store().value().filter(s -> s.verdict() == Ownership.Verdict.TAKEN);
     if (taken.isPresent() && !seen.etcd().running()) {
       throw NodeControl.refused(
           taken.get().owner()

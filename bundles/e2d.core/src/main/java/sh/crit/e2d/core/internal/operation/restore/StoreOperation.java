@@ -8,8 +8,8 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.operation.PreparedOperation;
+import sh.crit.e2d.ownership.Ownership;
 
 /** Unblocks nodes that are waiting because another cluster owns their backup store. */
 public record StoreOperation(NodeControl control) {
@@ -25,12 +25,12 @@ public record StoreOperation(NodeControl control) {
   }
 
   private static boolean isHeldUp(Observation seen) {
-    Fact<StoreStanding> store = seen.peers().signs().store();
+    Fact<Ownership> store = seen.peers().signs().store();
     return store
         .value()
         .map(s ->
-            s.verdict() == StoreStanding.Verdict.TAKEN
-                || s.verdict() == StoreStanding.Verdict.ASKING
+            s.verdict() == Ownership.Verdict.TAKEN
+                || s.verdict() == Ownership.Verdict.ASKING
                 || s.trace() != RestoreTrace.NONE)
         .orElse(
             !store.isPending()
@@ -43,7 +43,7 @@ public record StoreOperation(NodeControl control) {
             .signs()
             .store()
             .value()
-            .map(StoreStanding::owner)
+            .map(Ownership::owner)
             .filter(name -> !name.isEmpty())
             .orElse("its current owner");
     List<String> effects =

@@ -15,8 +15,8 @@ import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Verdict;
 
 class MachineLookupsTest {
   private static final List<CloudMachine> LISTED =
@@ -34,8 +34,8 @@ class MachineLookupsTest {
   private void follow(Verdict verdict, List<CloudMachine> listed) {
     Set<String> ids = Set.of("own", "a", "b");
     lookups.follow(
-        new StoreStanding(
-            verdict, "", RestoreTrace.NONE, Set.of(), ids, true, "", StoreStanding.Finding.NONE),
+        new Ownership(
+            verdict, "", RestoreTrace.NONE, Set.of(), ids, true, "", Ownership.Finding.NONE),
         listed);
   }
 

@@ -19,10 +19,10 @@ import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Verdict;
 
 /**
  * What the operator is told before a cluster continues with one copy of the data, and when the
@@ -232,7 +232,7 @@ class RecoverOperationTest {
     bench.backupUrl = "s3://bucket/etcd";
     Iterator<Verdict> answers =
         List.of(Verdict.ASKING, Verdict.FREE, Verdict.ASKING, Verdict.TAKEN).iterator();
-    bench.probes = claimant -> StoreStanding.of(answers.next(), "cluster c1");
+    bench.probes = participant -> Ownership.of(answers.next(), "cluster c1");
 
     String why = refusal();
 
@@ -243,7 +243,7 @@ class RecoverOperationTest {
   void planSaysThatNobodyCanBeAsked() throws Exception {
     bench.backupUrl = "s3://bucket/etcd";
     bench.probes =
-        claimant -> {
+        participant -> {
           throw new E2dException(ErrorCode.UNREACHABLE, "test", "store", "no route");
         };
 

@@ -1,29 +1,30 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import sh.crit.e2d.internal.owner.Claimant.Mark;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Mark;
 
 /**
  * Compares the machines in the record of the backup store's owner with those that a node knows. The
  * cluster ID alone does not identify the owner, because a disk clone has the same ID.
  */
-record OwnerMachines(OwnerRecord record, Claimant me) {
+record OwnerMachines(OwnerRecord record, Participant me) {
   /**
    * Whether the node's cluster runs on the owner's machines. A record that was lost and rebuilt
    * lists no machines, so the answer then depends on whether the node's data was moved or cloned.
    */
   boolean areOwn() {
-    if (me.isKnownCopy()) {
+    if (me.isKnownClone()) {
       return recordedMembers().anyMatch(this::hasRecordedFingerprint);
     }
     if (!me.knowsMachines()) {
       return true;
     }
     if (record.owner().machines().isEmpty()) {
-      return !me.has(Mark.MOVED) && !me.has(Mark.COPY);
+      return !me.has(Mark.MOVED) && !me.has(Mark.CLONE);
     }
     return recordedMembers()
         .anyMatch(at -> hasRecordedFingerprint(at) || !record.fingerprints().containsKey(at));
@@ -45,11 +46,11 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
    * nothing, because a clone has the same list as its original.
    */
   private boolean isKnownMember(String address) {
-    Claimant.Place place = me.place();
+    Participant.Place place = me.place();
     return place.members().containsKey(address)
         && (address.equals(place.address())
             || !place.members().get(address).isEmpty()
-            || me.party().cluster().equals(place.present().get(address)));
+            || me.instance().cluster().equals(place.present().get(address)));
   }
 
   /**
@@ -57,7 +58,7 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
    * node has not identified.
    */
   boolean mayBeOwnAnswer(OwnerRecord.Exchange exchange) {
-    if (!record.owner().isSame(me.party())) {
+    if (!record.owner().isSame(me.instance())) {
       return false;
     }
     Set<String> recorded = record.owner().machines().keySet();
@@ -79,7 +80,7 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
    */
   boolean areOthersGone() {
     Predicate<String> recovers =
-        me.role() == Claimant.Role.SERVING ? this::isKnownMember : me.place().address()::equals;
+        me.role() == Participant.Role.SERVING ? this::isKnownMember : me.place().address()::equals;
     return areGoneOr(recovers.or(this::isBackEmpty));
   }
 

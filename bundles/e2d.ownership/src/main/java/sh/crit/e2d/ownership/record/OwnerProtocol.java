@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,13 +11,15 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant.Intent;
-import sh.crit.e2d.internal.owner.Claimant.Role;
-import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
-import sh.crit.e2d.internal.owner.OwnerRecord.History;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Intent;
+import sh.crit.e2d.ownership.node.Participant.Role;
+import sh.crit.e2d.ownership.record.OwnerRecord.Exchange;
+import sh.crit.e2d.ownership.record.OwnerRecord.History;
 
 /**
  * One node's side of the protocol that decides which cluster owns the backup store. It carries out
@@ -58,7 +60,7 @@ public final class OwnerProtocol {
    * This node's cluster as it was when the node last asked the owner while serving. Cleared when
    * the cluster owns the store.
    */
-  private Optional<Party> askedAs = Optional.empty();
+  private Optional<ClusterInstance> askedAs = Optional.empty();
 
   private long lastQuestion = -1;
   private long lastQuestionNanos;
@@ -88,7 +90,7 @@ public final class OwnerProtocol {
   }
 
   /** See {@link StoreOwnership#turn}. */
-  public StoreStanding turn(Ledger ledger, Claimant me) throws E2dException {
+  public Ownership turn(Ledger ledger, Participant me) throws E2dException {
     for (int attempt = 1; ; attempt++) {
       try {
         return attempt(ledger, me);
@@ -112,7 +114,7 @@ public final class OwnerProtocol {
    *
    * @return empty unless the record is readable and has this node's cluster as the owner
    */
-  public Optional<StoreStanding> answer(Ledger ledger, Claimant me) throws E2dException {
+  public Optional<Ownership> answer(Ledger ledger, Participant me) throws E2dException {
     Optional<OwnerRecord> own =
         ledger
             .read()
@@ -133,22 +135,22 @@ public final class OwnerProtocol {
       // Another node has written the record first, and may have claimed the store.
       return Optional.empty();
     }
-    return Optional.of(standing(Verdict.OWNER, next, RestoreTrace.NONE).with(Finding.UNLISTED));
+    return Optional.of(ownership(Verdict.OWNER, next, RestoreTrace.NONE).with(Finding.UNLISTED));
   }
 
-  private StoreStanding attempt(Ledger ledger, Claimant me) throws E2dException {
+  private Ownership attempt(Ledger ledger, Participant me) throws E2dException {
     long begun = nanos.getAsLong();
     Optional<OwnerRecord> stored = ledger.read();
     long ended = nanos.getAsLong();
     Optional<History> found = ledger.history();
     if (found.isEmpty()) {
-      return StoreStanding.VACANT;
+      return Ownership.VACANT;
     }
     History history = found.get();
     OwnerRecord record = OwnerRecord.inForce(stored, history);
     OwnerRule rule = new OwnerRule(record, me);
     if (me.intent() == Intent.PROBE) {
-      return StoreStanding.of(probe.turn(ledger, rule, begun, nanos), record.owner().describe());
+      return Ownership.of(probe.turn(ledger, rule, begun, nanos), record.owner().describe());
     }
     OwnerRule.Answer answer = listen(rule, begun, ended);
     OwnerRule.Ruling ruling = rule.decide(history, answer, inquiry.skewMillis());
@@ -158,7 +160,7 @@ public final class OwnerProtocol {
         writeIfAllowed(ledger, owned.get());
       }
       askedAs = Optional.empty();
-      return standing(Verdict.OWNER, owned.get(), RestoreTrace.NONE);
+      return ownership(Verdict.OWNER, owned.get(), RestoreTrace.NONE);
     }
     if (rule.answersForOwner() && record.exchange().isOpen()) {
       writeIfAllowed(
@@ -169,13 +171,13 @@ public final class OwnerProtocol {
     }
     RestoreTrace trace =
         ruling.verdict() == Verdict.APART ? RestoreTrace.NONE : trace(rule, history);
-    return standing(ruling.verdict(), record, trace).with(ruling.finding());
+    return ownership(ruling.verdict(), record, trace).with(ruling.finding());
   }
 
   /** Returns the updated record if this node's cluster keeps or takes the store. */
   private Optional<OwnerRecord> owned(OwnerRule rule, OwnerRule.Ruling ruling, History history) {
     OwnerRecord record = rule.record();
-    Claimant me = rule.me();
+    Participant me = rule.me();
     if (ruling.verdict() == Verdict.OWNER) {
       boolean moved = !rule.isOwner();
       return Optional.of(
@@ -211,12 +213,12 @@ public final class OwnerProtocol {
    */
   private OwnerInquiry inquiryInto(OwnerRule rule) {
     OwnerRecord record = rule.record();
-    Claimant me = rule.me();
+    Participant me = rule.me();
     List<Object> now =
         List.of(
             record.owner().cluster(),
             record.millis(),
-            me.party().cluster(),
+            me.instance().cluster(),
             me.role(),
             me.past().restored(),
             rule.asksQuorum(),
@@ -234,9 +236,9 @@ public final class OwnerProtocol {
    * record, because its original may use another encryption key.
    */
   private static boolean asks(OwnerRule rule, Verdict verdict, boolean readable) {
-    Claimant me = rule.me();
+    Participant me = rule.me();
     return me.intent() != Intent.WATCH
-        && (readable || !rule.isCopy())
+        && (readable || !rule.isClone())
         && verdict != Verdict.FREE
         && (verdict != Verdict.APART || me.role() == Role.SERVING);
   }
@@ -256,27 +258,27 @@ public final class OwnerProtocol {
   }
 
   private void ask(Ledger ledger, OwnerRule rule) throws E2dException {
-    Claimant me = rule.me();
+    Participant me = rule.me();
     Exchange next = exchange(rule).withQuestion(millis.getAsLong());
-    if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
+    if (me.role() == Role.SERVING && !me.instance().isAmong(next.rivals())) {
       // List this cluster as a rival, but without its machines if it may still turn out to be the
       // owner, because a rival's machines are not allowed to restore.
       boolean undecided =
-          !rule.isCopy() && me.party().cluster().equals(rule.record().owner().cluster());
-      next = next.withRivals(List.of(undecided ? me.party().on(Map.of()) : me.party()));
+          !rule.isClone() && me.instance().cluster().equals(rule.record().owner().cluster());
+      next = next.withRivals(List.of(undecided ? me.instance().on(Map.of()) : me.instance()));
     }
     if (!next.equals(exchange(rule))) {
       ledger.write(rule.asksQuorum() ? rule.record().withQuorum(next) : rule.record().with(next));
     }
     inquiry.asked(next.asked(), nanos.getAsLong());
-    askedAs = Optional.of(me.party()).filter(any -> me.role() == Role.SERVING);
+    askedAs = Optional.of(me.instance()).filter(any -> me.role() == Role.SERVING);
   }
 
   /**
    * Returns the owner's next record, which answers open questions, drops a rival that has gone, and
    * lists the current members.
    */
-  private OwnerRecord renewed(OwnerRecord record, History history, Claimant me) {
+  private OwnerRecord renewed(OwnerRecord record, History history, Participant me) {
     Exchange before = record.exchange();
     if (before.asked() != lastQuestion) {
       lastQuestion = before.asked();
@@ -287,7 +289,7 @@ public final class OwnerProtocol {
     boolean alone =
         nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
             || askedAs.filter(previous -> previous.isAmong(before.rivals())).isPresent();
-    Party owner =
+    ClusterInstance owner =
         me.role() == Role.SERVING ? updated(record.owner(), me.asOwner()) : record.owner();
     OwnerRecord next =
         (alone ? record.withoutRivals() : record)
@@ -295,7 +297,7 @@ public final class OwnerProtocol {
     return answered(me.role() == Role.SERVING ? next.servedAt(me.place()) : next, me);
   }
 
-  private OwnerRecord answered(OwnerRecord record, Claimant me) {
+  private OwnerRecord answered(OwnerRecord record, Participant me) {
     String address = me.place().address();
     long now = millis.getAsLong();
     Exchange exchange = record.exchange().withAnswer(address, me.role(), now);
@@ -311,7 +313,7 @@ public final class OwnerProtocol {
    * Merges this node's view of the cluster into the stored one. Some nodes know more about the
    * machines than others, and they must not keep overwriting each other.
    */
-  private static Party updated(Party stored, Party now) {
+  private static ClusterInstance updated(ClusterInstance stored, ClusterInstance now) {
     Map<String, String> machines =
         new HashMap<>(now.machines().isEmpty() ? stored.machines() : now.machines());
     machines.replaceAll(
@@ -347,25 +349,25 @@ public final class OwnerProtocol {
       return RestoreTrace.NONE;
     }
     OwnerRecord record = rule.record();
-    Claimant me = rule.me();
+    Participant me = rule.me();
     boolean claimReplaced =
         me.role() == Role.EMPTY && record.replaced().stream().anyMatch(rule::isOnMachineOf);
-    return claimReplaced ? RestoreTrace.BEGUN : record.trace(me.party(), history);
+    return claimReplaced ? RestoreTrace.BEGUN : record.trace(me.instance(), history);
   }
 
-  private StoreStanding standing(Verdict verdict, OwnerRecord record, RestoreTrace trace) {
-    List<Party> rivals =
+  private Ownership ownership(Verdict verdict, OwnerRecord record, RestoreTrace trace) {
+    List<ClusterInstance> rivals =
         switch (verdict) {
           case OWNER, TAKEN -> record.exchange().rivals();
           case APART -> List.of(record.owner());
           default -> List.of();
         };
-    return new StoreStanding(
+    return new Ownership(
         verdict,
         record.owner().describe(),
         trace,
         record.replaced().stream()
-            .map(Party::cluster)
+            .map(ClusterInstance::cluster)
             .filter(id -> !id.isEmpty())
             .map(HexId::parse)
             .collect(Collectors.toUnmodifiableSet()),
@@ -373,7 +375,7 @@ public final class OwnerProtocol {
             .filter(id -> !id.isEmpty())
             .collect(Collectors.toUnmodifiableSet()),
         inquiry.hasAsked(),
-        rivals.stream().map(Party::describe).findFirst().orElse(""),
-        StoreStanding.Finding.NONE);
+        rivals.stream().map(ClusterInstance::describe).findFirst().orElse(""),
+        Ownership.Finding.NONE);
   }
 }

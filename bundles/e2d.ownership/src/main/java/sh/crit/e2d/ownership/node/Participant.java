@@ -1,17 +1,19 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.node;
 
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
+import sh.crit.e2d.ownership.ClusterInstance;
 
 /**
  * The local node, as an input to the protocol that decides which cluster owns the backup store. The
  * store holds a record of its owner, through which nodes also ask the owner whether it is alive.
  *
- * @param party the node's cluster, or the nodes with which it would restore a cluster
+ * @param instance the node's cluster, or the nodes with which it would restore a cluster
  */
-public record Claimant(Party party, Role role, Intent intent, Place place, Past past) {
+public record Participant(
+    ClusterInstance instance, Role role, Intent intent, Place place, Past past) {
   /** Whether the node has data and a quorum. */
   public enum Role {
     /** The node has no data, and sees no cluster. */
@@ -51,7 +53,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
      */
     MOVED,
     /** Another member knows that the cluster runs on a clone of the owner's data. */
-    COPY,
+    CLONE,
     /**
      * The node started etcd based only on the owner's record, before it had listed the store's
      * backups.
@@ -69,7 +71,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
   /**
    * What the node knows about machines.
    *
-   * @param address the node's own address, as in {@link Party#machines}
+   * @param address the node's own address, as in {@link ClusterInstance#machines}
    * @param fingerprint distinguishes the node's machine from one at the same address in another
    *     network; may be empty
    * @param present for each reachable node's address, the ID of the cluster whose data it has; an
@@ -130,26 +132,26 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
   }
 
   /** Returns a copy with another intent. */
-  public Claimant with(Intent other) {
-    return new Claimant(party, role, other, place, past);
+  public Participant with(Intent other) {
+    return new Participant(instance, role, other, place, past);
   }
 
   /** Returns a copy with another past. */
-  public Claimant with(Past other) {
-    return new Claimant(party, role, intent, place, other);
+  public Participant with(Past other) {
+    return new Participant(instance, role, intent, place, other);
   }
 
   /** Returns a copy for another cluster. */
-  public Claimant with(Party other) {
-    return new Claimant(other, role, intent, place, past);
+  public Participant with(ClusterInstance other) {
+    return new Participant(other, role, intent, place, past);
   }
 
   /** Returns a copy with another role. */
-  public Claimant with(Role other) {
-    return new Claimant(party, other, intent, place, past);
+  public Participant with(Role other) {
+    return new Participant(instance, other, intent, place, past);
   }
 
-  boolean has(Mark mark) {
+  public boolean has(Mark mark) {
     return past.marks().contains(mark);
   }
 
@@ -157,22 +159,22 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    * Whether the node knows its machines. A companion does not, so it is identified only by its
    * etcd's cluster ID and history.
    */
-  boolean knowsMachines() {
+  public boolean knowsMachines() {
     return !place.address().isEmpty();
   }
 
   /**
    * Whether this node has recorded locally that its cluster runs on a clone of the owner's data.
    */
-  boolean isKnownCopy() {
-    return knowsMachines() && party.leftTimeline() != 0;
+  public boolean isKnownClone() {
+    return knowsMachines() && instance.leftTimeline() != 0;
   }
 
   /**
    * Returns this node's cluster as the owner's record would show it. A clone that takes the store
    * stops counting as a clone.
    */
-  Party asOwner() {
-    return isKnownCopy() ? party.leaving(0) : party;
+  public ClusterInstance asOwner() {
+    return isKnownClone() ? instance.leaving(0) : instance;
   }
 }

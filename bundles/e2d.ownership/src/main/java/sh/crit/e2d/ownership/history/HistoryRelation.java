@@ -1,4 +1,4 @@
-package sh.crit.e2d.snapshot.internal.rules;
+package sh.crit.e2d.ownership.history;
 
 /** How this node's cluster relates to the history of backups that restores use from its store. */
 public sealed interface HistoryRelation {

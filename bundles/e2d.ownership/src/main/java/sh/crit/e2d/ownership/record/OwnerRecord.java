@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.util.Collections;
 import java.util.HashMap;
@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.node.Participant;
 
 /**
  * The record in a backup store that says which cluster owns the store. Other nodes ask whether the
@@ -32,13 +34,13 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
  *     by 1.0.0 lacks this, and the time of the last claim is used instead
  */
 public record OwnerRecord(
-    Party owner,
+    ClusterInstance owner,
     Map<String, String> fingerprints,
     Reason reason,
     long millis,
     long timeline,
-    List<Party> replaced,
-    List<Party> mayReturn,
+    List<ClusterInstance> replaced,
+    List<ClusterInstance> mayReturn,
     Exchange exchange,
     Map<String, String> boots,
     Exchange quorum,
@@ -79,7 +81,7 @@ public record OwnerRecord(
   public record Exchange(
       long asked,
       long answered,
-      List<Party> rivals,
+      List<ClusterInstance> rivals,
       String answeredBy,
       long answeredMillis,
       boolean withoutQuorum) {
@@ -101,9 +103,9 @@ public record OwnerRecord(
           : new Exchange(number, answered, rivals, answeredBy, answeredMillis, withoutQuorum);
     }
 
-    Exchange withAnswer(String address, Claimant.Role role, long now) {
+    Exchange withAnswer(String address, Participant.Role role, long now) {
       return isOpen()
-          ? new Exchange(asked, asked, rivals, address, now, role != Claimant.Role.SERVING)
+          ? new Exchange(asked, asked, rivals, address, now, role != Participant.Role.SERVING)
           : this;
     }
 
@@ -111,7 +113,7 @@ public record OwnerRecord(
      * Sets the rivals. Setting a rival clears {@code withoutQuorum}, because an answer from a node
      * without a quorum applies only to the rival whose question it answered.
      */
-    Exchange withRivals(List<Party> others) {
+    Exchange withRivals(List<ClusterInstance> others) {
       return new Exchange(
           asked, answered, others, answeredBy, answeredMillis, withoutQuorum && others.isEmpty());
     }
@@ -127,7 +129,7 @@ public record OwnerRecord(
    * @param cluster the cluster that made the newest of these backups
    * @param ancestors the clusters from which that cluster was restored
    */
-  public record History(Party cluster, long timeline, List<Party> ancestors) {}
+  public record History(ClusterInstance cluster, long timeline, List<ClusterInstance> ancestors) {}
 
   public OwnerRecord {
     Objects.requireNonNull(owner, "owner");
@@ -167,7 +169,7 @@ public record OwnerRecord(
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
-  public RestoreTrace trace(Party cluster, History history) {
+  public RestoreTrace trace(ClusterInstance cluster, History history) {
     if (cluster.isSame(owner) || !cluster.isAmong(replaced)) {
       return RestoreTrace.NONE;
     }
@@ -204,7 +206,7 @@ public record OwnerRecord(
         replacedMillis);
   }
 
-  OwnerRecord with(Party same, long highest) {
+  OwnerRecord with(ClusterInstance same, long highest) {
     return new OwnerRecord(
         same,
         fingerprints,
@@ -223,7 +225,7 @@ public record OwnerRecord(
    * Records the fingerprint and boot ID of a node's machine, adds the missing fingerprints of other
    * members, and drops those of previous members.
    */
-  OwnerRecord servedAt(Claimant.Place place) {
+  OwnerRecord servedAt(Participant.Place place) {
     Map<String, String> known = new HashMap<>(place.members());
     known.putAll(fingerprints);
     return withMachines(
@@ -258,11 +260,11 @@ public record OwnerRecord(
    * Returns the record after a claim. If an operator gives the store to an unrelated cluster, the
    * previous owners are forgotten, so that they can still start.
    */
-  OwnerRecord claimedBy(Claimant claimant, Reason why, long now, long highest) {
-    Party next = claimant.asOwner();
+  OwnerRecord claimedBy(Participant participant, Reason why, long now, long highest) {
+    ClusterInstance next = participant.asOwner();
     boolean unrelated =
         why == Reason.ORDER
-            && claimant.role() == Claimant.Role.SERVING
+            && participant.role() == Participant.Role.SERVING
             && !next.isAmong(replaced)
             && !next.cluster().equals(owner.cluster());
     boolean settled = why == Reason.ORDER || why == Reason.RETURN;
@@ -278,11 +280,11 @@ public record OwnerRecord(
             Map.of(),
             Exchange.NONE,
             replacementTimes(next))
-        .servedAt(claimant.place());
+        .servedAt(participant.place());
   }
 
   /** When a previous owner was replaced; 0 if that is not known. */
-  long replacedAt(Party previous) {
+  long replacedAt(ClusterInstance previous) {
     return replacedMillis.getOrDefault(key(previous), millis);
   }
 
@@ -291,9 +293,9 @@ public record OwnerRecord(
    * never had a quorum, its claim is not recorded as the time at which its predecessor was
    * replaced.
    */
-  private Map<String, Long> replacementTimes(Party next) {
+  private Map<String, Long> replacementTimes(ClusterInstance next) {
     Map<String, Long> times = new HashMap<>();
-    for (Party previous : replaced) {
+    for (ClusterInstance previous : replaced) {
       boolean served = !owner.cluster().isEmpty() || replacedMillis.containsKey(key(previous));
       if (served
           && replacedAt(previous) != 0
@@ -305,7 +307,7 @@ public record OwnerRecord(
     return times;
   }
 
-  private static String key(Party previous) {
+  private static String key(ClusterInstance previous) {
     return previous.cluster() + "/" + previous.term();
   }
 
@@ -332,12 +334,12 @@ public record OwnerRecord(
    * Prepends the current owner to a list of previous owners. The owner's machines are kept only if
    * it went down before it recorded its cluster ID, because nothing else identifies it then.
    */
-  private List<Party> withOwner(List<Party> formers, Party except) {
+  private List<ClusterInstance> withOwner(List<ClusterInstance> formers, ClusterInstance except) {
     return Stream.concat(
             Stream.of(owner.cluster().isEmpty() ? owner : owner.on(Map.of())), formers.stream())
-        .filter(party ->
-            !party.isSame(except)
-                && Collections.disjoint(party.machines().keySet(), except.machines().keySet()))
+        .filter(instance ->
+            !instance.isSame(except)
+                && Collections.disjoint(instance.machines().keySet(), except.machines().keySet()))
         .limit(KEPT)
         .toList();
   }

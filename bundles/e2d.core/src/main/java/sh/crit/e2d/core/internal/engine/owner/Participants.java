@@ -19,19 +19,19 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
-import sh.crit.e2d.internal.owner.Claimant;
-import sh.crit.e2d.internal.owner.Claimant.Intent;
-import sh.crit.e2d.internal.owner.Claimant.Role;
-import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Intent;
+import sh.crit.e2d.ownership.node.Participant.Role;
 
 /** Describes this node for the protocol that decides which cluster owns the backup store. */
-record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
+record Participants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
   /**
-   * Describes this node as a claimant: a participant in the ownership protocol.
+   * Describes this node as a participant: a participant in the ownership protocol.
    *
    * @param lastTerm the last known Raft term, used if etcd has no quorum and reports no term
    */
-  Claimant of(OwnerKnowledge known, long lastTerm) {
+  Participant of(OwnerKnowledge known, long lastTerm) {
     long cluster = known.saved().cluster();
     Optional<ClusterReading> quorum = nodes.quorum();
     Role down = cluster == 0 ? Role.EMPTY : Role.DOWN;
@@ -48,8 +48,8 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
       fingerprints.put(host.address(), host.fingerprint());
     }
     fingerprints.put(own().address(), parts.fingerprint());
-    return new Claimant(
-        Party.of(cluster, term, at.seen().self().name()).on(machines),
+    return new Participant(
+        ClusterInstance.of(cluster, term, at.seen().self().name()).on(machines),
         quorum.isPresent() ? Role.SERVING : down,
         intent(known.saved()),
         place(cluster, fingerprints),
@@ -128,13 +128,14 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
         .orElse("");
   }
 
-  private Claimant.Place place(long cluster, Map<String, String> members) {
+  private Participant.Place place(long cluster, Map<String, String> members) {
     Map<String, String> data = new HashMap<>();
     nodes
         .present()
         .filter(p -> p.data().isIntact() || (p.data().isAbsent() && !p.etcdRunning()))
-        .forEach(p -> data.put(address(p), Party.of(p.data().clusterId(), 0, "").cluster()));
-    data.put(own().address(), Party.of(cluster, 0, "").cluster());
+        .forEach(
+            p -> data.put(address(p), ClusterInstance.of(p.data().clusterId(), 0, "").cluster()));
+    data.put(own().address(), ClusterInstance.of(cluster, 0, "").cluster());
     // If volumes are kept, no machine counts as gone, because its volume may be in use on another
     // machine.
     Set<String> gone =
@@ -142,7 +143,7 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
             .filter(m -> m.state() == CloudMachine.State.GONE && !config.spec().keepsVolume())
             .map(CloudMachine::id)
             .collect(Collectors.toSet());
-    return new Claimant.Place(
+    return new Participant.Place(
         own().address(),
         parts.fingerprint(),
         data,

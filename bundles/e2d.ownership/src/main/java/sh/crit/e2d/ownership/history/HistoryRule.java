@@ -1,9 +1,9 @@
-package sh.crit.e2d.snapshot.internal.rules;
+package sh.crit.e2d.ownership.history;
 
 import java.util.Set;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Diverged;
-import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.history.HistoryRelation.Diverged;
+import sh.crit.e2d.ownership.history.HistoryRelation.Reason;
 
 /**
  * Decides whether a cluster continues the history of backups in its store. The store records which
@@ -95,16 +95,16 @@ public final class HistoryRule {
    *
    * @param serves whether the cluster has a quorum, without which it does not ask the owner
    */
-  public static Identity identity(Identity before, StoreStanding standing, boolean serves) {
-    if (standing.verdict() == StoreStanding.Verdict.OWNER) {
+  public static Identity identity(Identity before, Ownership ownership, boolean serves) {
+    if (ownership.verdict() == Ownership.Verdict.OWNER) {
       return Identity.SETTLED;
     }
-    if (before == Identity.CLONE || standing.finding() == StoreStanding.Finding.COPY) {
+    if (before == Identity.CLONE || ownership.finding() == Ownership.Finding.CLONE) {
       return Identity.CLONE;
     }
     if (!serves) {
       return before;
     }
-    return standing.verdict() == StoreStanding.Verdict.ASKING ? Identity.PENDING : Identity.SETTLED;
+    return ownership.verdict() == Ownership.Verdict.ASKING ? Identity.PENDING : Identity.SETTLED;
   }
 }

@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.node.Participant;
 
 /** The owner has served at a, b and c, where empty nodes run now. */
 class NetworkCopyTest {
@@ -19,7 +21,7 @@ class NetworkCopyTest {
       Map<String, String> recorded, String address, String fingerprint, String... spares) {
     OwnerRecord record =
         new OwnerRecord(
-            Party.of(0xc1, 1, "a").on(Map.of("a", "", "b", "", "c", "")),
+            ClusterInstance.of(0xc1, 1, "a").on(Map.of("a", "", "b", "", "c", "")),
             recorded,
             OwnerRecord.Reason.TIMELINE,
             0,
@@ -33,8 +35,8 @@ class NetworkCopyTest {
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));
-    Claimant.Place place =
-        new Claimant.Place(
+    Participant.Place place =
+        new Participant.Place(
             address,
             fingerprint,
             present,
@@ -42,13 +44,13 @@ class NetworkCopyTest {
             Duration.ofMinutes(5),
             "",
             address.isEmpty() ? Map.of() : Map.of(address, fingerprint));
-    Claimant me =
-        new Claimant(
-            Party.of(0, 0, ""),
-            Claimant.Role.EMPTY,
-            Claimant.Intent.ASK,
+    Participant me =
+        new Participant(
+            ClusterInstance.of(0, 0, ""),
+            Participant.Role.EMPTY,
+            Participant.Intent.ASK,
             place,
-            Claimant.Past.NONE);
+            Participant.Past.NONE);
     return new OwnerMachines(record, me).areGone();
   }
 

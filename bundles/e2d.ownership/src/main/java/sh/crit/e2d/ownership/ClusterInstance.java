@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership;
 
 import java.util.List;
 import java.util.Map;
@@ -17,10 +17,10 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
  *     string. A companion, which accompanies an externally managed etcd, lists none
  * @param node the name of one of the cluster's nodes
  */
-public record Party(
+public record ClusterInstance(
     String cluster, long term, long leftTimeline, Map<String, String> machines, String node) {
   /** Validates the strings, because they are read from a store and appear in messages. */
-  public Party {
+  public ClusterInstance {
     if (!cluster.matches("[0-9a-f]{0,16}")) {
       throw new IllegalArgumentException("not the ID of a cluster");
     }
@@ -28,23 +28,24 @@ public record Party(
     node = node.matches("[\\w.-]{1,255}") ? node : "";
   }
 
-  /** Creates a party without any known machines. */
-  public static Party of(long clusterId, long term, String node) {
-    return new Party(clusterId == 0 ? "" : HexId.format(clusterId), term, 0, Map.of(), node);
+  /** Creates an instance without any known machines. */
+  public static ClusterInstance of(long clusterId, long term, String node) {
+    return new ClusterInstance(
+        clusterId == 0 ? "" : HexId.format(clusterId), term, 0, Map.of(), node);
   }
 
   /** Returns a copy with other members. */
-  public Party on(Map<String, String> members) {
-    return new Party(cluster, term, leftTimeline, members, node);
+  public ClusterInstance on(Map<String, String> members) {
+    return new ClusterInstance(cluster, term, leftTimeline, members, node);
   }
 
   /** Returns a copy with this {@code leftTimeline}; 0 for none. */
-  public Party leaving(long timeline) {
-    return new Party(cluster, term, timeline, machines, node);
+  public ClusterInstance leaving(long timeline) {
+    return new ClusterInstance(cluster, term, timeline, machines, node);
   }
 
   /** Whether both are the same cluster with the same history, although one may be more recent. */
-  public boolean isSame(Party other) {
+  public boolean isSame(ClusterInstance other) {
     return !cluster.isEmpty()
         && cluster.equals(other.cluster)
         && leftTimeline == other.leftTimeline
@@ -52,12 +53,12 @@ public record Party(
         && !other.isRecoveredFrom(this);
   }
 
-  boolean isRecoveredFrom(Party previous) {
+  public boolean isRecoveredFrom(ClusterInstance previous) {
     return cluster.equals(previous.cluster) && RestoreTime.hasJumped(previous.term, 0, term, 0);
   }
 
-  boolean isAmong(List<Party> parties) {
-    return parties.stream().anyMatch(this::isSame);
+  public boolean isAmong(List<ClusterInstance> instances) {
+    return instances.stream().anyMatch(this::isSame);
   }
 
   /** Returns a description for messages. */

@@ -1,8 +1,9 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.time.Duration;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.Participant;
 
 /**
  * Finds out which cluster owns the backup store in {@code snapshot.file}. The store holds a record
@@ -25,5 +26,5 @@ public interface StoreOwnership {
    * Reads the owner's record once, then answers a question, asks the owner or claims the store as
    * needed.
    */
-  StoreStanding turn(Claimant claimant) throws E2dException;
+  Ownership turn(Participant participant) throws E2dException;
 }

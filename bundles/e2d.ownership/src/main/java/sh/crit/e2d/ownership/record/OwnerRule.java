@@ -1,20 +1,22 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant.Mark;
-import sh.crit.e2d.internal.owner.Claimant.Role;
-import sh.crit.e2d.internal.owner.OwnerRecord.Reason;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Mark;
+import sh.crit.e2d.ownership.node.Participant.Role;
+import sh.crit.e2d.ownership.record.OwnerRecord.Reason;
 
 /**
  * Decides which cluster owns a backup store, and whether a node's cluster may serve. The decision
  * is a pure function of the store's owner record and the node's state. A node finds out whether the
  * owner is alive by writing a question into that record, where the owner answers.
  */
-record OwnerRule(OwnerRecord record, Claimant me) {
+record OwnerRule(OwnerRecord record, Participant me) {
   /**
    * The number of a store's first timeline, which is the sequence of backups of its first owner.
    * Lower numbers belong to backups that were written without a timeline.
@@ -40,7 +42,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * @param claim why the store may be claimed; present if the verdict is FREE
    */
   record Ruling(Verdict verdict, Optional<Reason> claim, Finding finding) {
-    static final Ruling COPY = of(Verdict.APART).with(Finding.COPY);
+    static final Ruling CLONE = of(Verdict.APART).with(Finding.CLONE);
 
     static Ruling of(Verdict verdict) {
       return new Ruling(verdict, Optional.empty(), Finding.NONE);
@@ -61,14 +63,14 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * @param skewMillis how far this node's clock is ahead of the owner's; 0 if that is not known
    */
   Ruling decide(OwnerRecord.History history, Answer answer, long skewMillis) {
-    if (me.intent() == Claimant.Intent.ORDER) {
+    if (me.intent() == Participant.Intent.ORDER) {
       return Ruling.free(Reason.ORDER);
     }
     if (isOwner()) {
       return Ruling.of(Verdict.OWNER);
     }
-    if (isCopy()) {
-      return me.role() == Role.EMPTY ? Ruling.of(Verdict.TAKEN) : Ruling.COPY;
+    if (isClone()) {
+      return me.role() == Role.EMPTY ? Ruling.of(Verdict.TAKEN) : Ruling.CLONE;
     }
     return switch (me.role()) {
       case EMPTY -> ofEmpty(answer);
@@ -96,7 +98,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     }
     return hasOwnersData()
         && machines().areOwn()
-        && (!me.isKnownCopy() || me.role() == Role.SERVING);
+        && (!me.isKnownClone() || me.role() == Role.SERVING);
   }
 
   /**
@@ -107,7 +109,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return isOnMachineOf(record.owner())
         && !me.asOwner().isAmong(record.replaced())
         && (me.role() != Role.SERVING || me.past().restored())
-        && (!me.isKnownCopy() || machines().areOwn());
+        && (!me.isKnownClone() || machines().areOwn());
   }
 
   /** Whether this node's cluster is the owner or a clone of it. */
@@ -115,8 +117,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return record.owner().isSame(me.asOwner());
   }
 
-  boolean isCopy() {
-    return me.isKnownCopy() || me.has(Mark.COPY);
+  boolean isClone() {
+    return me.isKnownClone() || me.has(Mark.CLONE);
   }
 
   /**
@@ -124,7 +126,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * which has abandoned the members without a quorum, so their answers do not count.
    */
   boolean asksQuorum() {
-    return !isCopy() && me.party().isRecoveredFrom(record.owner()) && machines().areOwn();
+    return !isClone() && me.instance().isRecoveredFrom(record.owner()) && machines().areOwn();
   }
 
   /**
@@ -135,9 +137,9 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return machines().mayBeOwnAnswer(answer)
         || lacksTimestamp(answer)
         || (answer.withoutQuorum()
-            && !isCopy()
+            && !isClone()
             && me.role() == Role.SERVING
-            && me.party().isRecoveredFrom(record.owner()));
+            && me.instance().isRecoveredFrom(record.owner()));
   }
 
   /**
@@ -171,10 +173,10 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   boolean answersForOwner() {
     return me.role() == Role.DOWN
         && hasOwnersData()
-        && !isCopy()
+        && !isClone()
         && !me.has(Mark.REPLACED)
         && record.exchange().rivals().stream()
-            .noneMatch(rival -> rival.cluster().equals(me.party().cluster()));
+            .noneMatch(rival -> rival.cluster().equals(me.instance().cluster()));
   }
 
   /**
@@ -204,8 +206,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * recovered from that owner, because it is still outdated. A previous owner without a cluster ID
    * is compared by its machines.
    */
-  private boolean continues(Party previous) {
-    Party own = me.party();
+  private boolean continues(ClusterInstance previous) {
+    ClusterInstance own = me.instance();
     return previous.isSame(own)
         || (own.isRecoveredFrom(previous) && !own.isRecoveredFrom(record.owner()))
         || (isOnMachineOf(previous) && !me.past().restored());
@@ -226,7 +228,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   private boolean isPreviousOwner(OwnerRecord.History history) {
-    return isReplaced() || (!hasOwnersData() && me.party().isSame(history.cluster()));
+    return isReplaced() || (!hasOwnersData() && me.instance().isSame(history.cluster()));
   }
 
   /**
@@ -252,8 +254,8 @@ record OwnerRule(OwnerRecord record, Claimant me) {
           .with(certain ? Finding.OUTDATED : Finding.NONE);
     }
     boolean mayReturn =
-        (me.party().isAmong(record.mayReturn()) && !wasDown)
-            || me.party().isSame(history.cluster());
+        (me.instance().isAmong(record.mayReturn()) && !wasDown)
+            || me.instance().isSame(history.cluster());
     Ruling apart = Ruling.of(Verdict.APART);
     Ruling ruling = mayReturn ? byAnswer(answer, apart, Ruling.free(Reason.RETURN)) : apart;
     boolean settled = !dated || (unchecked ? answer == Answer.ALIVE : answer != Answer.PENDING);
@@ -265,17 +267,17 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     if (hasOwnersData()) {
       return machines().areGone()
           ? Ruling.of(Verdict.OWNER)
-          : byAnswer(answer, Ruling.COPY, Ruling.of(Verdict.OWNER));
+          : byAnswer(answer, Ruling.CLONE, Ruling.of(Verdict.OWNER));
     }
-    if (me.party().isRecoveredFrom(record.owner())) {
-      return unlessCopy(
+    if (me.instance().isRecoveredFrom(record.owner())) {
+      return unlessClone(
           !me.knowsMachines() || machines().areOthersGone(),
           answer == Answer.SILENT && wasAnsweredByNonMember() ? Answer.ALIVE : answer);
     }
-    Claimant.Past past = me.past();
+    Participant.Past past = me.past();
     boolean inPlace = !past.instead().isEmpty() && past.instead().equals(record.owner().cluster());
     if (past.restored() && inPlace) {
-      return unlessCopy(machines().areOwn() || machines().areGone(), answer);
+      return unlessClone(machines().areOwn() || machines().areGone(), answer);
     }
     // Only a cluster that was restored from this store or on the owner's machines may claim the
     // store. Any other has unrelated data, so its backups are kept apart, however long the owner is
@@ -292,13 +294,13 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   private boolean wasAnsweredByNonMember() {
     return !machines().areOwn()
         && record.exchange().withoutQuorum()
-        && me.party().isAmong(record.exchange().rivals());
+        && me.instance().isAmong(record.exchange().rivals());
   }
 
-  private static Ruling unlessCopy(boolean proven, Answer answer) {
+  private static Ruling unlessClone(boolean proven, Answer answer) {
     return proven
         ? Ruling.free(Reason.PROOF)
-        : byAnswer(answer, Ruling.COPY, Ruling.free(Reason.SILENCE));
+        : byAnswer(answer, Ruling.CLONE, Ruling.free(Reason.SILENCE));
   }
 
   private Ruling unlessAlive(Answer answer, Verdict ifAlive) {
@@ -315,7 +317,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     };
   }
 
-  boolean isOnMachineOf(Party party) {
-    return party.machines().containsKey(me.place().address());
+  boolean isOnMachineOf(ClusterInstance instance) {
+    return instance.machines().containsKey(me.place().address());
   }
 }

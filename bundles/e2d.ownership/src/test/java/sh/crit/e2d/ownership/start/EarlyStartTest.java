@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.start;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

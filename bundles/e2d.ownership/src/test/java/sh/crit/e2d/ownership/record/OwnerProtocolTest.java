@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,14 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant.Intent;
-import sh.crit.e2d.internal.owner.Claimant.Mark;
-import sh.crit.e2d.internal.owner.Claimant.Past;
-import sh.crit.e2d.internal.owner.Claimant.Role;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Intent;
+import sh.crit.e2d.ownership.node.Participant.Mark;
+import sh.crit.e2d.ownership.node.Participant.Past;
+import sh.crit.e2d.ownership.node.Participant.Role;
 
 /** Cluster c1 owns the store at address a, unless a test says otherwise. */
 class OwnerProtocolTest {
@@ -37,7 +39,8 @@ class OwnerProtocolTest {
 
   private static final class Store implements OwnerProtocol.Ledger {
     Optional<OwnerRecord> record = Optional.empty();
-    OwnerRecord.History history = new OwnerRecord.History(Party.of(0xc1, 1, ""), 2, List.of());
+    OwnerRecord.History history =
+        new OwnerRecord.History(ClusterInstance.of(0xc1, 1, ""), 2, List.of());
 
     @Override
     public Optional<OwnerRecord> read() {
@@ -79,18 +82,19 @@ class OwnerProtocolTest {
       return millis + clockError;
     }
 
-    Claimant claimant() {
+    Participant participant() {
       Map<String, String> machines = new HashMap<>(members);
       machines.replaceAll((at, fingerprint) -> "");
-      Party party = Party.of(cluster, term, address).on(machines).leaving(left);
-      return new Claimant(
-          party,
+      ClusterInstance instance =
+          ClusterInstance.of(cluster, term, address).on(machines).leaving(left);
+      return new Participant(
+          instance,
           role,
           intent,
-          new Claimant.Place(
+          new Participant.Place(
               address,
               members.get(address),
-              Map.of(address, party.cluster()),
+              Map.of(address, instance.cluster()),
               Set.of(),
               Duration.ZERO,
               boot,
@@ -98,19 +102,19 @@ class OwnerProtocolTest {
           past);
     }
 
-    StoreStanding turn() {
-      return assertDoesNotThrow(() -> protocol.turn(store, claimant()));
+    Ownership turn() {
+      return assertDoesNotThrow(() -> protocol.turn(store, participant()));
     }
 
     /** Asks for up to a minute, while these nodes take their turns. */
-    StoreStanding ask(Node... awake) {
-      StoreStanding standing = turn();
-      for (int i = 0; i < 60 && standing.verdict() == Verdict.ASKING; i++) {
+    Ownership ask(Node... awake) {
+      Ownership ownership = turn();
+      for (int i = 0; i < 60 && ownership.verdict() == Verdict.ASKING; i++) {
         millis += 1000;
         Stream.of(awake).forEach(Node::turn);
-        standing = turn();
+        ownership = turn();
       }
-      return standing;
+      return ownership;
     }
   }
 
@@ -135,7 +139,7 @@ class OwnerProtocolTest {
     clone.role = Role.DOWN;
     assertEquals(Verdict.APART, clone.turn().verdict());
     clone.role = Role.SERVING;
-    assertEquals(Finding.COPY, clone.ask(original).finding());
+    assertEquals(Finding.CLONE, clone.ask(original).finding());
     assertEquals(Map.of("a", "machine"), store.record.orElseThrow().fingerprints());
   }
 
@@ -161,7 +165,7 @@ class OwnerProtocolTest {
     store.record = Optional.empty();
     Node clone = new Node(0xc1, "b");
     clone.past = Past.NONE.with(Mark.MOVED);
-    assertEquals(Finding.COPY, clone.ask(original).finding());
+    assertEquals(Finding.CLONE, clone.ask(original).finding());
   }
 
   @Test
@@ -169,7 +173,7 @@ class OwnerProtocolTest {
     Node clone = new Node(0xc1, "b");
     clone.left = 1;
     clone.term = RECOVERED;
-    assertEquals(Finding.COPY, clone.ask().finding());
+    assertEquals(Finding.CLONE, clone.ask().finding());
     assertEquals("cluster c1 (node b)", original.turn().rival());
     clone.intent = Intent.ORDER;
     clone.turn();
@@ -181,7 +185,7 @@ class OwnerProtocolTest {
   void aRestoreInPlaceIsProofOnlyOnTheOwnersMachines() {
     Node clone = new Node(0xc2, "b");
     clone.past = Past.NONE.withRestore(true, true, "c1");
-    assertEquals(Finding.COPY, clone.ask(original).finding());
+    assertEquals(Finding.CLONE, clone.ask(original).finding());
     Node restored = new Node(0xc3, "a");
     restored.past = clone.past;
     assertEquals(Verdict.OWNER, restored.turn().verdict());
@@ -218,7 +222,8 @@ class OwnerProtocolTest {
   void aCopyDoesNotReplaceItsOriginal() {
     store.record = Optional.empty();
     store.history =
-        new OwnerRecord.History(Party.of(0xc2, 1, ""), 2, List.of(Party.of(0xc1, 0, "")));
+        new OwnerRecord.History(
+            ClusterInstance.of(0xc2, 1, ""), 2, List.of(ClusterInstance.of(0xc1, 0, "")));
     original.role = Role.DOWN;
     assertEquals(Verdict.OWNER, original.ask().verdict());
   }
@@ -253,7 +258,8 @@ class OwnerProtocolTest {
   @Test
   void anUndatedSuccessorStopsOnlyAStartOnTheRecordAlone() {
     store.history =
-        new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
+        new OwnerRecord.History(
+            ClusterInstance.of(0xc2, 1, ""), 3, List.of(ClusterInstance.of(0xc1, 0, "")));
     original.past = new Past(false, false, "", 0, millis, Set.of());
     original.turn();
     new Node(0xc2, "y").turn();
@@ -307,7 +313,7 @@ class OwnerProtocolTest {
       }
       clones.forEach(node -> assertNotEquals(Verdict.OWNER, node.turn().verdict()));
     }
-    clones.forEach(node -> assertEquals(Finding.COPY, node.turn().finding()));
+    clones.forEach(node -> assertEquals(Finding.CLONE, node.turn().finding()));
 
     store.record = Optional.empty();
     clones.get(0).left = 2;
@@ -350,7 +356,8 @@ class OwnerProtocolTest {
       long secondsOff, Verdict expected) {
     Node next = successor();
     store.history =
-        new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
+        new OwnerRecord.History(
+            ClusterInstance.of(0xc2, 1, ""), 3, List.of(ClusterInstance.of(0xc1, 0, "")));
     assertEquals(Finding.SERVED_THROUGH, original.ask(next).finding());
     millis += secondsOff * 1000;
     next.turn();
@@ -363,10 +370,10 @@ class OwnerProtocolTest {
     Node clone = new Node(0xc1, "b");
     clone.turn();
     store.history = null;
-    assertEquals(Optional.empty(), clone.protocol.answer(store, clone.claimant()));
+    assertEquals(Optional.empty(), clone.protocol.answer(store, clone.participant()));
     assertEquals(
         Finding.UNLISTED,
-        original.protocol.answer(store, original.claimant()).orElseThrow().finding());
+        original.protocol.answer(store, original.participant()).orElseThrow().finding());
     assertFalse(store.record.orElseThrow().exchange().isOpen());
   }
 

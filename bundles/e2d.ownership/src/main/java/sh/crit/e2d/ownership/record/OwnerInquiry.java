@@ -1,9 +1,10 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import sh.crit.e2d.internal.owner.OwnerRule.Answer;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.record.OwnerRule.Answer;
 
 /**
  * Tracks one node's attempts to find out whether the cluster that owns the backup store is alive.
@@ -77,8 +78,8 @@ final class OwnerInquiry {
 
   /** Handles a read of the store, and returns what is known about the owner. */
   Answer read(OwnerRecord.Exchange exchange, OwnerRule rule, long begunNanos, long nowNanos) {
-    Claimant me = rule.me();
-    boolean empty = me.role() == Claimant.Role.EMPTY;
+    Participant me = rule.me();
+    boolean empty = me.role() == Participant.Role.EMPTY;
     if (isAnsweredIn(exchange)) {
       lastSeenNanos = OptionalLong.of(nowNanos);
       restart();

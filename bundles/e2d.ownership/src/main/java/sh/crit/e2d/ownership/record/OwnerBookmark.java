@@ -1,11 +1,12 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.node.Participant.Role;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
@@ -22,7 +23,7 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
    * Whether a node of the owning cluster may save this record as a bookmark. The bookmark detects a
    * new owner, because any cluster that wants the store has to change the record.
    */
-  public static boolean fits(OwnerRecord record, Claimant me) {
+  public static boolean fits(OwnerRecord record, Participant me) {
     return me.role() == Role.SERVING
         && me.knowsMachines()
         && new OwnerRule(record, me).hasOwnersData()
@@ -34,7 +35,7 @@ public record OwnerBookmark(String cluster, ObjectLink link, String content, boo
    * Whether another member has written the record. Each writer adds only its own boot ID, so
    * another node's boot ID proves this.
    */
-  public static boolean isShared(OwnerRecord record, Claimant me) {
+  public static boolean isShared(OwnerRecord record, Participant me) {
     return record.boots().keySet().stream().anyMatch(at -> !at.equals(me.place().address()));
   }
 

@@ -1,7 +1,8 @@
-package sh.crit.e2d.internal.cluster;
+package sh.crit.e2d.ownership;
 
 import java.util.Set;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
  * What a node has found out about which cluster owns the backup store. A node checks whether the
@@ -15,7 +16,7 @@ import sh.crit.e2d.api.model.CloudMachine;
  * @param rival another running cluster that uses the same store, for display; empty for none
  * @param finding additional evidence that the node has to remember
  */
-public record StoreStanding(
+public record Ownership(
     Verdict verdict,
     String owner,
     RestoreTrace trace,
@@ -25,10 +26,10 @@ public record StoreStanding(
     String rival,
     Finding finding) {
   /** The result if the node has no store, or if the store has no backups of any cluster. */
-  public static final StoreStanding VACANT = of(Verdict.VACANT, "");
+  public static final Ownership VACANT = of(Verdict.VACANT, "");
 
   /** There is no verdict yet, because the backups are still being listed. */
-  public static final StoreStanding LISTING = of(Verdict.ASKING, "").with(Finding.UNLISTED);
+  public static final Ownership LISTING = of(Verdict.ASKING, "").with(Finding.UNLISTED);
 
   /** The evidence behind a verdict, in the cases where that evidence has lasting consequences. */
   public enum Finding {
@@ -36,7 +37,7 @@ public record StoreStanding(
     /** Only the ownership record was read. The listing of backups may still contradict it. */
     UNLISTED,
     /** This cluster runs on a copy of an owner's data, and that owner has answered. */
-    COPY,
+    CLONE,
     /** This cluster kept serving while another replaced it, so it is also allowed to restart. */
     SERVED_THROUGH,
     /** This cluster had been replaced before it started, and the replacing cluster has answered. */
@@ -63,25 +64,18 @@ public record StoreStanding(
   }
 
   /** Returns a result that has only a verdict and an owner. */
-  public static StoreStanding of(Verdict verdict, String owner) {
-    return new StoreStanding(
-        verdict,
-        owner,
-        RestoreTrace.NONE,
-        Set.of(),
-        Set.of(),
-        false,
-        "",
-        StoreStanding.Finding.NONE);
+  public static Ownership of(Verdict verdict, String owner) {
+    return new Ownership(
+        verdict, owner, RestoreTrace.NONE, Set.of(), Set.of(), false, "", Ownership.Finding.NONE);
   }
 
   /** Returns a copy that records that this node has had to ask whether an owner is alive. */
-  public StoreStanding afterAsking() {
-    return new StoreStanding(verdict, owner, trace, replaced, machines, true, rival, finding);
+  public Ownership afterAsking() {
+    return new Ownership(verdict, owner, trace, replaced, machines, true, rival, finding);
   }
 
   /** Returns a copy with another finding. */
-  public StoreStanding with(Finding other) {
-    return new StoreStanding(verdict, owner, trace, replaced, machines, asked, rival, other);
+  public Ownership with(Finding other) {
+    return new Ownership(verdict, owner, trace, replaced, machines, asked, rival, other);
   }
 }

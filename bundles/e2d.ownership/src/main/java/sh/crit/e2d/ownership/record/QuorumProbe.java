@@ -1,10 +1,10 @@
-package sh.crit.e2d.internal.owner;
+package sh.crit.e2d.ownership.record;
 
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
-import sh.crit.e2d.internal.owner.Claimant.Intent;
-import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.Participant.Intent;
+import sh.crit.e2d.ownership.record.OwnerRecord.Exchange;
 
 /**
  * Finds out whether a node's cluster has a quorum elsewhere, by writing a question into the backup
@@ -17,7 +17,7 @@ final class QuorumProbe {
   Verdict turn(OwnerProtocol.Ledger ledger, OwnerRule rule, long begunNanos, LongSupplier nanos)
       throws E2dException {
     OwnerRecord record = rule.record();
-    if (rule.isCopy() || !record.owner().cluster().equals(rule.me().party().cluster())) {
+    if (rule.isClone() || !record.owner().cluster().equals(rule.me().instance().cluster())) {
       return Verdict.VACANT;
     }
     OwnerRule.Answer answer = inquiry.read(record.quorum(), rule, begunNanos, nanos.getAsLong());
