@@ -13,8 +13,8 @@ import sh.crit.e2d.ownership.Ownership;
  * @param store which cluster owns the backup store
  * @param sinceNanos when the search for a successor began, which is when a majority of the members
  *     was reachable; any time spent loading e2d's own code is added
- * @param outranked the IDs of other clusters whose nodes were reachable while this node's cluster
- *     was serving and owned the store
+ * @param servedBeside the IDs of other clusters whose nodes were reachable while this node's
+ *     cluster was serving and owned the store
  * @param startedFirst whether e2d's launcher started etcd before this search, and etcd has since
  *     served at most while e2d was loading and for a few seconds more
  */
@@ -22,34 +22,8 @@ public record SuccessorSigns(
     Map<HostPort, Occupant> addresses,
     Fact<Ownership> store,
     long sinceNanos,
-    Set<Long> outranked,
+    Set<Long> servedBeside,
     boolean startedFirst) {
-  /**
-   * The reason in a decision to wait for signs of a successor. The core OSGi bundle polls for the
-   * signs only while the current decision has this reason.
-   */
-  public static final String AWAITED =
-      "this cluster may have been restored on other nodes while it was off";
-
-  /** The reason in a decision to stop an etcd that the launcher has started. */
-  public static final String FOUND =
-      "other nodes run a restored cluster that may have replaced this one";
-
-  /**
-   * The reason in a decision to wait for the backup store's owner to answer through the store. A
-   * node without data queries the owner only while its decision has this reason or {@code
-   * OWNER_LIVES}.
-   */
-  public static final String OWNER_ASKED = "another cluster may own the backup store";
-
-  /** The reason in a decision to wait for the operator, after the store's owner has answered. */
-  public static final String OWNER_LIVES = "another cluster owns the backup store";
-
-  /**
-   * The reason in a decision to delay etcd's start until this cluster owns the backup store. The
-   * core OSGi bundle takes ownership only while the current decision has this reason.
-   */
-  public static final String CLAIMING = "this cluster is taking the backup store over";
 
   /** The signs of a node that has no store and has not probed any address. */
   public static final SuccessorSigns NONE =

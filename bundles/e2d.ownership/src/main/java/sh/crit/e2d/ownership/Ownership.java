@@ -1,5 +1,6 @@
 package sh.crit.e2d.ownership;
 
+import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
@@ -13,7 +14,7 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
  * @param replaced the IDs of the clusters that the owner has replaced
  * @param machines the {@link CloudMachine#id}s of the owner's members, as far as they are known
  * @param asked whether this node has had to ask whether the owner is alive
- * @param rival another running cluster that uses the same store, for display; empty for none
+ * @param rival another running cluster that uses the same store
  * @param finding additional evidence that the node has to remember
  */
 public record Ownership(
@@ -23,7 +24,7 @@ public record Ownership(
     Set<Long> replaced,
     Set<String> machines,
     boolean asked,
-    String rival,
+    Optional<ClusterInstance> rival,
     Finding finding) {
   /** The result if the node has no store, or if the store has no backups of any cluster. */
   public static final Ownership VACANT = of(Verdict.VACANT, "");
@@ -36,7 +37,7 @@ public record Ownership(
     NONE,
     /** Only the ownership record was read. The listing of backups may still contradict it. */
     UNLISTED,
-    /** This cluster runs on a copy of an owner's data, and that owner has answered. */
+    /** This cluster runs on a clone of an owner's data, and that owner has answered. */
     CLONE,
     /** This cluster kept serving while another replaced it, so it is also allowed to restart. */
     SERVED_THROUGH,
@@ -66,7 +67,19 @@ public record Ownership(
   /** Returns a result that has only a verdict and an owner. */
   public static Ownership of(Verdict verdict, String owner) {
     return new Ownership(
-        verdict, owner, RestoreTrace.NONE, Set.of(), Set.of(), false, "", Ownership.Finding.NONE);
+        verdict,
+        owner,
+        RestoreTrace.NONE,
+        Set.of(),
+        Set.of(),
+        false,
+        Optional.empty(),
+        Finding.NONE);
+  }
+
+  /** Whether both the owner's record and the listing of backups show this cluster as the owner. */
+  public boolean isOwner() {
+    return verdict == Verdict.OWNER && finding != Finding.UNLISTED;
   }
 
   /** Returns a copy that records that this node has had to ask whether an owner is alive. */

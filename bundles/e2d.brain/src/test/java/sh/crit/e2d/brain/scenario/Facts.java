@@ -274,7 +274,14 @@ final class Facts {
     restored =
         known(
             new Ownership(
-                verdict, "cluster c9", trace, Set.of(), Set.of(), true, "", Ownership.Finding.NONE),
+                verdict,
+                "cluster c9",
+                trace,
+                Set.of(),
+                Set.of(),
+                true,
+                Optional.empty(),
+                Ownership.Finding.NONE),
             Duration.ZERO);
   }
 

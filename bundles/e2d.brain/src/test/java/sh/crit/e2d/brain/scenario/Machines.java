@@ -85,7 +85,7 @@ final class Machines {
         Set.of(),
         ids,
         true,
-        "",
+        Optional.empty(),
         Ownership.Finding.NONE);
   }
 

@@ -58,14 +58,7 @@ public record Participant(
      * The node started etcd based only on the owner's record, before it had listed the store's
      * backups.
      */
-    UNLISTED,
-    /** The node has recorded locally that another cluster has replaced its cluster. */
-    REPLACED,
-    /**
-     * The node checked the store before it started etcd. If the store is a directory, the real
-     * store may have been mounted there only after that check.
-     */
-    CHECKED
+    UNLISTED
   }
 
   /**
@@ -94,6 +87,13 @@ public record Participant(
     /** The value for a node that knows no machines, such as a companion. */
     public static final Place UNKNOWN =
         new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of());
+
+    /**
+     * Returns the node's address and fingerprint, which distinguish it from a clone of its disk.
+     */
+    public HomeMachine machine() {
+      return HomeMachine.of(address, fingerprint);
+    }
   }
 
   /**
@@ -102,32 +102,32 @@ public record Participant(
    * @param restored whether the cluster was restored, and has stored no backup in this store since
    * @param fromHere whether it was restored from the backups in this store
    * @param instead the cluster that it has replaced on an operator's command; or empty
-   * @param servedMillis {@link Long#MAX_VALUE} if the cluster was replaced while it served. Other
-   *     values mean nothing, because the clocks of two sites cannot be compared
-   * @param startedMillis when etcd was started without an answer from the store, if the cluster has
-   *     not owned the store since; otherwise 0. With {@link Mark#CHECKED}, when etcd was last
-   *     started
    */
   public record Past(
       boolean restored,
       boolean fromHere,
       String instead,
-      long servedMillis,
-      long startedMillis,
+      OwnerState state,
+      EtcdStart start,
       Set<Mark> marks) {
     /** The value for a cluster without a relevant past. */
-    public static final Past NONE = new Past(false, false, "", 0, 0, Set.of());
+    public static final Past NONE =
+        new Past(false, false, "", OwnerState.CURRENT, EtcdStart.CONFIRMED, Set.of());
 
     /** Returns a copy with other facts about a restore. */
     public Past withRestore(boolean restored, boolean fromHere, String instead) {
-      return new Past(restored, fromHere, instead, servedMillis, startedMillis, marks);
+      return new Past(restored, fromHere, instead, state, start, marks);
     }
 
     /** Returns a copy with one more mark. */
     public Past with(Mark mark) {
       Set<Mark> all = EnumSet.of(mark);
       all.addAll(marks);
-      return new Past(restored, fromHere, instead, servedMillis, startedMillis, Set.copyOf(all));
+      return new Past(restored, fromHere, instead, state, start, Set.copyOf(all));
+    }
+
+    public Past with(OwnerState next, EtcdStart how) {
+      return new Past(restored, fromHere, instead, next, how, marks);
     }
   }
 

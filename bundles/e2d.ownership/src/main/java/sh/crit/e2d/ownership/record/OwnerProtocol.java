@@ -375,7 +375,7 @@ public final class OwnerProtocol {
             .filter(id -> !id.isEmpty())
             .collect(Collectors.toUnmodifiableSet()),
         inquiry.hasAsked(),
-        rivals.stream().map(ClusterInstance::describe).findFirst().orElse(""),
+        rivals.stream().findFirst(),
         Ownership.Finding.NONE);
   }
 }

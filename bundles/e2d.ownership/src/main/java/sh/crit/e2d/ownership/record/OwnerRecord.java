@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.ClusterInstance;
@@ -18,7 +19,7 @@ import sh.crit.e2d.ownership.node.Participant;
  * answered in the meantime.
  *
  * @param fingerprints the fingerprints of the machines on which the owner has served, by address
- * @param millis when the owner claimed the store, by its own clock
+ * @param millis when the owner claimed the store, by its own clock; 0 if unknown
  * @param timeline the highest timeline in the store when the owner last wrote the record. A
  *     timeline is a numbered sequence of backups, and each new owner begins one
  * @param replaced previous owners, latest first. A stopped node with their data checks for a
@@ -283,9 +284,10 @@ public record OwnerRecord(
         .servedAt(participant.place());
   }
 
-  /** When a previous owner was replaced; 0 if that is not known. */
-  long replacedAt(ClusterInstance previous) {
-    return replacedMillis.getOrDefault(key(previous), millis);
+  /** When a previous owner was replaced, or else the time of the last claim; empty if unknown. */
+  OptionalLong replacedAt(Optional<ClusterInstance> previous) {
+    long time = previous.map(one -> replacedMillis.get(key(one))).orElse(millis);
+    return time == 0 ? OptionalLong.empty() : OptionalLong.of(time);
   }
 
   /**
@@ -297,11 +299,8 @@ public record OwnerRecord(
     Map<String, Long> times = new HashMap<>();
     for (ClusterInstance previous : replaced) {
       boolean served = !owner.cluster().isEmpty() || replacedMillis.containsKey(key(previous));
-      if (served
-          && replacedAt(previous) != 0
-          && !previous.cluster().isEmpty()
-          && !previous.isSame(next)) {
-        times.put(key(previous), replacedAt(previous));
+      if (served && !previous.cluster().isEmpty() && !previous.isSame(next)) {
+        replacedAt(Optional.of(previous)).ifPresent(time -> times.put(key(previous), time));
       }
     }
     return times;

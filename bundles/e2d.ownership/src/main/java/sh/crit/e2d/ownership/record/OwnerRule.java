@@ -2,10 +2,13 @@ package sh.crit.e2d.ownership.record;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.EtcdStart;
+import sh.crit.e2d.ownership.node.OwnerState;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.node.Participant.Mark;
 import sh.crit.e2d.ownership.node.Participant.Role;
@@ -91,7 +94,7 @@ record OwnerRule(OwnerRecord record, Participant me) {
     if (record.owner().cluster().isEmpty()) {
       return isOwnClaim();
     }
-    if (me.has(Mark.REPLACED) && record.reason() == Reason.TIMELINE) {
+    if (knowsSuccessor() && record.reason() == Reason.TIMELINE) {
       // This cluster was replaced, and is listed as the owner only because the successor's record
       // was lost before the successor's first backup.
       return false;
@@ -110,6 +113,10 @@ record OwnerRule(OwnerRecord record, Participant me) {
         && !me.asOwner().isAmong(record.replaced())
         && (me.role() != Role.SERVING || me.past().restored())
         && (!me.isKnownClone() || machines().areOwn());
+  }
+
+  private boolean knowsSuccessor() {
+    return me.past().state().replacedBy().isPresent();
   }
 
   /** Whether this node's cluster is the owner or a clone of it. */
@@ -174,7 +181,7 @@ record OwnerRule(OwnerRecord record, Participant me) {
     return me.role() == Role.DOWN
         && hasOwnersData()
         && !isClone()
-        && !me.has(Mark.REPLACED)
+        && !knowsSuccessor()
         && record.exchange().rivals().stream()
             .noneMatch(rival -> rival.cluster().equals(me.instance().cluster()));
   }
@@ -191,7 +198,7 @@ record OwnerRule(OwnerRecord record, Participant me) {
   }
 
   private Ruling ofDown(Answer answer) {
-    if (!isReplaced() || me.past().servedMillis() == Long.MAX_VALUE) {
+    if (!isReplaced() || me.past().state() instanceof OwnerState.ServedThrough) {
       return Ruling.of(Verdict.APART);
     }
     return hasSuccessorServed() ? Ruling.of(Verdict.TAKEN) : unlessAlive(answer, Verdict.TAKEN);
@@ -236,16 +243,12 @@ record OwnerRule(OwnerRecord record, Participant me) {
    * is never stopped, and may get its store back.
    */
   private Ruling ofPreviousOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
-    long started = me.past().startedMillis();
-    long replaced =
-        record.replaced().stream()
-            .filter(this::continues)
-            .findFirst()
-            .map(record::replacedAt)
-            .orElse(record.millis());
-    boolean dated = replaced != 0;
-    boolean unchecked = started != 0 && !me.has(Mark.CHECKED);
-    boolean wasDown = dated ? started != 0 && started > replaced + skewMillis : unchecked;
+    EtcdStart start = me.past().start();
+    OptionalLong replaced =
+        record.replacedAt(record.replaced().stream().filter(this::continues).findFirst());
+    boolean dated = replaced.isPresent();
+    boolean unchecked = start.isUnchecked();
+    boolean wasDown = dated ? start.isAfter(replaced.getAsLong() + skewMillis) : unchecked;
     if (wasDown && isReplaced() && hasSuccessorServed()) {
       // While a node is asking, it reads the record every second. Any delay in reading the answer
       // counts as clock skew, and could hide that the cluster started after its replacement.
@@ -259,7 +262,7 @@ record OwnerRule(OwnerRecord record, Participant me) {
     Ruling apart = Ruling.of(Verdict.APART);
     Ruling ruling = mayReturn ? byAnswer(answer, apart, Ruling.free(Reason.RETURN)) : apart;
     boolean settled = !dated || (unchecked ? answer == Answer.ALIVE : answer != Answer.PENDING);
-    boolean servedThrough = started == 0 || (!wasDown && settled);
+    boolean servedThrough = start instanceof EtcdStart.Confirmed || (!wasDown && settled);
     return servedThrough ? ruling.with(Finding.SERVED_THROUGH) : ruling;
   }
 

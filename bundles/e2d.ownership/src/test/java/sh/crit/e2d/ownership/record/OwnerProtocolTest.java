@@ -22,6 +22,8 @@ import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.EtcdStart;
+import sh.crit.e2d.ownership.node.OwnerState;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.node.Participant.Intent;
 import sh.crit.e2d.ownership.node.Participant.Mark;
@@ -123,6 +125,10 @@ class OwnerProtocolTest {
     assertEquals(Verdict.OWNER, original.turn().verdict());
   }
 
+  private static Past uncheckedAt(long millis) {
+    return Past.NONE.with(OwnerState.CURRENT, new EtcdStart.Unchecked(millis));
+  }
+
   private Node successor() {
     assertEquals(Verdict.OWNER, new Node(0, "y").ask().verdict());
     Node next = new Node(0xc2, "y");
@@ -214,7 +220,8 @@ class OwnerProtocolTest {
     new Node(0, "z").ask();
     assertEquals(Verdict.TAKEN, original.ask().verdict());
     store.record = Optional.empty();
-    original.past = Past.NONE.with(Mark.REPLACED);
+    original.past =
+        Past.NONE.with(new OwnerState.Replaced("cluster c2", false), EtcdStart.CONFIRMED);
     assertNotEquals(Verdict.OWNER, original.ask().verdict());
   }
 
@@ -238,7 +245,7 @@ class OwnerProtocolTest {
   void aWrongClockDoesNotDecideWhichCameFirst(long daysWrong, long secondsUp, Finding expected) {
     Node next = successor();
     original.clockError = daysWrong * DAY;
-    original.past = new Past(false, false, "", 0, original.clock() - secondsUp * 1000, Set.of());
+    original.past = uncheckedAt(original.clock() - secondsUp * 1000);
     assertEquals(Finding.NONE, original.turn().finding());
     next.turn();
     assertEquals(expected, original.turn().finding());
@@ -248,7 +255,7 @@ class OwnerProtocolTest {
   void aStartSecondsAfterTheClaimIsFoundByAskingAtShortIntervals() {
     Node next = successor();
     long claimed = store.record.orElseThrow().millis();
-    original.past = new Past(false, false, "", 0, claimed + 5000, Set.of());
+    original.past = uncheckedAt(claimed + 5000);
     assertEquals(Verdict.ASKING, original.turn().verdict());
     next.turn();
     millis += StoreOwnership.ASKING_INTERVAL.toMillis();
@@ -260,7 +267,7 @@ class OwnerProtocolTest {
     store.history =
         new OwnerRecord.History(
             ClusterInstance.of(0xc2, 1, ""), 3, List.of(ClusterInstance.of(0xc1, 0, "")));
-    original.past = new Past(false, false, "", 0, millis, Set.of());
+    original.past = uncheckedAt(millis);
     original.turn();
     new Node(0xc2, "y").turn();
     assertEquals(Finding.NONE, original.turn().finding());
@@ -327,10 +334,13 @@ class OwnerProtocolTest {
   void anUnreachableSuccessorSettlesOnlyAStartThatTheStoreAllowed(
       boolean checked, Finding expected) {
     millis += 60_000;
-    Past started = new Past(false, false, "", 0, millis, Set.of());
+    Past started =
+        Past.NONE.with(
+            OwnerState.CURRENT,
+            checked ? new EtcdStart.OnDirectory(millis) : new EtcdStart.Unchecked(millis));
     successor();
     original.intent = Intent.ASK;
-    original.past = checked ? started.with(Mark.CHECKED) : started;
+    original.past = started;
     for (int second = 0; second < 60 && original.turn().finding() == Finding.NONE; second++) {
       millis += 1000;
     }
@@ -340,7 +350,7 @@ class OwnerProtocolTest {
   @Test
   void aLaterClaimOfTheSuccessorDoesNotHideWhenItBegan() {
     Node next = successor();
-    original.past = new Past(false, false, "", 0, millis, Set.of());
+    original.past = uncheckedAt(millis);
     millis += 60_000;
     next.term = RECOVERED;
     assertEquals(Verdict.OWNER, next.ask().verdict());

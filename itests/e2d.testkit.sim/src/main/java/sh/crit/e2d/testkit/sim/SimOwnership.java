@@ -7,6 +7,7 @@ import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.ownership.record.OwnerProtocol;
@@ -26,13 +27,10 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
    * The files on a machine's disk, including the backup bundle's note that the cluster is a copy.
    */
   record Saved(
-      OwnerMemory.Content content,
-      boolean startedFirst,
-      boolean copy,
-      Optional<Bookmark> bookmark) {
-    static final Saved NONE = new Saved(OwnerMemory.Content.NONE, false, false, Optional.empty());
+      NodeOwnership content, boolean startedFirst, boolean copy, Optional<Bookmark> bookmark) {
+    static final Saved NONE = new Saved(NodeOwnership.NONE, false, false, Optional.empty());
 
-    Saved with(OwnerMemory.Content next, boolean first) {
+    Saved with(NodeOwnership next, boolean first) {
       return new Saved(next, first, copy, bookmark);
     }
   }
@@ -151,7 +149,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   }
 
   @Override
-  public OwnerMemory.Content load() {
+  public NodeOwnership load() {
     return machine.diskContent().owner().content();
   }
 
@@ -161,7 +159,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   }
 
   @Override
-  public void save(OwnerMemory.Content content, boolean startedFirst) {
+  public void save(NodeOwnership content, boolean startedFirst) {
     if (!machine.diskContent().isFull()) {
       machine.diskContent().owner(machine.diskContent().owner().with(content, startedFirst));
     }

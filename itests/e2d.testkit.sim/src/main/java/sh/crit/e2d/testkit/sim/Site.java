@@ -2,12 +2,12 @@ package sh.crit.e2d.testkit.sim;
 
 import java.util.List;
 import java.util.function.Predicate;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /** Machines that find only each other, and share nothing with another site but the store. */
 final class Site {
@@ -164,10 +164,8 @@ final class Site {
 
   boolean waitsForOperation() {
     return machines.stream()
-        .allMatch(m ->
-            m.snapshot()
-                .filter(s -> s.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
-                .isPresent());
+        .allMatch(
+            m -> m.snapshot().filter(s -> s.decision().start() == StartVerdict.REFUSE).isPresent());
   }
 
   /** Whether all of its nodes have found this out about the store. */

@@ -68,6 +68,7 @@ public final class DecisionBuilder {
         decision.step(),
         all,
         decision.refused(),
+        decision.start(),
         decision.memory());
   }
 

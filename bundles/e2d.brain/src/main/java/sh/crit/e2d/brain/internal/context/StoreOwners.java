@@ -5,7 +5,6 @@ import java.util.Optional;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
@@ -15,9 +14,10 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
-import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**
  * Keeps a node from restoring or starting a cluster while another cluster owns the backup store
@@ -28,6 +28,8 @@ public final class StoreOwners {
   private static final String COPY =
       "to clone it, set snapshot.restoreFrom to its store"
           + " and snapshot.file to a different one";
+
+  private static final String OWNER_LIVES = "another cluster owns the backup store";
 
   private StoreOwners() {}
 
@@ -61,22 +63,22 @@ public final class StoreOwners {
 
   /** If the store is free, waits until this cluster has taken ownership of it. */
   public static Optional<Decision> claim(RuleContext context) {
-    return is(context, Verdict.FREE)
+    return verdict(context) == StartVerdict.CLAIM
         ? Optional.of(
             wait(
                 context,
-                SuccessorSigns.CLAIMING,
+                StartVerdict.CLAIM,
                 WaitingState.MOMENT.of("the backup store to record this cluster as its owner")))
         : Optional.empty();
   }
 
   /** Waits while the store's owner still has time to answer, and refuses if that owner is alive. */
   public static Optional<Decision> whileOwned(RuleContext context) {
-    return is(context, Verdict.ASKING)
+    return verdict(context) == StartVerdict.AWAIT_OWNER
         ? Optional.of(
             wait(
                 context,
-                SuccessorSigns.OWNER_ASKED,
+                StartVerdict.AWAIT_OWNER,
                 WaitingState.OWNER_ASKED.of(owner(context) + BackupState.TO_ANSWER)))
         : refuse(context);
   }
@@ -86,8 +88,7 @@ public final class StoreOwners {
    * stays stopped, even while the other members still have a quorum.
    */
   public static Optional<Decision> stopReplaced(RuleContext context) {
-    if (!is(context, Verdict.TAKEN)
-        || context.store().value().orElseThrow().finding() != Finding.OUTDATED) {
+    if (verdict(context) != StartVerdict.STOP) {
       return Optional.empty();
     }
     return Optional.of(
@@ -97,6 +98,7 @@ public final class StoreOwners {
                     NodeStatus.DEGRADED,
                     owner(context) + " had replaced this cluster before it started",
                     new Step.StopReplaced())
+                .because(StartVerdict.STOP)
             : replacedBy(context, owner(context)));
   }
 
@@ -139,12 +141,13 @@ public final class StoreOwners {
   private static Decision replacedBy(RuleContext context, String successor) {
     return new DecisionBuilder(context, Situation.STORE_OWNED)
         .refuse(
-            SuccessorSigns.OWNER_LIVES,
+            OWNER_LIVES,
             List.of(
                 "etcd stays stopped, because "
                     + successor
                     + " has replaced this one while it was down"),
-            WaitingState.REPLACED.of());
+            WaitingState.REPLACED.of())
+        .because(StartVerdict.REFUSE);
   }
 
   /** Refuses while another cluster is known to own the store. */
@@ -156,7 +159,8 @@ public final class StoreOwners {
     if (context.data().isIntact()) {
       return Optional.of(replacedBy(context, owner(context)));
     }
-    String rival = context.store().value().orElseThrow().rival();
+    String rival =
+        context.store().value().orElseThrow().rival().map(ClusterInstance::describe).orElse("");
     String end =
         rival.isEmpty()
             ? "the restore also begins when that cluster has not answered for "
@@ -165,10 +169,12 @@ public final class StoreOwners {
                 + rival
                 + ", which shared the store, run e2d restore with its backup afterwards";
     return Optional.of(
-        builder.refuse(
-            SuccessorSigns.OWNER_LIVES,
-            List.of("nothing is restored, because the backups belong to " + owner(context)),
-            WaitingState.STORE_TAKEN.of(COPY, end)));
+        builder
+            .refuse(
+                OWNER_LIVES,
+                List.of("nothing is restored, because the backups belong to " + owner(context)),
+                WaitingState.STORE_TAKEN.of(COPY, end))
+            .because(StartVerdict.REFUSE));
   }
 
   /** Whether the store records this node's cluster as its owner. */
@@ -177,11 +183,11 @@ public final class StoreOwners {
   }
 
   /** Whether the other node's cluster is known not to have replaced this node's cluster. */
-  public static boolean outranks(RuleContext context, NodeInfo other) {
+  public static boolean isNoSuccessor(RuleContext context, NodeInfo other) {
     long cluster = other.data().clusterId();
     boolean claims = other.owner().filter(o -> o.state() == OwnerInfo.State.OWNER).isPresent();
     return successorOf(other).isPresent()
-        || (!claims && context.seen().peers().signs().outranked().contains(cluster))
+        || (!claims && context.seen().peers().signs().servedBeside().contains(cluster))
         || (isOwner(context) && context.store().value().orElseThrow().replaced().contains(cluster));
   }
 
@@ -198,17 +204,26 @@ public final class StoreOwners {
     String owner = "the backup store to report its owner: " + context.store().problem();
     return wait(
         context,
-        SuccessorSigns.OWNER_ASKED,
+        StartVerdict.AWAIT_OWNER,
         context.store().isPending()
             ? WaitingState.MOMENT.of(owner)
             : WaitingState.OWNER_UNKNOWN.of(owner, COPY));
   }
 
-  private static Decision wait(RuleContext context, String reason, Awaited what) {
+  private static Decision wait(RuleContext context, StartVerdict verdict, Awaited what) {
+    String reason =
+        verdict == StartVerdict.CLAIM
+            ? "this cluster is taking the backup store over"
+            : "another cluster may own the backup store";
     boolean failed = context.store().value().isEmpty() && !context.store().isPending();
     NodeStatus busy = context.data().isIntact() ? NodeStatus.STARTING : NodeStatus.RESTORING;
     return new DecisionBuilder(context, Situation.STORE_OWNED)
-        .wait(failed ? NodeStatus.WAITING : busy, reason, List.of(what));
+        .wait(failed ? NodeStatus.WAITING : busy, reason, List.of(what))
+        .because(verdict);
+  }
+
+  private static StartVerdict verdict(RuleContext context) {
+    return context.store().value().map(StartVerdict::of).orElse(StartVerdict.PROCEED);
   }
 
   private static boolean is(RuleContext context, Verdict verdict) {

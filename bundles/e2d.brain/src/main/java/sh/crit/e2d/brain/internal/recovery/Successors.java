@@ -12,7 +12,6 @@ import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
@@ -27,6 +26,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**
  * Detects successors, which are clusters that have replaced this one. While a cluster was switched
@@ -80,7 +80,11 @@ public final class Successors {
     return context.etcd().running()
         ? Optional.of(
             new DecisionBuilder(context, Situation.TWO_CLUSTERS)
-                .step(NodeStatus.DEGRADED, SuccessorSigns.FOUND, new Step.StopReplaced()))
+                .step(
+                    NodeStatus.DEGRADED,
+                    "other nodes run a restored cluster that may have replaced this one",
+                    new Step.StopReplaced())
+                .because(StartVerdict.SUCCESSOR_FOUND))
         : refuse(context);
   }
 
@@ -88,7 +92,7 @@ public final class Successors {
     return sameToken(context)
         .filter(p -> context.clusterPeers().contains(p) || mayBeRestored(context, p.data()))
         .filter(p -> p.data().isIntact() && p.data().clusterId() != context.data().clusterId())
-        .filter(p -> !StoreOwners.outranks(context, p) && !isLeftover(context, p))
+        .filter(p -> !StoreOwners.isNoSuccessor(context, p) && !isLeftover(context, p))
         .map(NodeInfo::data);
   }
 
@@ -155,7 +159,11 @@ public final class Successors {
         ? Optional.empty()
         : Optional.of(
             new DecisionBuilder(context, situation)
-                .wait(NodeStatus.WAITING, SuccessorSigns.AWAITED, waits));
+                .wait(
+                    NodeStatus.WAITING,
+                    "this cluster may have been restored on other nodes while it was off",
+                    waits)
+                .because(StartVerdict.SEARCH));
   }
 
   /**

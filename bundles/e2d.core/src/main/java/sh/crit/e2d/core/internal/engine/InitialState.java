@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.engine.observe.DataPoller;
-import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 
 /**
  * The state that the engine starts with, as read from disk.
@@ -18,10 +18,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
  * @param data describes the data directory; empty while etcd runs, because etcd must then be asked
  */
 record InitialState(
-    NodeState state,
-    Optional<DataDescriptor> data,
-    OwnerMemory.Content owner,
-    boolean startedFirst) {
+    NodeState state, Optional<DataDescriptor> data, NodeOwnership owner, boolean startedFirst) {
   private static final Logger LOG = LoggerFactory.getLogger(InitialState.class);
   private static final int NAME_DIGITS = 8;
 
@@ -75,7 +72,7 @@ record InitialState(
     Path aside = parts.data().moveAside("template");
     LOG.warn("the data belongs to another machine and has no client writes; moved to {}", aside);
     return new InitialState(
-        fresh, Optional.of(DataPoller.inspect(parts.data())), OwnerMemory.Content.NONE, false);
+        fresh, Optional.of(DataPoller.inspect(parts.data())), NodeOwnership.NONE, false);
   }
 
   /**

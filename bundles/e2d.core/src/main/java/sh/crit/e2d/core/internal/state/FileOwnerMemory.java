@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -12,6 +14,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.ownership.node.EtcdStart;
+import sh.crit.e2d.ownership.node.HomeMachine;
+import sh.crit.e2d.ownership.node.NodeOwnership;
+import sh.crit.e2d.ownership.node.OwnerState;
 
 /**
  * Saves what the node knows about the cluster that owns its backup store, in a file with one value
@@ -21,28 +27,78 @@ import sh.crit.e2d.internal.files.NodeFiles;
 public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(FileOwnerMemory.class);
 
+  /** Stands for ServedThrough in the third line, and for an undated start in the fourth. */
+  private static final long ALWAYS = Long.MAX_VALUE;
+
+  private static final String JOINED = "joined";
+
   @Override
-  public OwnerMemory.Content load() {
+  public NodeOwnership load() {
     try {
       List<String> lines = new ArrayList<>(Files.readAllLines(files.storeOwner()));
-      lines.addAll(List.of("", "", "", ""));
-      return new OwnerMemory.Content(
-          lines.get(0),
-          HexId.parse(lines.get(1)),
-          Long.parseLong(lines.get(2)),
-          Long.parseLong(lines.get(3)),
-          lines.get(4),
-          Boolean.parseBoolean(lines.get(5)),
-          lines.get(6),
-          Stream.of(lines.get(7).split(",", -1))
-              .filter(id -> !id.isEmpty())
-              .map(HexId::parse)
-              .collect(Collectors.toUnmodifiableSet()),
-          lines.get(8).isEmpty() ? 0 : Long.parseLong(lines.get(8)));
+      lines.addAll(Collections.nCopies(4, ""));
+      return parse(lines);
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
       LOG.trace("nothing is known of the store's owner", e);
-      return OwnerMemory.Content.NONE;
+      return NodeOwnership.NONE;
     }
+  }
+
+  private static NodeOwnership parse(List<String> lines) {
+    long started = Long.parseLong(lines.get(3));
+    EtcdStart unchecked =
+        started == ALWAYS ? new EtcdStart.Undated() : new EtcdStart.Unchecked(started);
+    long onDirectory = lines.get(8).isEmpty() ? 0 : Long.parseLong(lines.get(8));
+    return new NodeOwnership(
+        lines.get(0),
+        HexId.parse(lines.get(1)),
+        state(lines),
+        started == 0 ? EtcdStart.CONFIRMED : unchecked,
+        false,
+        onDirectory == 0 ? OptionalLong.empty() : OptionalLong.of(onDirectory),
+        switch (lines.get(6)) {
+          case "" -> HomeMachine.UNKNOWN;
+          case JOINED -> new HomeMachine.Joined();
+          default -> new HomeMachine.At(lines.get(6));
+        },
+        Stream.of(lines.get(7).split(",", -1))
+            .filter(id -> !id.isEmpty())
+            .map(HexId::parse)
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static OwnerState state(List<String> lines) {
+    String successor = lines.get(4);
+    if (!successor.isEmpty()) {
+      return Boolean.parseBoolean(lines.get(5))
+          ? new OwnerState.Stopped(successor)
+          : new OwnerState.Replaced(successor, false);
+    }
+    return Long.parseLong(lines.get(2)) == ALWAYS
+        ? new OwnerState.ServedThrough()
+        : OwnerState.CURRENT;
+  }
+
+  private static String format(NodeOwnership known) {
+    OwnerState state = known.state();
+    long started =
+        known.start() instanceof EtcdStart.Unchecked(long millis) ? Math.max(1, millis) : 0;
+    return String.join(
+        "\n",
+        known.store(),
+        HexId.format(known.cluster()),
+        Long.toString(state instanceof OwnerState.ServedThrough ? ALWAYS : 0),
+        Long.toString(known.start() instanceof EtcdStart.Undated ? ALWAYS : started),
+        state.replacedBy().orElse(""),
+        Boolean.toString(state instanceof OwnerState.Stopped),
+        switch (known.home()) {
+          case HomeMachine.Unknown _ -> "";
+          case HomeMachine.Joined _ -> JOINED;
+          case HomeMachine.At at -> at.machine();
+        },
+        known.servedBeside().stream().map(HexId::format).collect(Collectors.joining(",")),
+        Long.toString(known.directoryStart().orElse(0)),
+        "");
   }
 
   @Override
@@ -51,29 +107,14 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
   }
 
   @Override
-  public void save(OwnerMemory.Content content, boolean startedFirst) {
+  public void save(NodeOwnership known, boolean startedFirst) {
     Path file = files.storeOwner();
     try {
-      if (content.store().isEmpty()) {
+      if (known.store().isEmpty()) {
         Files.deleteIfExists(file);
         Files.deleteIfExists(files.ownerBookmark());
-      } else if (Files.isDirectory(files.home())) {
-        if (!content.equals(load())) {
-          DurableFile.replace(
-              file,
-              String.join(
-                  "\n",
-                  content.store(),
-                  HexId.format(content.cluster()),
-                  Long.toString(content.servedMillis()),
-                  Long.toString(content.startedMillis()),
-                  content.replacedBy(),
-                  Boolean.toString(content.stopped()),
-                  content.home(),
-                  content.outranked().stream().map(HexId::format).collect(Collectors.joining(",")),
-                  Long.toString(content.coldStartMillis()),
-                  ""));
-        }
+      } else if (Files.isDirectory(files.home()) && !known.equals(load())) {
+        DurableFile.replace(file, format(known));
       }
       if (!startedFirst) {
         Files.deleteIfExists(files.etcdFirst());

@@ -144,7 +144,7 @@ final class WritingParts {
       known.status().reportIncident(what);
       queue.request(BackupCause.CHANGES_BROKEN);
     });
-    made.onRollback(store.history::reportRollback);
+    made.onRollback(store.history::reportDivergence);
     return made;
   }
 

@@ -15,6 +15,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.ownership.history.TimelineChoice;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -127,12 +128,12 @@ public final class BackupMaker {
     if (history.isDiverged() && before.divergedHead().isEmpty() && majority.findsDifference()) {
       history.reportDamagedMember();
     }
-    BackupPlacement.Side side =
-        placement.side(
+    TimelineChoice side =
+        placement.choose(
             catalog, before, member.origin(), cause == BackupCause.REPLACE_NEWER, this::marker);
     // List the store again. While this node waited for the cluster that owns the store to answer,
     // another node may have begun a new timeline (sequence of backups).
-    Listing listing = side == BackupPlacement.Side.CONTINUES ? before : catalog.listing();
+    Listing listing = side == TimelineChoice.CONTINUES ? before : catalog.listing();
     listing =
         listing.seenFrom(
             history.viewpoint().withDiverged(history.isDiverged() || history.isUnknown()));
@@ -143,8 +144,7 @@ public final class BackupMaker {
     return made;
   }
 
-  private record Task(
-      BackupCause cause, BackupPlacement.Side side, EtcdCluster.MemberStatus source) {
+  private record Task(BackupCause cause, TimelineChoice side, EtcdCluster.MemberStatus source) {
     boolean doubtsChanges() {
       return cause == BackupCause.CHANGES_BROKEN || cause == BackupCause.CHANGES_OVERDUE;
     }
@@ -221,13 +221,13 @@ public final class BackupMaker {
     boolean jumped =
         own.filter(last -> history.inspector().hasJumped(last.origin(), now)).isPresent();
     // The recorder of incremental backups may have found a rollback since the side was chosen.
-    boolean stale = task.side() == BackupPlacement.Side.CONTINUES && before.viewpoint().diverged();
-    if (task.side() == BackupPlacement.Side.DIVERGED || (stale && !ordered)) {
+    boolean stale = task.side() == TimelineChoice.CONTINUES && before.viewpoint().diverged();
+    if (task.side() == TimelineChoice.DIVERGED || (stale && !ordered)) {
       return NextTimeline.diverged(before, now, rolledBack || jumped);
     }
     Optional<Entry> head = own.filter(last -> own.equals(before.head()) && !jumped);
     if (head.isPresent() && rolledBack && !ordered) {
-      history.reportRollback(head.get());
+      history.reportDivergence(head.get());
       return NextTimeline.diverged(before.seenFrom(history.viewpoint()), now, true);
     }
     Optional<Timeline> held =

@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.ownership.history.TimelineChoice;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
@@ -85,7 +86,7 @@ public record FileBackup(
 
   private Timeline first(Catalog catalog, Listing listing, Origin state, StoreOwner.Marker marker)
       throws E2dException {
-    return placement.side(catalog, listing, state, false, marker) == BackupPlacement.Side.DIVERGED
+    return placement.choose(catalog, listing, state, false, marker) == TimelineChoice.DIVERGED
         ? NextTimeline.diverged(listing, state, false)
         : NextTimeline.begin(listing, state, false, marker);
   }

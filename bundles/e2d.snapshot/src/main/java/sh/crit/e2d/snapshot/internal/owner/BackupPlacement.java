@@ -7,7 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.history.HistoryRelation;
+import sh.crit.e2d.ownership.history.HistoryRule.Head;
+import sh.crit.e2d.ownership.history.TimelineChoice;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.node.Participant.Intent;
 import sh.crit.e2d.ownership.node.Participant.Role;
@@ -19,9 +23,9 @@ import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
- * Decides whether a backup goes into the store's history, which is the sequence of backups that
- * restores use. This depends on whether the cluster owns the store and continues that history, so
- * both are checked first. Thread-safe.
+ * Gathers the facts for a {@link TimelineChoice}: whether a backup goes into the store's history,
+ * which is the sequence of backups that restores use. This depends on whether the cluster owns the
+ * store and continues that history, so both are checked first. Thread-safe.
  *
  * @param hasCore whether the core bundle reports which machines the cluster runs on, in which case
  *     a backup waits for that report
@@ -29,16 +33,6 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupPlacement.class);
   private static final Duration TIMEOUT = StoreOwnership.TIME_TO_ANSWER.multipliedBy(2);
-
-  /** Where the next backup of a cluster goes. */
-  public enum Side {
-    /** To the current timeline of the history that restores use. */
-    CONTINUES,
-    /** To a new timeline, which restores use as soon as the backup is verified. */
-    BEGINS,
-    /** To a diverged timeline, separate from the history that restores use. */
-    DIVERGED
-  }
 
   public HistoryTracker history() {
     return owner.history();
@@ -50,28 +44,25 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
    *
    * @param ordered whether the operator wants restores to use this cluster
    */
-  public Side side(Catalog catalog, Listing listing, Origin now, boolean ordered, Marker marker)
+  public TimelineChoice choose(
+      Catalog catalog, Listing listing, Origin now, boolean ordered, Marker marker)
       throws E2dException {
     owner.saw(listing);
     awaitCore(catalog);
-    boolean current = StoreOwner.isCurrent(listing, owner.review(listing, now.instance()));
-    if (listing.head().isEmpty()) {
-      return history().isDiverged() && !ordered ? Side.DIVERGED : Side.BEGINS;
-    }
-    if (current && !ordered) {
+    ClusterInstance cluster = owner.review(listing, now.instance());
+    Head head = HistoryTracker.head(listing, cluster);
+    HistoryRelation before = history().relation();
+    boolean owns = false;
+    if (TimelineChoice.needsOwnership(head, ordered)) {
+      owns = settle(catalog, listing, now, ordered, marker) == Verdict.OWNER;
+    } else if (head != Head.NONE) {
       confirm(catalog, listing, now, marker);
-      return history().continues() ? Side.CONTINUES : Side.DIVERGED;
     }
-    boolean wasClone = history().inspector().isClone();
-    if (settle(catalog, listing, now, ordered, marker) != Verdict.OWNER) {
-      return Side.DIVERGED;
+    TimelineChoice choice = TimelineChoice.of(head, before, history().relation(), owns, ordered);
+    if (choice == TimelineChoice.FORKS) {
+      history().reportDivergence(listing.head().orElseThrow());
     }
-    if (ordered && wasClone && history().continues()) {
-      // Report a rollback, so that the clone begins a new timeline. It must not append to the
-      // timeline of the cluster that it was cloned from.
-      history().reportRollback(listing.head().orElseThrow());
-    }
-    return history().continues() ? Side.CONTINUES : Side.BEGINS;
+    return choice;
   }
 
   private void awaitCore(Catalog catalog) throws E2dException {

@@ -97,9 +97,10 @@ public final class HistoryTracker {
   }
 
   /**
-   * Reports that the cluster lacks writes that are in this backup or in its incremental backups.
+   * Reports that the cluster does not continue this backup's timeline, because it was rolled back
+   * or is a clone that has taken the store.
    */
-  public synchronized void reportRollback(Entry backup) {
+  public synchronized void reportDivergence(Entry backup) {
     if (!backup.origin().timeline().diverged()) {
       reported = backup.origin().timeline().number();
       clusterId = backup.origin().clusterId();
@@ -114,7 +115,7 @@ public final class HistoryTracker {
     if (informed
         && head(listing, cluster) == Head.SAME_ID
         && inspector.hasOwnRollback(listing, cluster)) {
-      reportRollback(listing.head().orElseThrow());
+      reportDivergence(listing.head().orElseThrow());
     }
   }
 

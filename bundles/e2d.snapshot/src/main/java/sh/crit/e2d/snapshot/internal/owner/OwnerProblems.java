@@ -46,14 +46,18 @@ record OwnerProblems(String url, HistoryInspector inspector, Points points) {
                   .formatted(ownership.owner(), own.cluster())
               + TAKE_OVER);
     }
-    String clone =
-        ownership.rival().contains(own.cluster()) ? ", and may be a clone of this one" : "";
-    return ownership.rival().isEmpty()
-        ? ""
-        : line(
-            BackupProblems.STILL_OWNER
-                + "%s also uses it%s. Stop one of them, or give it another snapshot.file. This warning then clears within two minutes"
-                    .formatted(ownership.rival(), clone));
+    return ownership
+        .rival()
+        .map(rival ->
+            line(
+                BackupProblems.STILL_OWNER
+                    + "%s also uses it%s. Stop one of them, or give it another snapshot.file. This warning then clears within two minutes"
+                        .formatted(
+                            rival.describe(),
+                            rival.cluster().equals(own.cluster())
+                                ? ", and may be a clone of this one"
+                                : "")))
+        .orElse("");
   }
 
   /** Formats a warning. The URL comes last, because alerts truncate long lines. */

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +22,8 @@ import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.EtcdStart;
+import sh.crit.e2d.ownership.node.OwnerState;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
@@ -304,7 +305,8 @@ class StoreOwnerTest {
     Bench next = successor();
     next.backup(next.node(), 5000);
     Participant.Past late =
-        new Participant.Past(false, false, "", Long.MAX_VALUE, first.timing.millis(), Set.of());
+        Participant.Past.NONE.with(
+            new OwnerState.ServedThrough(), new EtcdStart.Unchecked(first.timing.millis()));
     Participant stale =
         new Participant(
             ClusterInstance.of(0xc1, 3, "n1"),

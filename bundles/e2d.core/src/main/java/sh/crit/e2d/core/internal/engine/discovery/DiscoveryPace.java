@@ -12,9 +12,9 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**
  * Throttles discovery, so that a waiting node stays within its cloud's rate limit. The node polls
@@ -115,8 +115,7 @@ public final class DiscoveryPace {
     }
     Optional<RecoveryBallot> promise = next.memory().quorumLoss().promise();
     boolean promises = promise.isPresent() && !promise.equals(last.memory().quorumLoss().promise());
-    boolean claims =
-        next.reason().equals(SuccessorSigns.CLAIMING) && !next.reason().equals(last.reason());
+    boolean claims = next.start() == StartVerdict.CLAIM && last.start() != StartVerdict.CLAIM;
     return promises || claims;
   }
 }

@@ -5,16 +5,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.ownership.node.MemberStates;
 
 /**
  * Matches the etcd members of this node's cluster to their e2d nodes, and evaluates what those
@@ -86,7 +90,7 @@ public final class MemberNodes {
   }
 
   /** The other members' nodes that were recently reachable. */
-  public Stream<NodeInfo> others() {
+  private Stream<NodeInfo> others() {
     return members().stream().flatMap(member -> presentAs(member).stream());
   }
 
@@ -106,30 +110,36 @@ public final class MemberNodes {
         .findFirst();
   }
 
-  public boolean isAnyOther(OwnerInfo.State state) {
-    return others().flatMap(node -> node.owner().stream()).anyMatch(info -> info.state() == state);
+  public MemberStates states() {
+    List<Member> voters = members().stream().filter(member -> !member.learner()).toList();
+    return new MemberStates(
+        quorum().isPresent(),
+        voters.size(),
+        voters.stream().anyMatch(this::isSelf),
+        states(voters.stream().flatMap(member -> presentAs(member).stream())),
+        states(others()).contains(OwnerInfo.State.COPY));
   }
 
-  /** Whether a majority of the voters is in one of these states. This node's is {@code own}. */
-  public boolean isMajority(Set<OwnerInfo.State> states, OwnerInfo.State own) {
-    List<Member> voters = members().stream().filter(member -> !member.learner()).toList();
-    long count =
-        voters.stream()
-            .map(m ->
-                isSelf(m)
-                    ? Optional.of(own)
-                    : presentAs(m).flatMap(NodeInfo::owner).map(OwnerInfo::state))
-            .flatMap(Optional::stream)
-            .filter(states::contains)
-            .count();
-    return count > voters.size() / 2;
+  private static List<OwnerInfo.State> states(Stream<NodeInfo> nodes) {
+    return nodes.flatMap(node -> node.owner().stream()).map(OwnerInfo::state).toList();
+  }
+
+  /** Whether the engine's decision starts etcd while the cluster has no running quorum. */
+  public boolean startsCold() {
+    return at.decision()
+            .step()
+            .filter(s -> s instanceof Step.StartExisting || s instanceof Step.Recover)
+            .isPresent()
+        && at.seen().cluster().value().isEmpty()
+        && others().noneMatch(node -> node.status() == NodeStatus.RUNNING);
   }
 
   /** The IDs of the other clusters whose data the reachable nodes have. */
-  public Stream<Long> otherClusterIds() {
+  public Set<Long> otherClusterIds() {
     return present()
         .map(NodeInfo::data)
         .filter(data -> data.isIntact() && data.clusterId() != cluster)
-        .map(DataDescriptor::clusterId);
+        .map(DataDescriptor::clusterId)
+        .collect(Collectors.toSet());
   }
 }

@@ -190,7 +190,7 @@ public final class Observer {
                 discovered.fact(),
                 process.running() ? offers.verifiedSightings(sightings, state, config) : sightings,
                 heartbeat.heartbeats(),
-                successors.signs(ownership, owner.outranked(), owner.isStartedFirst()),
+                successors.signs(ownership, owner.servedBeside(), owner.isStartedFirst()),
                 platform.report()),
             cluster.fact(),
             backup(config, state),

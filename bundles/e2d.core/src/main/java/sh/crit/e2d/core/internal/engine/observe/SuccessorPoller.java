@@ -18,6 +18,7 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.owner.LoadingPause;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**
  * Probes the discovered addresses for a successor: a cluster that has replaced this node's cluster.
@@ -48,7 +49,7 @@ public final class SuccessorPoller {
     this.loading = new LoadingPause(parts.scheduler(), parts.owner().loadedClasses());
   }
 
-  SuccessorSigns signs(Fact<Ownership> store, Set<Long> outranked, boolean startedFirst) {
+  SuccessorSigns signs(Fact<Ownership> store, Set<Long> servedBeside, boolean startedFirst) {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
@@ -61,12 +62,12 @@ public final class SuccessorPoller {
             || found.containsValue(Occupant.ETCD);
     since.ifPresent(began -> since = OptionalLong.of(began + loading.take(pending)));
     return new SuccessorSigns(
-        found, store, since.orElse(parts.scheduler().nanos()), outranked, startedFirst);
+        found, store, since.orElse(parts.scheduler().nanos()), servedBeside, startedFirst);
   }
 
   /** Starts the probes that are due, if the engine is waiting for their results. */
   void poll(EngineConfig config, EngineState at) {
-    if (!at.decision().reason().equals(SuccessorSigns.AWAITED)) {
+    if (at.decision().start() != StartVerdict.SEARCH) {
       if (at.decision().status() != NodeStatus.STARTING && since.isPresent()) {
         forget();
       }

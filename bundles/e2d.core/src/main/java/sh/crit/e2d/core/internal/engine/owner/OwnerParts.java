@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.core.internal.engine.discovery.MachineId;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
+import sh.crit.e2d.ownership.node.HomeMachine;
 import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /**
@@ -49,8 +50,8 @@ public record OwnerParts(
   }
 
   /** Returns this node's address and fingerprint, which distinguish it from a clone of its disk. */
-  String home(String peerUrl) {
-    return address(peerUrl) + " " + fingerprint;
+  HomeMachine home(String peerUrl) {
+    return HomeMachine.of(address(peerUrl), fingerprint);
   }
 
   /**

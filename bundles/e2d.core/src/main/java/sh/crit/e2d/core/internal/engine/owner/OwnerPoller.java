@@ -15,19 +15,22 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
 import sh.crit.e2d.core.internal.engine.observe.SuccessorPoller;
-import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.ownership.Ownership;
-import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.EtcdStart;
+import sh.crit.e2d.ownership.node.MemberStates;
+import sh.crit.e2d.ownership.node.NodeEvent;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**
- * Tracks which cluster owns the backup store. Updates the {@link OwnerKnowledge} from the store's
+ * Tracks which cluster owns the backup store. Updates the {@link NodeOwnership} from the store's
  * answers, the members' gossip and the command {@code e2d takeover}, and saves it to disk. Used on
  * the decision thread only.
  */
@@ -47,7 +50,7 @@ public final class OwnerPoller {
   private final Runnable onNews;
   private final OwnerTurns turns;
   private final LoadingPause loading;
-  private OwnerKnowledge known = OwnerKnowledge.of(Content.NONE);
+  private NodeOwnership known = NodeOwnership.NONE;
   private boolean startedFirst;
 
   /**
@@ -57,12 +60,6 @@ public final class OwnerPoller {
   private OptionalLong listeningSince = OptionalLong.empty();
 
   private OptionalLong startedNanos = OptionalLong.empty();
-
-  /**
-   * Whether {@code e2d takeover} overrides the store's answers. Reset once the cluster has a
-   * quorum.
-   */
-  private boolean ordered;
 
   /**
    * The ID of the takeover command that was run on this node. It is gossiped, and each other member
@@ -79,7 +76,7 @@ public final class OwnerPoller {
    */
   private boolean saveDue;
 
-  private Content saved = Content.NONE;
+  private NodeOwnership saved = NodeOwnership.NONE;
 
   public OwnerPoller(EngineParts parts, Runnable onNews) {
     this.parts = parts.owner();
@@ -87,13 +84,12 @@ public final class OwnerPoller {
     this.onNews = onNews;
     this.turns = new OwnerTurns(this.parts, scheduler, onNews);
     this.loading = new LoadingPause(scheduler, this.parts.loadedClasses());
-    forget();
   }
 
   /** Initializes the poller with the knowledge that the last run of e2d saved. */
-  public void begin(Content content, boolean first) {
-    known = OwnerKnowledge.of(content);
-    saved = content;
+  public void begin(NodeOwnership loaded, boolean first) {
+    known = loaded;
+    saved = loaded;
     startedFirst = first;
   }
 
@@ -102,14 +98,9 @@ public final class OwnerPoller {
     return startedFirst;
   }
 
-  private void forget() {
-    turns.forget();
-    endStoreTakeover();
-  }
-
-  private void endStoreTakeover() {
-    ordered = false;
-    ownStoreTakeover = "";
+  private void report(NodeEvent event) {
+    known = known.next(event);
+    ownStoreTakeover = known.isTakenOver() ? ownStoreTakeover : "";
   }
 
   /** Returns what is known about the store's owner, from the view of this node's cluster. */
@@ -120,18 +111,11 @@ public final class OwnerPoller {
       return SuccessorSigns.NONE.store();
     }
     takeAnswer();
-    long now = scheduler.nanos();
-    if (ordered || known.isReplaced()) {
-      Ownership settled =
-          Ownership.of(ordered ? Verdict.OWNER : Verdict.TAKEN, known.saved().replacedBy())
-              .afterAsking();
-      return new Fact.Known<>(
-          known.saved().stopped() ? settled.with(Finding.OUTDATED) : settled,
-          OwnerTurns.SOURCE,
-          now);
+    Optional<Ownership> overriding = known.overriding();
+    if (overriding.isPresent()) {
+      return new Fact.Known<>(overriding.get(), OwnerTurns.SOURCE, scheduler.nanos());
     }
-
-    return known.saved().cluster() == 0 && turns.is(Verdict.TAKEN) ? turns.last() : turns.current();
+    return known.cluster() == 0 && turns.is(Verdict.TAKEN) ? turns.last() : turns.current();
   }
 
   /**
@@ -145,40 +129,31 @@ public final class OwnerPoller {
             d.isIntact()
                 ? d.clusterId()
                 : state.inPlaceRestore().map(InPlaceRestoreRecord::clusterId).orElse(0L))
-        .orElse(known.saved().cluster());
+        .orElse(known.cluster());
   }
 
   /** Resets the knowledge if the store or the cluster has changed. */
   private void follow(EngineConfig config, long cluster) {
     String store =
         config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
-    Content before = known.saved();
-    if (!store.equals(before.store()) || cluster != before.cluster()) {
-      known = known.startingOver(store, cluster);
-      forget();
+    if (!store.equals(known.store()) || cluster != known.cluster()) {
+      turns.forget();
     }
-    if (!store.isEmpty() && known.saved().home().isEmpty()) {
-      known = known.at(parts.home(config.peerUrl()));
-    }
+    report(new NodeEvent.Inspected(store, cluster, parts.home(config.peerUrl())));
   }
 
   private void takeAnswer() {
     boolean owned = turns.is(Verdict.OWNER);
     Optional<Ownership> answer = turns.takeAnswer();
-    if (owned && turns.is(Verdict.TAKEN)) {
-      endStoreTakeover();
-    }
     saveDue |= answer.isPresent();
-    if (answer.isPresent() && !ordered) {
-      known = known.after(answer.get());
-    }
+    answer.ifPresent(ownership -> report(new NodeEvent.Answered(ownership, owned)));
   }
 
   /**
    * The other clusters whose nodes were reachable while this cluster served as the store's owner.
    */
-  public Set<Long> outranked() {
-    return known.saved().outranked();
+  public Set<Long> servedBeside() {
+    return known.servedBeside();
   }
 
   /** Returns the ownership information that this node gossips to its peers. */
@@ -186,8 +161,8 @@ public final class OwnerPoller {
     return new OwnerInfo(
         parts.address(config.peerUrl()),
         parts.fingerprint(),
-        known.state(turns.current().value()),
-        known.saved().replacedBy(),
+        known.announced(turns.current().value()),
+        known.state().replacedBy().orElse(""),
         ownStoreTakeover);
   }
 
@@ -198,13 +173,13 @@ public final class OwnerPoller {
     if (startedFirst) {
       noteEarlyStart(config, at);
     }
-    if (known.saved().cluster() == 0 && at.seen().cluster().value().isPresent()) {
-      forget();
-      if (at.decision().step().filter(Step.Join.class::isInstance).isPresent()) {
-        known = known.joining();
-      }
-    } else if (!known.saved().store().isEmpty()) {
-      MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
+    if (known.cluster() == 0 && at.seen().cluster().value().isPresent()) {
+      turns.forget();
+      report(
+          new NodeEvent.ClusterFound(
+              at.decision().step().filter(Step.Join.class::isInstance).isPresent()));
+    } else if (!known.store().isEmpty()) {
+      MemberNodes nodes = new MemberNodes(config, at, known.cluster());
       noteStart(config, at, nodes);
       noteMembers(config, nodes);
       turns.poll(new Participants(config, at, parts, nodes), known);
@@ -223,15 +198,16 @@ public final class OwnerPoller {
       return;
     }
     boolean awaitsQuorum = etcd.adopted() && listeningSince.isEmpty();
-    if (awaitsQuorum && !ordered && !config.backupUrl().isEmpty()) {
+    if (awaitsQuorum && !known.isTakenOver() && !config.backupUrl().isEmpty()) {
       if (startedNanos.isEmpty()) {
         startedNanos = OptionalLong.of(at.atNanos());
-        known =
-            known.startedAt(at.seen().wallMillis(), Optional.empty(), config.hasDirectoryStore());
+        report(
+            new NodeEvent.Started(
+                at.seen().wallMillis(), Optional.empty(), config.hasDirectoryStore()));
       }
-      known = known.startedFirst();
+      report(new NodeEvent.StartedEarly());
     }
-    MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
+    MemberNodes nodes = new MemberNodes(config, at, known.cluster());
     if (nodes.quorum().isPresent()
         && (awaitsQuorum
             || nodes.present().anyMatch(node -> node.status() == NodeStatus.RESTORING))) {
@@ -251,7 +227,7 @@ public final class OwnerPoller {
   private boolean hasListened(EngineState at) {
     return at.atNanos() - listeningSince.orElse(at.atNanos()) > LISTENING.toNanos()
         && !at.seen().peers().signs().store().isPending()
-        && !at.decision().reason().equals(SuccessorSigns.FOUND);
+        && at.decision().start() != StartVerdict.SUCCESSOR_FOUND;
   }
 
   /**
@@ -262,48 +238,46 @@ public final class OwnerPoller {
   private void noteStart(EngineConfig config, EngineState at, MemberNodes nodes) {
     boolean starts =
         !startedNanos.equals(OptionalLong.of(at.atNanos()))
-            && !ordered
-            && known.startsCold(at, nodes);
+            && known.tracksStart()
+            && nodes.startsCold();
     if (starts) {
       startedNanos = OptionalLong.of(at.atNanos());
-      known =
-          known.startedAt(
+      report(
+          new NodeEvent.Started(
               at.seen().wallMillis(),
               at.seen().peers().signs().store().value(),
-              config.hasDirectoryStore());
-    } else if (isStartDated() && startedNanos.isPresent()) {
+              config.hasDirectoryStore()));
+    } else if (startedNanos.isPresent()) {
       long millis =
           scheduler
               .wallClock()
               .minusNanos(scheduler.nanos() - startedNanos.getAsLong())
               .toEpochMilli();
-      if (Math.abs(millis - known.startMillis()) > CLOCK_STEP_MILLIS) {
-        known = known.redated(millis);
+      if (isMisdated(millis)) {
+        report(new NodeEvent.Redated(millis));
       }
     }
   }
 
-  /**
-   * Whether the start time is a real timestamp, rather than 0 or a placeholder. If the launcher
-   * started etcd, the placeholder stays until the cluster has a quorum and the store names it as
-   * the owner.
-   */
-  private boolean isStartDated() {
-    return known.startMillis() == Long.MAX_VALUE
-        ? listeningSince.isPresent() && turns.is(Verdict.OWNER)
-        : known.startMillis() != 0;
+  /** The launcher's start stays undated until the cluster has a quorum and owns the store. */
+  private boolean isMisdated(long millis) {
+    EtcdStart start = known.lastStart();
+    return switch (start) {
+      case EtcdStart.Confirmed _ -> false;
+      case EtcdStart.Undated _ -> listeningSince.isPresent() && turns.is(Verdict.OWNER);
+      default ->
+          start.isAfter(millis + CLOCK_STEP_MILLIS) || !start.isAfter(millis - CLOCK_STEP_MILLIS);
+    };
   }
 
   private void noteMembers(EngineConfig config, MemberNodes nodes) {
     Optional<Ownership> ownership = turns.current().value();
-    if (!ordered) {
-      known = known.afterPeerAnnouncements(nodes, ownership);
-    }
-    if (nodes.quorum().isPresent()) {
-      endStoreTakeover();
-      if (ownership.isPresent() && !startedFirst) {
-        known = known.servingAt(parts.home(config.peerUrl()), nodes, ownership.get());
-      }
+    MemberStates members = nodes.states();
+    report(new NodeEvent.Gossiped(members, ownership));
+    if (members.quorum() && ownership.isPresent() && !startedFirst) {
+      report(
+          new NodeEvent.Served(
+              parts.home(config.peerUrl()), nodes.otherClusterIds(), ownership.get()));
     }
   }
 
@@ -312,7 +286,7 @@ public final class OwnerPoller {
    * own store directory, or no access to the store.
    */
   private void repeatStoreTakeover(MemberNodes nodes) {
-    if (known.isReplaced() || turns.is(Verdict.ASKING)) {
+    if (known.state().replacedBy().isPresent() || turns.is(Verdict.ASKING)) {
       nodes
           .firstAnnounced(OwnerInfo::takeover)
           .filter(id -> !id.equals(repeatedStoreTakeover))
@@ -327,7 +301,7 @@ public final class OwnerPoller {
     if (saving || (!saveDue && saved.equals(known.saved()))) {
       return;
     }
-    Content content = known.saved();
+    NodeOwnership content = known.saved();
     boolean first = startedFirst && listeningSince.isEmpty();
     scheduler.callBrief(
         OwnerTurns.SOURCE,
@@ -356,8 +330,7 @@ public final class OwnerPoller {
     turns.once(
         Participant.Intent.ORDER,
         result -> {
-          ordered = true;
-          known = known.ordered();
+          report(new NodeEvent.Ordered());
           then.run();
           onNews.run();
         });

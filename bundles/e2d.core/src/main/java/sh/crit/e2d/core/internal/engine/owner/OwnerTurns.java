@@ -16,6 +16,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.StoreOwnership;
 
@@ -138,7 +139,7 @@ final class OwnerTurns {
    * Runs a turn if one is due, or if this node's description (its {@code Participant}) has changed.
    * Building the description takes time, so an idle, healthy node does it only when a turn is due.
    */
-  void poll(Participants self, OwnerKnowledge known) {
+  void poll(Participants self, NodeOwnership known) {
     Duration interval = isAwaited() ? StoreOwnership.ASKING_INTERVAL : StoreOwnership.INTERVAL;
     List<Member> members =
         self.at()

@@ -8,35 +8,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.brain.Situation;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
-import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
-import sh.crit.e2d.ownership.node.Participant.Intent;
-import sh.crit.e2d.ownership.node.Participant.Role;
 
 /** Describes this node for the protocol that decides which cluster owns the backup store. */
 record Participants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
   /**
-   * Describes this node as a participant: a participant in the ownership protocol.
-   *
    * @param lastTerm the last known Raft term, used if etcd has no quorum and reports no term
    */
-  Participant of(OwnerKnowledge known, long lastTerm) {
-    long cluster = known.saved().cluster();
-    Optional<ClusterReading> quorum = nodes.quorum();
-    Role down = cluster == 0 ? Role.EMPTY : Role.DOWN;
+  Participant of(NodeOwnership known, long lastTerm) {
+    long cluster = known.cluster();
     long term =
-        quorum
+        nodes
+            .quorum()
             .map(ClusterReading::term)
             .or(() -> at.seen().etcd().data().value().map(DataDescriptor::term))
             .filter(reported -> reported != 0)
@@ -48,31 +41,11 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
       fingerprints.put(host.address(), host.fingerprint());
     }
     fingerprints.put(own().address(), parts.fingerprint());
-    return new Participant(
+    return known.participant(
         ClusterInstance.of(cluster, term, at.seen().self().name()).on(machines),
-        quorum.isPresent() ? Role.SERVING : down,
-        intent(known.saved()),
         place(cluster, fingerprints),
-        known.past(nodes, parts.home(config.peerUrl())));
-  }
-
-  /**
-   * Chooses whether this node only watches the store's owner, asks whether the owner is alive, or
-   * claims the store. A node that is about to join a cluster does not ask, because it could mistake
-   * its own cluster's answer for that of a competing cluster.
-   */
-  private Intent intent(OwnerMemory.Content known) {
-    if (known.stopped()) {
-      return Intent.WATCH;
-    }
-    if (nodes.quorum().isPresent() || at.decision().reason().equals(SuccessorSigns.CLAIMING)) {
-      return Intent.CLAIM;
-    }
-    boolean asks =
-        known.cluster() == 0
-            ? at.decision().situation() == Situation.STORE_OWNED
-            : known.replacedBy().isEmpty();
-    return asks ? Intent.ASK : Intent.WATCH;
+        nodes.states(),
+        at.decision().start());
   }
 
   /**

@@ -19,7 +19,6 @@ import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -38,6 +37,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**
  * Gives operations access to this node: its observations of etcd and the other nodes, the engine
@@ -312,10 +312,7 @@ public final class NodeControl {
    * Whether the node refuses to start or to restore because another cluster owns its backup store.
    */
   public boolean waitsForOwner() {
-    return engine
-        .snapshot()
-        .filter(at -> at.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
-        .isPresent();
+    return engine.snapshot().filter(at -> at.decision().start() == StartVerdict.REFUSE).isPresent();
   }
 
   /** Calls {@link Engine#probeQuorum} and waits for the result. */

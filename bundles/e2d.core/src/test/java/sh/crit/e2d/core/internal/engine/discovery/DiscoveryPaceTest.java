@@ -24,12 +24,12 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.QuorumLossState;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.ownership.start.StartVerdict;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** An engine without a quorum, whose cloud asks for 24 seconds between requests. */
@@ -102,6 +102,7 @@ class DiscoveryPaceTest {
         step,
         List.of(),
         List.of(),
+        reason.equals("claim") ? StartVerdict.CLAIM : StartVerdict.PROCEED,
         memory.withQuorumLoss(new QuorumLossState(OptionalLong.empty(), promise, false)));
   }
 
@@ -130,7 +131,7 @@ class DiscoveryPaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"step", "promise", SuccessorSigns.CLAIMING})
+  @ValueSource(strings = {"step", "promise", "claim"})
   void aStaleListOfPeersIsNotActedOn(String how) {
     peers = List.of(new HostPort("10.0.0.9", 7980));
     assertFalse(acts(how));
@@ -143,7 +144,7 @@ class DiscoveryPaceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"step", "promise", SuccessorSigns.CLAIMING})
+  @ValueSource(strings = {"step", "promise", "claim"})
   void anActionWaitsOnlyForTheNewAnswers(String how) {
     assertTrue(acts(how));
   }

@@ -35,7 +35,14 @@ class MachineLookupsTest {
     Set<String> ids = Set.of("own", "a", "b");
     lookups.follow(
         new Ownership(
-            verdict, "", RestoreTrace.NONE, Set.of(), ids, true, "", Ownership.Finding.NONE),
+            verdict,
+            "",
+            RestoreTrace.NONE,
+            Set.of(),
+            ids,
+            true,
+            Optional.empty(),
+            Ownership.Finding.NONE),
         listed);
   }
 
