@@ -1,6 +1,8 @@
 package sh.crit.e2d.ownership.history;
 
+import java.util.Optional;
 import java.util.Set;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.history.HistoryRelation.Diverged;
 import sh.crit.e2d.ownership.history.HistoryRelation.Reason;
@@ -20,7 +22,18 @@ public final class HistoryRule {
     /** This cluster made the backup, and has since been recovered from a loss of quorum. */
     BEFORE_OUR_RECOVERY,
     /** A cluster with the same ID made the backup, after a recovery that left our members out. */
-    AFTER_THEIR_RECOVERY
+    AFTER_THEIR_RECOVERY;
+
+    /** Compares the cluster that made the last backup, if there is one, with the given cluster. */
+    public static Head of(Optional<ClusterInstance> maker, ClusterInstance cluster) {
+      if (maker.filter(instance -> instance.cluster().equals(cluster.cluster())).isEmpty()) {
+        return maker.isEmpty() ? NONE : OTHER_ID;
+      }
+      if (maker.get().isSame(cluster)) {
+        return SAME_ID;
+      }
+      return maker.get().term() > cluster.term() ? AFTER_THEIR_RECOVERY : BEFORE_OUR_RECOVERY;
+    }
   }
 
   /**

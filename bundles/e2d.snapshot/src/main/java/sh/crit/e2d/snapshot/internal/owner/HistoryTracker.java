@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
-import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -179,15 +178,6 @@ public final class HistoryTracker {
   }
 
   static Head head(Listing listing, ClusterInstance cluster) {
-    Optional<ClusterInstance> maker = listing.head().map(e -> e.origin().instance());
-    if (maker.filter(instance -> instance.cluster().equals(cluster.cluster())).isEmpty()) {
-      return maker.isEmpty() ? Head.NONE : Head.OTHER_ID;
-    }
-    if (maker.get().isSame(cluster)) {
-      return Head.SAME_ID;
-    }
-    return maker.get().term() > cluster.term()
-        ? Head.AFTER_THEIR_RECOVERY
-        : Head.BEFORE_OUR_RECOVERY;
+    return Head.of(listing.head().map(e -> e.origin().instance()), cluster);
   }
 }

@@ -1,0 +1,155 @@
+package sh.crit.e2d.ownership.check;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.history.TimelineChoice;
+import sh.crit.e2d.ownership.record.OwnerRecord;
+
+/** Invariants 1, 3, 7, 8, 9 and 23 of the design, in terms of what has really happened. */
+final class Invariants {
+  private static final long TEN_MINUTES = Duration.ofMinutes(10).toMillis();
+
+  private Invariants() {}
+
+  private static void require(int invariant, boolean holds, String otherwise) {
+    if (!holds) {
+      throw new AssertionError("invariant " + invariant + ": " + otherwise);
+    }
+  }
+
+  static void beforeServing(Node node) {
+    Truth truth = node.truth;
+    require(
+        23,
+        !truth.replaced || !node.linked || truth.servedBeside || node.store.lostUnbackedOwner,
+        "replaced data serves without a command");
+    for (Node other : node.world.others(node)) {
+      if (other.serves) {
+        Optional<SplitBrainCase> known =
+            Stream.of(SplitBrainCase.values())
+                .filter(each -> each.explains(node, other))
+                .findFirst();
+        require(1, known.isPresent(), "two clusters serve");
+        node.world.cases = Set.of(known.orElseThrow());
+        other.truth.servedBeside = true;
+        truth.servedBeside |= node.linked;
+      }
+    }
+    truth.startedMillis = node.world.millis;
+    truth.startedUnlinked = !node.linked;
+  }
+
+  /** Notes whom the node has heard, and whom it has replaced. */
+  static void afterAnswer(Node node) {
+    Optional<OwnerRecord> record = node.store.record;
+    if (node.data == null
+        && node.name.equals("b")
+        && node.answer.orElseThrow().verdict() == Verdict.TAKEN) {
+      node.truth.heardOf =
+          record
+              .map(r -> r.owner().cluster())
+              .filter(id -> !id.isEmpty())
+              .orElse(node.truth.heardOf);
+    }
+    if (!node.serves || !node.owns() || record.isEmpty()) {
+      return;
+    }
+    node.truth.replaced = false;
+    for (Node other : node.world.others(node)) {
+      if (other.data != null
+          && !other.serves
+          && !other.truth.replaced
+          && other.store == node.store
+          && other.instance().isAmong(record.get().replaced())) {
+        other.truth.replaced = true;
+        other.truth.ordered = false;
+        other.truth.replacedMillis = node.world.millis;
+      }
+    }
+  }
+
+  static void beforeRestore(Node node, Store.Backup backup) {
+    boolean whole = node.chosen || backup.writes().startsWith(node.world.calledStored);
+    boolean moved = node.world.second.has(node.world.calledStored);
+    require(
+        8, whole, "an automatic restore passes over " + (moved ? "another store" : "later data"));
+    boolean heard = backup.history().cluster().cluster().equals(node.truth.heardOf);
+    boolean mayReturn =
+        node.world.others(node).stream()
+            .anyMatch(other -> other.instance().cluster().equals(node.truth.heardOf));
+    require(
+        9,
+        !heard || !mayReturn || node.truth.ordered,
+        "a test node takes the store of a cluster that it has heard");
+    node.world.calledStored = backup.writes();
+  }
+
+  static void beforeBackup(Node node, TimelineChoice choice) {
+    Optional<Store.Backup> head = node.store.head;
+    if (choice == TimelineChoice.CONTINUES) {
+      require(
+          3,
+          node.data.writes().startsWith(head.orElseThrow().writes()),
+          "older data continues the history");
+    }
+    if (choice != TimelineChoice.DIVERGED && head.isPresent() && !node.truth.ordered) {
+      Node author = node.world.node(head.get().author());
+      boolean lives =
+          author != node
+              && author.store == node.store
+              && author.hasBeenReachable()
+              && author.owns();
+      require(
+          23,
+          !lives || !node.store.conditional,
+          "a cluster displaces the backups of a living owner");
+    }
+    if (choice != TimelineChoice.DIVERGED || (node.owns() && !node.truth.cloned)) {
+      node.world.calledStored = node.data.writes();
+    }
+  }
+
+  static void beforeStop(Node node) {
+    require(9, node.truth.replaced, "a cluster is stopped that was not replaced before its start");
+  }
+
+  /** Checks a node in a state that recurs forever, unless another fault happens. */
+  static void whenSettled(Node node) {
+    if (!node.runs || node.minority) {
+      return;
+    }
+    Truth truth = node.truth;
+    List<Node> others = node.world.others(node);
+    if (node.data == null) {
+      boolean ownerLives =
+          others.stream().anyMatch(other -> other.data != null && other.runs && other.linked);
+      boolean mayWait =
+          !node.linked
+              || !truth.heardOf.isEmpty()
+              || node.awaitsChoice()
+              || node.answer.flatMap(Ownership::rival).isPresent();
+      require(7, ownerLives || mayWait, "a lost cluster is not restored");
+    } else if (!node.serves) {
+      require(9, truth.replaced, "a cluster with its data does not start");
+    } else if (node.linked) {
+      require(9, node.store.has(node.data.writes()), "a serving cluster is not backed up");
+      boolean answers =
+          others.stream()
+              .anyMatch(
+                  other -> other.hasBeenReachable() && other.owns() && other.store == node.store);
+      boolean late = truth.startedMillis - truth.replacedMillis > (answers ? 0 : TEN_MINUTES);
+      require(
+          23,
+          !truth.replaced
+              || !late
+              || truth.servedBeside
+              || node.store.record.stream().allMatch(r -> r.millis() == 0),
+          "replaced data goes on serving");
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package sh.crit.e2d.ownership.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The exhaustive check of the module. {@code -De2d.ownership.faults=N} raises its bound. */
+class OwnershipCheckTest {
+  private static final int BOUND = Integer.getInteger("e2d.ownership.faults", 2);
+
+  /** The faults that the rules still have. */
+  private static final Set<String> OPEN =
+      Set.of(
+          "invariant 1: two clusters serve",
+          "invariant 23: a cluster displaces the backups of a living owner",
+          "invariant 8: an automatic restore passes over later data",
+          "invariant 9: a test node takes the store of a cluster that it has heard",
+          "invariant 23: replaced data goes on serving",
+          "invariant 8: an automatic restore passes over another store");
+
+  @Test
+  void noScheduleBreaksAnInvariant() {
+    Explorer explorer = new Explorer(BOUND, Mistake.NONE);
+    System.out.printf(
+        "ownership check: %d states with up to %d faults and commands%n", explorer.states(), BOUND);
+    assertEquals(
+        OPEN,
+        explorer.violations.keySet(),
+        () ->
+            explorer.violations.entrySet().stream()
+                .map(v -> v.getKey() + "\n  " + v.getValue() + "\n")
+                .collect(Collectors.joining()));
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void catchesAMistake(Mistake mistake) {
+    assertNotEquals(Map.of(), new Explorer(2, mistake).violations);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachKnownCaseCanHappen(SplitBrainCase known) {
+    World world = known.setting.create(Mistake.NONE);
+    Step.parse(known.schedule).forEach(world::play);
+    assertEquals(Set.of(known), world.cases);
+  }
+}

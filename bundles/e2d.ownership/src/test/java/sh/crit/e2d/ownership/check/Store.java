@@ -1,0 +1,82 @@
+package sh.crit.e2d.ownership.check;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.ownership.record.OwnerProtocol;
+import sh.crit.e2d.ownership.record.OwnerRecord;
+
+/** A backup store. It keeps the history's last backup, and the last diverged one of each node. */
+final class Store {
+  String url;
+  Optional<OwnerRecord> record = Optional.empty();
+  Optional<Backup> head = Optional.empty();
+  Map<String, Backup> diverged = Map.of();
+  boolean conditional = true;
+
+  /** Whether the record was lost while it was the only trace of its owner. */
+  boolean lostUnbackedOwner;
+
+  /**
+   * @param writes one letter per write
+   * @param rolledBack whether the author knew that its cluster was rolled back
+   */
+  record Backup(
+      OwnerRecord.History history, String writes, String author, boolean rolledBack, long millis) {}
+
+  Optional<OwnerRecord.History> history() {
+    return head.map(Backup::history);
+  }
+
+  long timeline() {
+    return history().map(OwnerRecord.History::timeline).orElse(1L);
+  }
+
+  boolean has(String writes) {
+    return Stream.concat(head.stream(), diverged.values().stream())
+        .anyMatch(backup -> backup.writes().equals(writes));
+  }
+
+  void addDiverged(Backup backup) {
+    Map<String, Backup> all = new HashMap<>(diverged);
+    all.put(backup.author(), backup);
+    diverged = Map.copyOf(all);
+  }
+
+  void loseRecord() {
+    lostUnbackedOwner |=
+        history().filter(h -> h.cluster().isSame(record.orElseThrow().owner())).isEmpty();
+    record = Optional.empty();
+  }
+
+  /** Opens the record for a node whose first read returns {@code first}, which may be stale. */
+  OwnerProtocol.Ledger open(Optional<OwnerRecord> first, boolean dropsWrites) {
+    return new OwnerProtocol.Ledger() {
+      private Optional<OwnerRecord> read = first;
+      private boolean stale = true;
+
+      @Override
+      public Optional<OwnerRecord> read() {
+        read = stale ? first : record;
+        stale = false;
+        return read;
+      }
+
+      @Override
+      public Optional<OwnerRecord.History> history() {
+        return Store.this.history();
+      }
+
+      @Override
+      public void write(OwnerRecord next) throws E2dException {
+        if (conditional && !read.equals(record)) {
+          throw new E2dException(ErrorCode.PRECONDITION_FAILED, "check", url, "changed");
+        }
+        record = dropsWrites ? record : Optional.of(next);
+      }
+    };
+  }
+}
