@@ -21,10 +21,7 @@ final class OwnerInquiry {
    */
   private static final Duration UNWATCHED = Duration.ofSeconds(20);
 
-  /**
-   * How many times the question must be overwritten before the owner counts as alive. A single
-   * overwrite may be an accident.
-   */
+  /** How often a question must vanish before that counts as more than an accident. */
   private static final int OVERWRITES = 3;
 
   private int overwritten;
@@ -55,14 +52,19 @@ final class OwnerInquiry {
     return open.isPresent() && exchange.answered() >= number;
   }
 
-  /** Handles a read that found no answer. An owner that keeps overwriting the question is alive. */
-  void noticeOverwriting(OwnerRecord.Exchange exchange, long nowNanos) {
-    if (open.isPresent() && exchange.asked() != number) {
+  /**
+   * Handles a read in which the question has vanished, perhaps together with its answer. A cluster
+   * with data asks again only a few times, because anybody can damage the record, and that must not
+   * block it. An owner with another encryption key keeps overwriting the question, and so is alive.
+   */
+  private void noticeOverwriting(OwnerRule rule, long nowNanos) {
+    overwritten = Math.min(overwritten + 1, OVERWRITES);
+    boolean often = overwritten == OVERWRITES;
+    if (!often || rule.mayMeetOtherKey() || rule.me().role() == Participant.Role.EMPTY) {
       restart();
-      overwritten++;
-      if (overwritten >= OVERWRITES) {
-        lastSeenNanos = OptionalLong.of(nowNanos);
-      }
+    }
+    if (often && rule.mayMeetOtherKey()) {
+      lastSeenNanos = OptionalLong.of(nowNanos);
     }
   }
 
@@ -83,11 +85,10 @@ final class OwnerInquiry {
     if (isAnsweredIn(exchange)) {
       lastSeenNanos = OptionalLong.of(nowNanos);
       restart();
+    } else if (open.isPresent() && exchange.asked() != number) {
+      noticeOverwriting(rule, nowNanos);
     }
-    // A question may vanish because an owner with another encryption key has overwritten it. In
-    // that case, only a node without data restarts the wait, because anybody can damage the record,
-    // and that must not block a cluster that has its data.
-    if ((empty && !exchange.isOpen()) || begunNanos - readNanos > UNWATCHED.toNanos()) {
+    if (begunNanos - readNanos > UNWATCHED.toNanos()) {
       restart();
     }
     readNanos = nowNanos;

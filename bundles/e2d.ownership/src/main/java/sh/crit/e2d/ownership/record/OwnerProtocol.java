@@ -201,8 +201,6 @@ public final class OwnerProtocol {
       } else {
         inquiry.compareClocks(exchange, millis.getAsLong());
       }
-    } else if (rule.mayMeetOtherKey()) {
-      inquiry.noticeOverwriting(exchange, endedNanos);
     }
     return inquiry.read(exchange, rule, begunNanos, endedNanos);
   }

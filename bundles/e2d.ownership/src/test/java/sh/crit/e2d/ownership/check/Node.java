@@ -152,7 +152,10 @@ final class Node {
       case IGNORE_CONDITIONAL_WRITES -> store.conditional = false;
       case TAKEOVER, REPLACE_NEWER -> takeOver();
       case CHOOSE_BACKUP -> chosen = true;
-      case RECOVER -> probes = true;
+      case RECOVER -> {
+        probes = true;
+        truth.askedMillis = world.millis;
+      }
     }
   }
 

@@ -25,7 +25,7 @@ enum SplitBrainCase {
       Setting.HEALTHY,
       "a CUT_OFF_STORE, b POWER_ON, 6 TICK, a RECONNECT, 4 TICK, a POWER_OFF, a POWER_ON, TICK"),
   OLD_MEMBERS(
-      "The old members return right after `e2d recover`",
+      "The old members return during `e2d recover`",
       Setting.PARTITIONED,
       "a POWER_OFF, m RECOVER, 3 TICK, a POWER_ON, TICK"),
   LOST_RECORD(
@@ -56,7 +56,10 @@ enum SplitBrainCase {
       case CANNOT_ANSWER -> !serving.hasBeenReachable();
       case STARTS_WITHOUT_STORE -> !starting.linked || serving.truth.startedUnlinked;
       case RESTART -> starting.truth.servedBeside;
-      case OLD_MEMBERS -> serving.truth.recovered && !starting.truth.replaced;
+      case OLD_MEMBERS ->
+          (serving.truth.recovered && !starting.truth.replaced)
+              || (starting.truth.recovered
+                  && serving.truth.startedMillis > starting.truth.askedMillis);
       case LOST_RECORD -> starting.store.lostUnbackedOwner;
       case UNCONDITIONAL_WRITES -> !starting.store.conditional;
     };

@@ -6,6 +6,9 @@ final class Truth {
   boolean reverted;
   boolean recovered;
 
+  /** When the operator ran {@code e2d recover}. */
+  long askedMillis;
+
   /** Whether a command of the operator has allowed this data to serve or to be restored. */
   boolean ordered;
 

@@ -180,7 +180,7 @@ class OwnerProtocolTest {
     clone.left = 1;
     clone.term = RECOVERED;
     assertEquals(Finding.CLONE, clone.ask().finding());
-    assertEquals("cluster c1 (node b)", original.turn().rival());
+    assertEquals("cluster c1 (node b)", original.turn().rival().orElseThrow().describe());
     clone.intent = Intent.ORDER;
     clone.turn();
     clone.intent = Intent.CLAIM;
