@@ -98,7 +98,7 @@ final class Invariants {
           "older data continues the history");
     }
     if (choice != TimelineChoice.DIVERGED && head.isPresent() && !node.truth.ordered) {
-      Node author = node.world.node(head.get().author());
+      Node author = node.world.node(head.get().source().address());
       boolean lives =
           author != node
               && author.store == node.store

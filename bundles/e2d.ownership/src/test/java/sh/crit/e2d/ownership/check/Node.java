@@ -14,6 +14,7 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.history.DivergedSource;
 import sh.crit.e2d.ownership.history.HistoryRelation;
 import sh.crit.e2d.ownership.history.HistoryRule;
 import sh.crit.e2d.ownership.history.HistoryRule.Head;
@@ -287,7 +288,7 @@ final class Node {
   }
 
   boolean awaitsChoice() {
-    return false;
+    return !chosen && store.hasLaterData();
   }
 
   private void restore() {
@@ -369,8 +370,7 @@ final class Node {
         new Store.Backup(
             history,
             data.writes(),
-            name,
-            after.is(HistoryRelation.Reason.ROLLED_BACK),
+            new DivergedSource(name, name, after.is(HistoryRelation.Reason.ROLLED_BACK)),
             world.millis);
     Invariants.beforeBackup(this, choice);
     backedUp = true;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.ownership.history.DivergedSource;
 import sh.crit.e2d.ownership.record.OwnerProtocol;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 
@@ -22,10 +23,8 @@ final class Store {
 
   /**
    * @param writes one letter per write
-   * @param rolledBack whether the author knew that its cluster was rolled back
    */
-  record Backup(
-      OwnerRecord.History history, String writes, String author, boolean rolledBack, long millis) {}
+  record Backup(OwnerRecord.History history, String writes, DivergedSource source, long millis) {}
 
   Optional<OwnerRecord.History> history() {
     return head.map(Backup::history);
@@ -40,9 +39,17 @@ final class Store {
         .anyMatch(backup -> backup.writes().equals(writes));
   }
 
+  boolean hasLaterData() {
+    Backup last = head.orElseThrow();
+    return diverged.values().stream()
+        .anyMatch(backup ->
+            backup.millis() >= last.millis()
+                && backup.source().hasOwnersWrites(backup.history(), last.history()));
+  }
+
   void addDiverged(Backup backup) {
     Map<String, Backup> all = new HashMap<>(diverged);
-    all.put(backup.author(), backup);
+    all.put(backup.source().address(), backup);
     diverged = Map.copyOf(all);
   }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
+import sh.crit.e2d.ownership.history.DivergedSource;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;

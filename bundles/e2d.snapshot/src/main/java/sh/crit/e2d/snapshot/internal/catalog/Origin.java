@@ -4,6 +4,7 @@ import java.util.Objects;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.history.DivergedSource;
 
 /**
  * The cluster, node and position in history that a backup comes from. Unknown numbers are 0, and

@@ -16,6 +16,7 @@ import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.ownership.history.DivergedSource;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;

@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
 import java.util.Map;
+import sh.crit.e2d.ownership.history.DivergedSource;
 
 /**
  * Describes the cluster that reads a backup store. Several clusters can have the same ID, so a

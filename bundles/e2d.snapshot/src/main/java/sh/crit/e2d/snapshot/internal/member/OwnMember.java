@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
-import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
+import sh.crit.e2d.ownership.history.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;

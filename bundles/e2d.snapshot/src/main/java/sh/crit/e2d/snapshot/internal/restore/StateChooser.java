@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -33,7 +34,7 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
  * encryption key, or that the store fails to serve, is offered again, because that can be fixed.
  * Restoring an older backup instead would lose data without the operator's consent. For the same
  * reason, nothing is offered until the operator chooses a state if changes could not be applied, or
- * if there are {@link Doubts} about the newest state. Thread-safe.
+ * if there are {@link Doubts} about the newest state, or {@link LaterData}. Thread-safe.
  */
 final class StateChooser {
   private static final Logger LOG = LoggerFactory.getLogger(StateChooser.class);
@@ -141,19 +142,33 @@ final class StateChooser {
       return chosen.get();
     }
     Doubts doubts = Doubts.about(newest, catalog, listing, Optional.empty());
-    // A standby may restore outdated users and roles, because it does not serve clients, and it
-    // still has to be ready for a failover.
-    if (doubts.warning().isEmpty() || (followed && doubts.suspect().isEmpty())) {
+    Optional<String> question = followed ? ofStandby(doubts) : question(catalog, listing, doubts);
+    if (question.isEmpty()) {
       choice.withdrawUnlessFailing(newest.id());
       return newest;
     }
-    String why =
-        followed
-            ? "backup %s %s; run e2d snapshot on the primary, or, if the primary is lost, restore it from %s"
-                .formatted(newest.id(), doubts.warning().get(), known.url())
-            : doubts.question().orElseThrow();
-    choice.ask(offer(newest), why, true);
-    throw new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, newest.id(), why);
+    choice.ask(offer(newest), question.get(), true);
+    throw new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, newest.id(), question.get());
+  }
+
+  private Optional<String> question(Catalog catalog, Listing listing, Doubts doubts)
+      throws E2dException {
+    Optional<String> later = new LaterData(points).question(catalog, listing, doubts.state());
+    return Stream.concat(later.stream(), doubts.question().stream())
+        .reduce((one, other) -> one + ". Also, " + other);
+  }
+
+  /**
+   * A standby may restore outdated users and roles, because it does not serve clients, and it still
+   * has to be ready for a failover.
+   */
+  private Optional<String> ofStandby(Doubts doubts) {
+    return doubts
+        .warning()
+        .filter(any -> doubts.suspect().isPresent())
+        .map(why ->
+            "backup %s %s; run e2d snapshot on the primary, or, if the primary is lost, restore it from %s"
+                .formatted(doubts.state().id(), why, known.url()));
   }
 
   private Optional<Point> chosen(Catalog catalog, Listing listing, Point newest)

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.ownership.history.DivergedSource;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;

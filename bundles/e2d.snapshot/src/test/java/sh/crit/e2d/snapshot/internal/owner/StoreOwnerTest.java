@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.ownership.node.Participant.Role.DOWN;
 import static sh.crit.e2d.ownership.node.Participant.Role.EMPTY;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
@@ -193,6 +195,34 @@ class StoreOwnerTest {
     assertEquals(restarted.service().make(true, line -> {}).id(), newest());
     assertEquals(clone.backup(restarted, 201).id(), newest());
     assertEquals("", restarted.service().state().problem());
+  }
+
+  @Test
+  void anAutomaticRestoreDoesNotPassOverTheWritesAfterARollback() throws Exception {
+    String before = newest();
+    first.etcd.line = 1;
+    first.etcd.term++;
+    String after = first.backup(owner, 50).id();
+    Backups empty = first.node().offers();
+    String question = assertThrows(E2dException.class, empty::newest).getMessage();
+    assertTrue(
+        question.contains("e2d restore " + before) && question.contains("e2d restore " + after),
+        question);
+    assertTrue(empty.choice().orElseThrow().required());
+    empty.release(after);
+    assertEquals(after, empty.newest().orElseThrow().id());
+    assertEquals(owner.service().make(true, line -> {}).id(), newest());
+  }
+
+  @Test
+  void aCloneOfOlderDataRaisesNoDoubt() throws Exception {
+    String stored = newest();
+    Bench clone = first.beside("n2", 0xc1);
+    BackupNode node = clone.node();
+    first.timing.duringPause = () -> first.turn(owner, SERVING);
+    clone.turn(node, SERVING);
+    clone.backup(node, 50);
+    assertEquals(stored, newest());
   }
 
   @Test

@@ -1,6 +1,7 @@
-package sh.crit.e2d.snapshot.internal.catalog;
+package sh.crit.e2d.ownership.history;
 
 import java.util.Objects;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 
 /**
  * The node that made a diverged backup, that is, a backup that does not continue the store's main
@@ -17,5 +18,19 @@ public record DivergedSource(String address, String fingerprint, boolean rolledB
   public DivergedSource {
     Objects.requireNonNull(address);
     Objects.requireNonNull(fingerprint);
+  }
+
+  /**
+   * Whether an automatic restore must not pass over this node's backup, because it has writes of
+   * the owner that the history lacks. Only the owner knows itself as rolled back: a clone knows
+   * itself as a clone, whatever its data.
+   *
+   * @param backup the cluster and the timeline of the backup
+   */
+  public boolean hasOwnersWrites(OwnerRecord.History backup, OwnerRecord.History history) {
+    return rolledBack
+        && !address.isEmpty()
+        && backup.cluster().isSame(history.cluster())
+        && backup.timeline() >= history.timeline();
   }
 }

@@ -1,0 +1,60 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/** Looks for data of the same cluster that is later than the history, which restores use. */
+record LaterData(Points points) {
+  /** Returns the question to the operator if an automatic restore would pass over such data. */
+  Optional<String> question(Catalog catalog, Listing listing, Point newest) throws E2dException {
+    Optional<OwnerRecord.History> history = listing.history();
+    if (history.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Entry> diverged =
+        listing
+            .with(
+                listing.entries().stream()
+                    .filter(e -> hasOwnersWrites(e.origin(), history.get()))
+                    .toList())
+            .best();
+    if (diverged.isEmpty()) {
+      return Optional.empty();
+    }
+    Chain later =
+        points
+            .readable(catalog, listing, diverged.get(), false)
+            .orElse(Point.of(diverged.get()).chain());
+    if (stored(catalog, later).isBefore(stored(catalog, newest.chain()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("the cluster was rolled back after backup %s, and then went on serving, so each history has writes that the other lacks;"
+                + " to restore the latest data: e2d restore %s; to restore the data from before the rollback: e2d restore %1$s")
+            .formatted(newest.id(), new Point(later, later.reach(), false).id()));
+  }
+
+  private static boolean hasOwnersWrites(Origin backup, OwnerRecord.History history) {
+    OwnerRecord.History own =
+        new OwnerRecord.History(backup.instance(), backup.timeline().number(), List.of());
+    return backup.timeline().diverged() && backup.source().hasOwnersWrites(own, history);
+  }
+
+  /** Uses the store's clock, because a machine's clock may have been reverted with its disk. */
+  private static Instant stored(Catalog catalog, Chain chain) throws E2dException {
+    String last =
+        chain.chunks().isEmpty() ? chain.base().object() : chain.chunks().getLast().object();
+    return catalog.store().find(last).map(StoredObject::modified).orElse(chain.base().time());
+  }
+}
