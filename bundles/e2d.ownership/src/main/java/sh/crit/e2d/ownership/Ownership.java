@@ -10,6 +10,7 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
  * owner is alive by asking it through the store.
  *
  * @param owner the cluster that the store records as its owner, for display
+ * @param ownerId the owner's cluster ID; empty if it has none yet
  * @param trace the store's evidence that another cluster was restored to replace this node's
  * @param replaced the IDs of the clusters that the owner has replaced
  * @param machines the {@link CloudMachine#id}s of the owner's members, as far as they are known
@@ -20,6 +21,7 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
 public record Ownership(
     Verdict verdict,
     String owner,
+    String ownerId,
     RestoreTrace trace,
     Set<Long> replaced,
     Set<String> machines,
@@ -42,7 +44,13 @@ public record Ownership(
     /** This cluster kept serving while another replaced it, so it is also allowed to restart. */
     SERVED_THROUGH,
     /** This cluster had been replaced before it started, and the replacing cluster has answered. */
-    OUTDATED
+    OUTDATED,
+    /** The owner has answered this node, which has no data and discovers one of its machines. */
+    NEIGHBOUR,
+    /**
+     * The owner has answered this node, which has no data and has never seen any of its machines.
+     */
+    OUTSIDER
   }
 
   /** What the ownership of the store means for this node. */
@@ -69,6 +77,7 @@ public record Ownership(
     return new Ownership(
         verdict,
         owner,
+        "",
         RestoreTrace.NONE,
         Set.of(),
         Set.of(),
@@ -84,11 +93,11 @@ public record Ownership(
 
   /** Returns a copy that records that this node has had to ask whether an owner is alive. */
   public Ownership afterAsking() {
-    return new Ownership(verdict, owner, trace, replaced, machines, true, rival, finding);
+    return new Ownership(verdict, owner, ownerId, trace, replaced, machines, true, rival, finding);
   }
 
   /** Returns a copy with another finding. */
   public Ownership with(Finding other) {
-    return new Ownership(verdict, owner, trace, replaced, machines, asked, rival, other);
+    return new Ownership(verdict, owner, ownerId, trace, replaced, machines, asked, rival, other);
   }
 }

@@ -276,6 +276,7 @@ final class Facts {
             new Ownership(
                 verdict,
                 "cluster c9",
+                "c9",
                 trace,
                 Set.of(),
                 Set.of(),

@@ -81,6 +81,7 @@ final class Machines {
     return new Ownership(
         Ownership.Verdict.FREE,
         "cluster c9",
+        "",
         RestoreTrace.NONE,
         Set.of(),
         ids,

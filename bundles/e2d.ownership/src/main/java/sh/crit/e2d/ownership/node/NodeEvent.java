@@ -10,7 +10,7 @@ public sealed interface NodeEvent {
   record Inspected(String store, long cluster, HomeMachine here) implements NodeEvent {}
 
   /** A node without data has found a running cluster, which it joins or waits beside. */
-  record ClusterFound(boolean joins) implements NodeEvent {}
+  record ClusterFound(long cluster, boolean joins) implements NodeEvent {}
 
   /** The store has answered. {@code owned} is whether its previous answer was OWNER. */
   record Answered(Ownership ownership, boolean owned) implements NodeEvent {}

@@ -9,12 +9,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.OwnerInfo.State;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.node.OwnerState.Neighbour;
 import sh.crit.e2d.ownership.node.OwnerState.Outdated;
+import sh.crit.e2d.ownership.node.OwnerState.Outsider;
 import sh.crit.e2d.ownership.node.OwnerState.Replaced;
 import sh.crit.e2d.ownership.node.OwnerState.ServedThrough;
 import sh.crit.e2d.ownership.node.OwnerState.Stopped;
@@ -59,7 +62,7 @@ public record NodeOwnership(
     return switch (event) {
       case NodeEvent.Inspected found -> inspected(found);
       case NodeEvent.ClusterFound found ->
-          (isTakenOver() ? in(CURRENT) : this)
+          in(new Neighbour(HexId.format(found.cluster())))
               .at(found.joins() ? new HomeMachine.Joined() : home, servedBeside);
       case NodeEvent.Ordered _ -> confirmed(new TakenOver()).dated(OptionalLong.empty());
       case NodeEvent.Answered(Ownership answer, boolean owned) when isTakenOver() ->
@@ -98,7 +101,10 @@ public record NodeOwnership(
     if (answer.isOwner()) {
       return confirmed(CURRENT);
     }
-    if (cluster == 0 || state instanceof Stopped) {
+    if (cluster == 0) {
+      return answeredWithoutData(answer);
+    }
+    if (state instanceof Stopped) {
       return this;
     }
     boolean replaced = state instanceof Replaced;
@@ -119,7 +125,16 @@ public record NodeOwnership(
                       ? new Replaced(by.successor(), true)
                       : new Outdated());
       case CLONE -> confirmed(CURRENT);
-      case NONE, UNLISTED -> this;
+      case NONE, UNLISTED, NEIGHBOUR, OUTSIDER -> this;
+    };
+  }
+
+  /** A claim without a cluster ID may come to nothing, so it is no new owner yet. */
+  private NodeOwnership answeredWithoutData(Ownership answer) {
+    return switch (answer.ownerId().isEmpty() ? Finding.NONE : answer.finding()) {
+      case NEIGHBOUR -> in(new Neighbour(answer.ownerId()));
+      case OUTSIDER -> in(new Outsider(answer.ownerId()));
+      default -> this;
     };
   }
 

@@ -29,6 +29,14 @@ public sealed interface OwnerState {
   /** {@code e2d takeover} overrides the store's answers until the cluster has a quorum. */
   record TakenOver() implements OwnerState {}
 
+  /** The node has no data, and has seen the machines of this cluster, so it may replace them. */
+  record Neighbour(String cluster) implements OwnerState {}
+
+  /**
+   * The node has no data, and knows this cluster only by its answer, so its silence is no proof.
+   */
+  record Outsider(String cluster) implements OwnerState {}
+
   /** Returns the description of the cluster that has replaced this one. */
   default Optional<String> replacedBy() {
     return switch (this) {

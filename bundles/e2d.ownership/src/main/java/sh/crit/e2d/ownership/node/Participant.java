@@ -75,6 +75,8 @@ public record Participant(
    * @param boot the boot ID of the running kernel; may be empty
    * @param members the fingerprints of all members of the node's cluster, by address; an empty
    *     string where the fingerprint is unknown
+   * @param nearby for a node without data, the IDs of the clusters and machines that it has found,
+   *     and the discovered addresses at which no node is reachable
    */
   public record Place(
       String address,
@@ -83,10 +85,11 @@ public record Participant(
       Set<String> gone,
       Duration patience,
       String boot,
-      Map<String, String> members) {
+      Map<String, String> members,
+      Set<String> nearby) {
     /** The value for a node that knows no machines, such as a companion. */
     public static final Place UNKNOWN =
-        new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of());
+        new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of(), Set.of());
 
     /**
      * Returns the node's address and fingerprint, which distinguish it from a clone of its disk.

@@ -1,9 +1,11 @@
 package sh.crit.e2d.ownership.record;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.node.Participant.Mark;
 
@@ -67,6 +69,13 @@ record OwnerMachines(OwnerRecord record, Participant me) {
     return senders.stream()
         .filter(me.place().members()::containsKey)
         .anyMatch(at -> !isKnownMember(at) || !recorded.contains(at));
+  }
+
+  /** Whether the node has found the owner, or one of its machines, by discovery or gossip. */
+  boolean areNearby() {
+    ClusterInstance owner = record.owner();
+    return Stream.of(Set.of(owner.cluster()), owner.machines().keySet(), owner.machines().values())
+        .anyMatch(names -> !Collections.disjoint(names, me.place().nearby()));
   }
 
   /** Whether each of the owner's machines is permanently gone, or is back without its data. */

@@ -165,8 +165,7 @@ public final class OwnerProtocol {
     if (rule.answersForOwner() && record.exchange().isOpen()) {
       writeIfAllowed(
           ledger, record.with(record.exchange().withAnswer("", me.role(), millis.getAsLong())));
-    } else if (asks(rule, ruling.verdict(), stored.isPresent())
-        && inquiry.isDue(exchange(rule), ended)) {
+    } else if (asks(rule, ruling, stored.isPresent()) && inquiry.isDue(exchange(rule), ended)) {
       askIfAllowed(ledger, rule);
     }
     RestoreTrace trace =
@@ -233,11 +232,13 @@ public final class OwnerProtocol {
    * too, because that is how the owner learns of it. A clone does not overwrite an unreadable
    * record, because its original may use another encryption key.
    */
-  private static boolean asks(OwnerRule rule, Verdict verdict, boolean readable) {
+  private static boolean asks(OwnerRule rule, OwnerRule.Ruling ruling, boolean readable) {
+    Verdict verdict = ruling.verdict();
     Participant me = rule.me();
     return me.intent() != Intent.WATCH
         && (readable || !rule.isClone())
         && verdict != Verdict.FREE
+        && ruling.finding() != Finding.OUTSIDER
         && (verdict != Verdict.APART || me.role() == Role.SERVING);
   }
 
@@ -363,6 +364,7 @@ public final class OwnerProtocol {
     return new Ownership(
         verdict,
         record.owner().describe(),
+        record.owner().cluster(),
         trace,
         record.replaced().stream()
             .map(ClusterInstance::cluster)

@@ -192,9 +192,29 @@ record OwnerRule(OwnerRecord record, Participant me) {
    */
   private Ruling ofEmpty(Answer answer) {
     boolean ofRival = record.exchange().rivals().stream().anyMatch(this::isOnMachineOf);
-    return ofRival && !isOnMachineOf(record.owner())
-        ? Ruling.of(Verdict.TAKEN)
-        : unlessAlive(answer, Verdict.TAKEN);
+    if (ofRival && !isOnMachineOf(record.owner())) {
+      return Ruling.of(Verdict.TAKEN);
+    }
+    Finding contact = contact(answer);
+    return contact == Finding.OUTSIDER && !machines().areGone()
+        ? Ruling.of(Verdict.TAKEN).with(contact)
+        : unlessAlive(answer, Verdict.TAKEN).with(contact);
+  }
+
+  /** Decides at the owner's first answer whether a node without data is an outsider. */
+  private Finding contact(Answer answer) {
+    String owner = record.owner().cluster();
+    OwnerState state = me.past().state();
+    if (state instanceof OwnerState.Outsider(String heard)
+        && (owner.isEmpty() || owner.equals(heard))) {
+      return Finding.OUTSIDER;
+    }
+    if (answer != Answer.ALIVE || owner.isEmpty()) {
+      return Finding.NONE;
+    }
+    return state.equals(new OwnerState.Neighbour(owner)) || machines().areNearby()
+        ? Finding.NEIGHBOUR
+        : Finding.OUTSIDER;
   }
 
   private Ruling ofDown(Answer answer) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
 import sh.crit.e2d.ownership.history.TimelineChoice;
@@ -47,12 +48,12 @@ final class Invariants {
   /** Notes whom the node has heard, and whom it has replaced. */
   static void afterAnswer(Node node) {
     Optional<OwnerRecord> record = node.store.record;
-    if (node.data == null
-        && node.name.equals("b")
-        && node.answer.orElseThrow().verdict() == Verdict.TAKEN) {
+    if (node.data == null && node.answer.orElseThrow().verdict() == Verdict.TAKEN) {
       node.truth.heardOf =
           record
-              .map(r -> r.owner().cluster())
+              .map(OwnerRecord::owner)
+              .filter(owner -> !(node.name.equals("n") && owner.machines().containsKey("a")))
+              .map(ClusterInstance::cluster)
               .filter(id -> !id.isEmpty())
               .orElse(node.truth.heardOf);
     }

@@ -441,7 +441,8 @@ final class Node {
             terminated,
             HEALTH_CHECK_TIMEOUT,
             data == null ? "rebooted" : "boot",
-            machines());
+            machines(),
+            name.equals("n") ? Set.of("a") : Set.of());
     Participant me =
         known.participant(
             instance,

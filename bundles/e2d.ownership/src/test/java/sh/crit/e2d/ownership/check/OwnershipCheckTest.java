@@ -17,7 +17,6 @@ class OwnershipCheckTest {
   /** The faults that the rules still have. */
   private static final Set<String> OPEN =
       Set.of(
-          "invariant 9: a test node takes the store of a cluster that it has heard",
           "invariant 23: replaced data goes on serving",
           "invariant 8: an automatic restore passes over another store");
 

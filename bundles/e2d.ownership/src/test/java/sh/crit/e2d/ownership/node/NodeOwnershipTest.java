@@ -19,7 +19,7 @@ class NodeOwnershipTest {
     NodeEvent hasData = new NodeEvent.Inspected("store", 1, HERE);
     assertEquals(
         new HomeMachine.Joined(),
-        empty.next(new NodeEvent.ClusterFound(true)).next(hasData).home());
+        empty.next(new NodeEvent.ClusterFound(1, true)).next(hasData).home());
     assertEquals(HERE, empty.next(hasData).home());
   }
 

@@ -43,7 +43,8 @@ class NetworkCopyTest {
             Set.of(),
             Duration.ofMinutes(5),
             "",
-            address.isEmpty() ? Map.of() : Map.of(address, fingerprint));
+            address.isEmpty() ? Map.of() : Map.of(address, fingerprint),
+            Set.of());
     Participant me =
         new Participant(
             ClusterInstance.of(0, 0, ""),

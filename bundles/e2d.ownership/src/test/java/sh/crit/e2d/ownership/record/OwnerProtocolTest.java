@@ -100,7 +100,8 @@ class OwnerProtocolTest {
               Set.of(),
               Duration.ZERO,
               boot,
-              members),
+              members,
+              Set.of()),
           past);
     }
 

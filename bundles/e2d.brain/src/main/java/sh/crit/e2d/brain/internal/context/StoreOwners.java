@@ -14,8 +14,8 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
-import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
 import sh.crit.e2d.ownership.start.StartVerdict;
 
@@ -159,22 +159,27 @@ public final class StoreOwners {
     if (context.data().isIntact()) {
       return Optional.of(replacedBy(context, owner(context)));
     }
-    String rival =
-        context.store().value().orElseThrow().rival().map(ClusterInstance::describe).orElse("");
-    String end =
-        rival.isEmpty()
-            ? "the restore also begins when that cluster has not answered for "
-                + HumanText.duration(context.spec().healthTimeout())
-            : "to get the data of "
-                + rival
-                + ", which shared the store, run e2d restore with its backup afterwards";
+
     return Optional.of(
         builder
             .refuse(
                 OWNER_LIVES,
                 List.of("nothing is restored, because the backups belong to " + owner(context)),
-                WaitingState.STORE_TAKEN.of(COPY, end))
+                WaitingState.STORE_TAKEN.of(COPY, otherWayOut(context)))
             .because(StartVerdict.REFUSE));
+  }
+
+  private static String otherWayOut(RuleContext context) {
+    Ownership store = context.store().value().orElseThrow();
+    if (store.rival().isPresent()) {
+      return "to get the data of "
+          + store.rival().get().describe()
+          + ", which shared the store, run e2d restore with its backup afterwards";
+    }
+    return store.finding() == Finding.OUTSIDER
+        ? "without that command, the restore begins only if the cloud reports that cluster's machines as terminated"
+        : "the restore also begins when that cluster has not answered for "
+            + HumanText.duration(context.spec().healthTimeout());
   }
 
   /** Whether the store records this node's cluster as its owner. */

@@ -22,7 +22,7 @@ import sh.crit.e2d.ownership.node.OwnerState;
 /**
  * Saves what the node knows about the cluster that owns its backup store, in a file with one value
  * per line. The file exists only while a store is configured. A file written by e2d 1.0.0 has only
- * the first five lines.
+ * the first five lines, and one of 1.1.0 the first nine.
  */
 public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(FileOwnerMemory.class);
@@ -31,12 +31,14 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
   private static final long ALWAYS = Long.MAX_VALUE;
 
   private static final String JOINED = "joined";
+  private static final String NEIGHBOUR = "neighbour";
+  private static final String OUTSIDER = "outsider";
 
   @Override
   public NodeOwnership load() {
     try {
       List<String> lines = new ArrayList<>(Files.readAllLines(files.storeOwner()));
-      lines.addAll(Collections.nCopies(4, ""));
+      lines.addAll(Collections.nCopies(5, ""));
       return parse(lines);
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
       LOG.trace("nothing is known of the store's owner", e);
@@ -74,9 +76,15 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
           ? new OwnerState.Stopped(successor)
           : new OwnerState.Replaced(successor, false);
     }
-    return Long.parseLong(lines.get(2)) == ALWAYS
-        ? new OwnerState.ServedThrough()
-        : OwnerState.CURRENT;
+    String[] contact = lines.get(9).split(" ", 2);
+    return switch (contact[0]) {
+      case NEIGHBOUR -> new OwnerState.Neighbour(contact[1]);
+      case OUTSIDER -> new OwnerState.Outsider(contact[1]);
+      default ->
+          Long.parseLong(lines.get(2)) == ALWAYS
+              ? new OwnerState.ServedThrough()
+              : OwnerState.CURRENT;
+    };
   }
 
   private static String format(NodeOwnership known) {
@@ -98,6 +106,11 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
         },
         known.servedBeside().stream().map(HexId::format).collect(Collectors.joining(",")),
         Long.toString(known.directoryStart().orElse(0)),
+        switch (state) {
+          case OwnerState.Neighbour(String cluster) -> NEIGHBOUR + " " + cluster;
+          case OwnerState.Outsider(String cluster) -> OUTSIDER + " " + cluster;
+          default -> "";
+        },
         "");
   }
 

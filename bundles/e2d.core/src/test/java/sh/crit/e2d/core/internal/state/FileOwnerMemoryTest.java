@@ -34,10 +34,14 @@ class FileOwnerMemoryTest {
         Arguments.of(
             "0\n0\ncluster c2\ntrue\na f\nffffffffffffffff,2\n9\n",
             new OwnerState.Stopped("cluster c2"),
-            new EtcdStart.OnDirectory(9)));
+            new EtcdStart.OnDirectory(9)),
+        Arguments.of(
+            "0\n0\n\nfalse\na f\n\n0\noutsider c2\n", new OwnerState.Outsider("c2"), confirmed),
+        Arguments.of(
+            "0\n0\n\nfalse\na f\n\n0\nneighbour c2\n", new OwnerState.Neighbour("c2"), confirmed));
   }
 
-  /** The first two files are from 1.0.0, and the others from 1.1.0. */
+  /** The first two files are from 1.0.0, and the next two from 1.1.0. */
   @ParameterizedTest
   @MethodSource("files")
   void readsAndRewritesTheFilesOfAllReleases(String lines, OwnerState state, EtcdStart start)

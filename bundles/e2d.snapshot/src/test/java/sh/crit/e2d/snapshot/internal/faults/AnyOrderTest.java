@@ -184,7 +184,14 @@ class AnyOrderTest {
       present.replaceAll((address, id) -> instance.cluster());
       Participant.Place place =
           new Participant.Place(
-              name, "", present, Set.of(), Duration.ofMinutes(5), "boot", instance.machines());
+              name,
+              "",
+              present,
+              Set.of(),
+              Duration.ofMinutes(5),
+              "boot",
+              instance.machines(),
+              Set.of());
       try {
         machines
             .get(i)

@@ -132,7 +132,8 @@ final class SiteNode {
             Set.of(),
             Duration.ofMinutes(5),
             fingerprint(),
-            byAddress(SiteNode::fingerprint));
+            byAddress(SiteNode::fingerprint),
+            Set.of());
     Participant.Role idle = empty ? Participant.Role.EMPTY : Participant.Role.DOWN;
     return new Participant(
         instance.on(byAddress(any -> "")),

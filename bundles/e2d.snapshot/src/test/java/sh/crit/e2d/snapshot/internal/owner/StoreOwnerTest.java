@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.FileTree;
@@ -78,9 +80,11 @@ class StoreOwnerTest {
     assertEquals("", node.service().state().problem());
   }
 
-  @Test
-  void anOwnerThatHasAnsweredMayReboot() {
+  @ParameterizedTest
+  @CsvSource({"n1, 330", "n9, 1000"})
+  void anOwnerThatHasAnsweredIsReplacedOnlyByNodesThatDiscoverIt(String discovered, int waits) {
     Bench second = first.beside("n2", 0);
+    second.nearby = Set.of(discovered);
     BackupNode empty = second.node();
     assertEquals(Verdict.ASKING, second.turn(empty, EMPTY));
     first.turn(owner, DOWN);
@@ -88,7 +92,7 @@ class StoreOwnerTest {
     for (; seconds < 1000 && second.turn(empty, EMPTY) == Verdict.TAKEN; seconds += 10) {
       first.timing.pause(Duration.ofSeconds(10));
     }
-    assertEquals(330, seconds);
+    assertEquals(waits, seconds);
   }
 
   @Test

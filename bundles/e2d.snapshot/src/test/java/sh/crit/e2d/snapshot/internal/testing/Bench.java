@@ -66,6 +66,9 @@ public final class Bench {
   /** Whether the address tells that all nodes have the same store, as that of a bucket does. */
   public boolean bucket;
 
+  /** The addresses in the discovery at which no node is reachable. */
+  public Set<String> nearby = Set.of();
+
   public long seed = 1;
 
   public Bench(Path dir) {
@@ -175,7 +178,8 @@ public final class Bench {
             Set.of(),
             Duration.ofMinutes(5),
             "boot",
-            Map.of(name, fingerprint));
+            Map.of(name, fingerprint),
+            nearby);
     try {
       return node.ownership()
           .turn(

@@ -15,6 +15,7 @@ import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
 import sh.crit.e2d.core.internal.engine.observe.SuccessorPoller;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
@@ -173,10 +174,12 @@ public final class OwnerPoller {
     if (startedFirst) {
       noteEarlyStart(config, at);
     }
-    if (known.cluster() == 0 && at.seen().cluster().value().isPresent()) {
+    Optional<ClusterReading> running = at.seen().cluster().value();
+    if (known.cluster() == 0 && running.isPresent()) {
       turns.forget();
       report(
           new NodeEvent.ClusterFound(
+              running.get().clusterId(),
               at.decision().step().filter(Step.Join.class::isInstance).isPresent()));
     } else if (!known.store().isEmpty()) {
       MemberNodes nodes = new MemberNodes(config, at, known.cluster());

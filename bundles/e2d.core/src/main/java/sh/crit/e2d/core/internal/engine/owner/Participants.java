@@ -1,6 +1,7 @@
 package sh.crit.e2d.core.internal.engine.owner;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,11 +9,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.observe.MemberNames;
 import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
@@ -123,6 +128,23 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
         gone,
         config.spec().healthTimeout(),
         parts.boot(),
-        members);
+        members,
+        cluster == 0 ? nearby() : Set.of());
+  }
+
+  /** An address with a reachable node proves nothing, because two networks may have the same. */
+  private Set<String> nearby() {
+    Observation.Peers peers = at.seen().peers();
+    int port = MemberNames.address(config.peerUrl()).port();
+    Set<String> found = new HashSet<>();
+    for (HostPort node : peers.discovered().value().orElse(List.of())) {
+      found.add(parts.address("://" + new HostPort(node.host(), port)));
+    }
+    found.remove(own().address());
+    nodes.present().map(this::address).forEach(found::remove);
+    peers.platform().existing().forEach(machine -> found.add(machine.id()));
+    peers.sightings().forEach(node -> found.add(HexId.format(node.info().data().clusterId())));
+    found.remove("");
+    return found;
   }
 }

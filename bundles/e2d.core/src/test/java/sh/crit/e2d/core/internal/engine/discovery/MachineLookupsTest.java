@@ -37,6 +37,7 @@ class MachineLookupsTest {
         new Ownership(
             verdict,
             "",
+            "",
             RestoreTrace.NONE,
             Set.of(),
             ids,
