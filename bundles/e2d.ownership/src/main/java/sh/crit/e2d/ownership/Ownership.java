@@ -43,7 +43,7 @@ public record Ownership(
     CLONE,
     /** This cluster kept serving while another replaced it, so it is also allowed to restart. */
     SERVED_THROUGH,
-    /** This cluster had been replaced before it started, and the replacing cluster has answered. */
+    /** This cluster had been replaced before it started, as its successor or the clocks show. */
     OUTDATED,
     /** The owner has answered this node, which has no data and discovers one of its machines. */
     NEIGHBOUR,

@@ -33,10 +33,7 @@ public record OwnerInfo(
      * not answer.
      */
     UNCHECKED,
-    /**
-     * The node's cluster had already been replaced when it started without an ownership check, and
-     * the replacing cluster has confirmed that it is alive.
-     */
+    /** The node's cluster had already been replaced when it started without an ownership check. */
     OUTDATED
   }
 }

@@ -32,6 +32,9 @@ record OwnerRule(OwnerRecord record, Participant me) {
    */
   private static final Duration TIME_TO_REWRITE = Duration.ofSeconds(90);
 
+  /** Two sites' clocks are trusted to differ by less than this, if they cannot be compared. */
+  private static final Duration CLOCK_ERROR = Duration.ofMinutes(10);
+
   /** The result of asking the owner. */
   enum Answer {
     PENDING,
@@ -272,7 +275,14 @@ record OwnerRule(OwnerRecord record, Participant me) {
     if (wasDown && isReplaced() && hasSuccessorServed()) {
       // While a node is asking, it reads the record every second. Any delay in reading the answer
       // counts as clock skew, and could hide that the cluster started after its replacement.
-      boolean certain = answer == Answer.ALIVE && (dated || me.has(Mark.UNLISTED));
+      boolean muchLater =
+          dated
+              && start instanceof EtcdStart.Unchecked
+              && start.isAfter(replaced.getAsLong() + skewMillis + CLOCK_ERROR.toMillis());
+      boolean certain =
+          answer == Answer.ALIVE
+              ? dated || me.has(Mark.UNLISTED)
+              : answer == Answer.SILENT && muchLater;
       return Ruling.of(answer == Answer.PENDING ? Verdict.ASKING : Verdict.APART)
           .with(certain ? Finding.OUTDATED : Finding.NONE);
     }

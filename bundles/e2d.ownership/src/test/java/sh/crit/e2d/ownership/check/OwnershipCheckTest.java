@@ -16,9 +16,7 @@ class OwnershipCheckTest {
 
   /** The faults that the rules still have. */
   private static final Set<String> OPEN =
-      Set.of(
-          "invariant 23: replaced data goes on serving",
-          "invariant 8: an automatic restore passes over another store");
+      Set.of("invariant 8: an automatic restore passes over another store");
 
   @Test
   void noScheduleBreaksAnInvariant() {

@@ -252,6 +252,14 @@ class OwnerProtocolTest {
     assertEquals(expected, original.turn().finding());
   }
 
+  @ParameterizedTest
+  @CsvSource({"590, NONE", "610, OUTDATED"})
+  void withoutAnAnswerOnlyAMuchLaterStartIsOutdated(long seconds, Finding expected) {
+    successor();
+    original.past = uncheckedAt(store.record.orElseThrow().millis() + seconds * 1000);
+    assertEquals(expected, original.ask().finding());
+  }
+
   @Test
   void aStartSecondsAfterTheClaimIsFoundByAskingAtShortIntervals() {
     Node next = successor();
