@@ -41,7 +41,7 @@ final class Peers {
   private Optional<Stance> stance = Optional.empty();
   private long removedBy;
   private Optional<OwnerInfo> owner =
-      Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", ""));
+      Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", "", ""));
   private Optional<MachineInfo> machine = Optional.empty();
   private Optional<BackupState> backup = Optional.empty();
   private Duration age = Duration.ofSeconds(1);
@@ -85,8 +85,8 @@ final class Peers {
       case "backup" -> backup = Optional.of(Terms.backup(words));
       case "machine" -> machine = Optional.of(machine(words));
       case "replaced" ->
-          owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "cluster c9", ""));
-      case "owner" -> owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.OWNER, "", ""));
+          owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "cluster c9", "", ""));
+      case "owner" -> owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.OWNER, "", "", ""));
       case "too-old" -> owner = Optional.empty();
       case "committed" -> committed = true;
       default -> throw words.unknown(word);

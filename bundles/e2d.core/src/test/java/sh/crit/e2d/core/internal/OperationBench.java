@@ -99,7 +99,7 @@ public final class OperationBench {
   public Measurements seenMeasurements = Measurements.NONE;
 
   public Optional<OwnerInfo> seenOwner =
-      Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", ""));
+      Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", "", ""));
 
   public final BenchBackups backups = new BenchBackups();
   public final BenchLock lock = new BenchLock();

@@ -235,7 +235,7 @@ class GossipMessageTest {
 
   @Test
   void anOwnerStateOfALaterVersionIsNone() throws IOException {
-    OwnerInfo sent = new OwnerInfo("a:2380", "f", OwnerInfo.State.COPY, "", "");
+    OwnerInfo sent = new OwnerInfo("a:2380", "f", OwnerInfo.State.COPY, "", "", "");
     String text =
         text(GossipMessage.of(5, FULL))
             .replace("\"letGoBy\"", "\"owner\":" + new Gson().toJson(sent) + ",\"letGoBy\"");

@@ -10,12 +10,19 @@ package sh.crit.e2d.internal.cluster;
  *     node has saved none
  * @param takeover the ID of an {@code e2d takeover} command that the node has received, kept until
  *     its cluster serves; otherwise empty
+ * @param store a digest of the URL of the node's store; empty if it is not known
  */
 public record OwnerInfo(
-    String address, String fingerprint, State state, String replacedBy, String takeover) {
+    String address,
+    String fingerprint,
+    State state,
+    String replacedBy,
+    String takeover,
+    String store) {
   /** A state that only a later e2d version knows is read as NONE. */
   public OwnerInfo {
     state = state == null ? State.NONE : state;
+    store = store == null ? "" : store;
   }
 
   /** How the node's cluster relates to the owner of the backup store. */

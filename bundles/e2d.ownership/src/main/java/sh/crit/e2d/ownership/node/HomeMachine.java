@@ -13,7 +13,7 @@ public sealed interface HomeMachine {
   /** A machine, identified by its address and its fingerprint. */
   record At(String machine) implements HomeMachine {}
 
-  static HomeMachine of(String address, String fingerprint) {
+  static At of(String address, String fingerprint) {
     return new At(address + " " + fingerprint);
   }
 }

@@ -57,6 +57,11 @@ public record NodeOwnership(
         store, cluster, CURRENT, CONFIRMED, false, OptionalLong.empty(), home, Set.of());
   }
 
+  /** Returns the digest by which a node saves and gossips the URL of its store. */
+  public static String digest(String url) {
+    return url.isEmpty() ? "" : Integer.toHexString(url.hashCode());
+  }
+
   /** Returns the knowledge after an event. */
   public NodeOwnership next(NodeEvent event) {
     return switch (event) {

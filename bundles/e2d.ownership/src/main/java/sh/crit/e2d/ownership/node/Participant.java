@@ -1,7 +1,9 @@
 package sh.crit.e2d.ownership.node;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import sh.crit.e2d.ownership.ClusterInstance;
@@ -77,6 +79,8 @@ public record Participant(
    *     string where the fingerprint is unknown
    * @param nearby for a node without data, the IDs of the clusters and machines that it has found,
    *     and the discovered addresses at which no node is reachable
+   * @param stores the digests of the stores that the other members use; an empty string for a store
+   *     that is not known
    */
   public record Place(
       String address,
@@ -86,15 +90,16 @@ public record Participant(
       Duration patience,
       String boot,
       Map<String, String> members,
-      Set<String> nearby) {
+      Set<String> nearby,
+      Set<String> stores) {
     /** The value for a node that knows no machines, such as a companion. */
     public static final Place UNKNOWN =
-        new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of(), Set.of());
+        new Place("", "", Map.of(), Set.of(), Duration.ZERO, "", Map.of(), Set.of(), Set.of());
 
     /**
      * Returns the node's address and fingerprint, which distinguish it from a clone of its disk.
      */
-    public HomeMachine machine() {
+    public HomeMachine.At machine() {
       return HomeMachine.of(address, fingerprint);
     }
   }
@@ -132,6 +137,12 @@ public record Participant(
     public Past with(OwnerState next, EtcdStart how) {
       return new Past(restored, fromHere, instead, next, how, marks);
     }
+  }
+
+  /** Whether the cluster serves, and each other member is known to use another store than this. */
+  public boolean hasLeft(String url) {
+    return role == Role.SERVING
+        && Collections.disjoint(place.stores(), List.of("", NodeOwnership.digest(url)));
   }
 
   /** Returns a copy with another intent. */

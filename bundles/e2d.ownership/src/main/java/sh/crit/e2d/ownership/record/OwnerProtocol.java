@@ -293,7 +293,7 @@ public final class OwnerProtocol {
     OwnerRecord next =
         (alone ? record.withoutRivals() : record)
             .with(owner, Math.max(record.timeline(), history.timeline()));
-    return answered(me.role() == Role.SERVING ? next.servedAt(me.place()) : next, me);
+    return answered(me.role() == Role.SERVING ? next.servedAt(me.place()).inUse() : next, me);
   }
 
   private OwnerRecord answered(OwnerRecord record, Participant me) {

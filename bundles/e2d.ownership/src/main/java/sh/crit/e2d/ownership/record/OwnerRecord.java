@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.node.HomeMachine;
 import sh.crit.e2d.ownership.node.Participant;
 
 /**
@@ -33,6 +35,7 @@ import sh.crit.e2d.ownership.node.Participant;
  * @param quorum the questions that only nodes with a quorum answer
  * @param replacedMillis when each previous owner, except the latest, was replaced. A record written
  *     by 1.0.0 lacks this, and the time of the last claim is used instead
+ * @param movedTo the URL of the store that the cluster uses now, if it has left this one; or empty
  */
 public record OwnerRecord(
     ClusterInstance owner,
@@ -45,7 +48,8 @@ public record OwnerRecord(
     Exchange exchange,
     Map<String, String> boots,
     Exchange quorum,
-    Map<String, Long> replacedMillis) {
+    Map<String, Long> replacedMillis,
+    String movedTo) {
   private static final int KEPT = 32;
 
   /** Why a cluster owns the store. */
@@ -142,6 +146,8 @@ public record OwnerRecord(
     boots = boots == null ? Map.of() : Map.copyOf(boots);
     quorum = quorum == null ? Exchange.NONE : quorum;
     replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
+    // The URL appears in messages.
+    movedTo = movedTo == null ? "" : movedTo.replaceAll("\\p{C}", "?");
   }
 
   /**
@@ -165,8 +171,9 @@ public record OwnerRecord(
                 history.ancestors(),
                 Exchange.NONE,
                 Map.of(),
-                OwnerRecord.Exchange.NONE,
-                Map.of()));
+                Exchange.NONE,
+                Map.of(),
+                ""));
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
@@ -177,49 +184,62 @@ public record OwnerRecord(
     return cluster.isSame(history.cluster()) ? RestoreTrace.BEGUN : RestoreTrace.BACKED_UP;
   }
 
+  /** The values that change while the owner stays the same. */
+  private final class Draft {
+    ClusterInstance owner = owner();
+    Map<String, String> fingerprints = fingerprints();
+    long timeline = timeline();
+    List<ClusterInstance> mayReturn = mayReturn();
+    Exchange exchange = exchange();
+    Map<String, String> boots = boots();
+    Exchange quorum = quorum();
+    String movedTo = movedTo();
+
+    OwnerRecord build() {
+      return new OwnerRecord(
+          owner,
+          fingerprints,
+          reason,
+          millis,
+          timeline,
+          replaced,
+          mayReturn,
+          exchange,
+          boots,
+          quorum,
+          replacedMillis,
+          movedTo);
+    }
+  }
+
+  private OwnerRecord edit(Consumer<Draft> change) {
+    Draft draft = new Draft();
+    change.accept(draft);
+    return draft.build();
+  }
+
   OwnerRecord with(Exchange next) {
-    return new OwnerRecord(
-        owner,
-        fingerprints,
-        reason,
-        millis,
-        timeline,
-        replaced,
-        mayReturn,
-        next,
-        boots,
-        quorum,
-        replacedMillis);
+    return edit(draft -> draft.exchange = next);
   }
 
   OwnerRecord withQuorum(Exchange next) {
-    return new OwnerRecord(
-        owner,
-        fingerprints,
-        reason,
-        millis,
-        timeline,
-        replaced,
-        mayReturn,
-        exchange,
-        boots,
-        next,
-        replacedMillis);
+    return edit(draft -> draft.quorum = next);
   }
 
   OwnerRecord with(ClusterInstance same, long highest) {
-    return new OwnerRecord(
-        same,
-        fingerprints,
-        reason,
-        millis,
-        highest,
-        replaced,
-        mayReturn,
-        exchange,
-        boots,
-        quorum,
-        replacedMillis);
+    return edit(draft -> draft.owner = same).edit(draft -> draft.timeline = highest);
+  }
+
+  /**
+   * Returns the record with which a cluster leaves this store for another. Empty if the cluster is
+   * not the owner here, or if the record already says so.
+   *
+   * @param ownedAt the machine on which the node last owned this store. A clone runs on another
+   */
+  public Optional<OwnerRecord> leftBy(Participant me, HomeMachine ownedAt, String url) {
+    boolean owns = ownedAt.equals(me.place().machine()) && new OwnerRule(this, me).isOwner();
+    return Optional.of(edit(draft -> draft.movedTo = url))
+        .filter(next -> owns && !next.equals(this));
   }
 
   /**
@@ -243,18 +263,13 @@ public record OwnerRecord(
   }
 
   OwnerRecord withMachines(Map<String, String> newFingerprints, Map<String, String> newBoots) {
-    return new OwnerRecord(
-        owner,
-        newFingerprints,
-        reason,
-        millis,
-        timeline,
-        replaced,
-        mayReturn,
-        exchange,
-        newBoots,
-        quorum,
-        replacedMillis);
+    return edit(draft -> draft.fingerprints = newFingerprints)
+        .edit(draft -> draft.boots = newBoots);
+  }
+
+  /** Returns the record after its owner has served with this store. */
+  OwnerRecord inUse() {
+    return edit(draft -> draft.movedTo = "");
   }
 
   /**
@@ -280,7 +295,8 @@ public record OwnerRecord(
             Exchange.NONE,
             Map.of(),
             Exchange.NONE,
-            replacementTimes(next))
+            replacementTimes(next),
+            movedTo)
         .servedAt(participant.place());
   }
 
@@ -315,18 +331,9 @@ public record OwnerRecord(
    * the store back only by an operator's command.
    */
   OwnerRecord withoutRivals() {
-    return new OwnerRecord(
-        owner,
-        fingerprints,
-        reason,
-        millis,
-        timeline,
-        replaced,
-        mayReturn.stream().filter(previous -> !previous.isAmong(exchange.rivals())).toList(),
-        exchange.withRivals(List.of()),
-        boots,
-        quorum,
-        replacedMillis);
+    List<ClusterInstance> others =
+        mayReturn.stream().filter(previous -> !previous.isAmong(exchange.rivals())).toList();
+    return edit(draft -> draft.mayReturn = others).with(exchange.withRivals(List.of()));
   }
 
   /**

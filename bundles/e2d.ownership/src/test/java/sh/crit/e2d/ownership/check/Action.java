@@ -24,7 +24,11 @@ enum Action {
   WIPE(node -> node.data != null),
   /** The platform proves that the machine is gone. */
   TERMINATE(node -> node.data != null),
-  CHANGE_STORE(node -> node.serves && node.runs && node.store == node.world.first),
+  CHANGE_STORE(node ->
+      node.serves
+          && node.runs
+          && node.store == node.world.first
+          && node.world.second.head.isEmpty()),
   LOSE_RECORD(node -> node.serves && node.store.record.isPresent()),
   IGNORE_CONDITIONAL_WRITES(node -> node == node.world.production() && node.store.conditional),
   TAKEOVER(node -> node.runs && node.verdict == StartVerdict.REFUSE),

@@ -64,6 +64,9 @@ final class Node {
 
   boolean backedUp;
 
+  /** The machine on which the node last owned the first store, until it has marked that store. */
+  Optional<HomeMachine> ownedFirst = Optional.empty();
+
   // The process.
   OwnerProtocol protocol;
   Optional<Ownership> answer = Optional.empty();
@@ -82,7 +85,12 @@ final class Node {
       String writes,
       List<ClusterInstance> restoredFrom) {}
 
-  record Disk(Data data, NodeOwnership known, Optional<OwnerRecord> bookmark, Identity identity) {}
+  record Disk(
+      Data data,
+      NodeOwnership known,
+      Optional<OwnerRecord> bookmark,
+      Identity identity,
+      Optional<HomeMachine> ownedFirst) {}
 
   /** A clock of the protocol. It is no lambda, so that a copy of a world has its own. */
   static final class Clock implements LongSupplier {
@@ -115,7 +123,7 @@ final class Node {
   }
 
   private Disk disk() {
-    return new Disk(data, known.saved(), bookmark, identity);
+    return new Disk(data, known.saved(), bookmark, identity, ownedFirst);
   }
 
   private void bootWith(Disk disk) {
@@ -124,6 +132,7 @@ final class Node {
     known = disk.known();
     bookmark = disk.bookmark();
     identity = disk.identity();
+    ownedFirst = disk.ownedFirst();
     minority = false;
     oldDisk = null;
     store = world.first;
@@ -162,7 +171,8 @@ final class Node {
 
   private void lose(boolean machine) {
     truth = new Truth();
-    bootWith(new Disk(null, NodeOwnership.NONE, Optional.empty(), Identity.PENDING));
+    bootWith(
+        new Disk(null, NodeOwnership.NONE, Optional.empty(), Identity.PENDING, Optional.empty()));
     if (machine) {
       powerOff();
       gone = true;
@@ -250,6 +260,17 @@ final class Node {
       known = known.next(new NodeEvent.Served(me.place().machine(), Set.of(), answer.get()));
     }
     act(known.overriding().or(() -> answer));
+    if (serves && store == world.first && owns()) {
+      ownedFirst = Optional.of(me.place().machine());
+    } else if (linked
+        && store == world.second
+        && store.head.isPresent()
+        && me.hasLeft(world.first.url)) {
+      Store old = world.first;
+      OwnerRecord record = OwnerRecord.inForce(old.record, old.history().orElseThrow());
+      old.record = ownedFirst.flatMap(at -> record.leftBy(me, at, store.url)).or(() -> old.record);
+      ownedFirst = Optional.empty();
+    }
   }
 
   private void inspect() {
@@ -288,7 +309,8 @@ final class Node {
   }
 
   boolean awaitsChoice() {
-    return !chosen && store.hasLaterData();
+    return !chosen
+        && (store.hasLaterData() || store.record.filter(r -> !r.movedTo().isEmpty()).isPresent());
   }
 
   private void restore() {
@@ -442,7 +464,8 @@ final class Node {
             HEALTH_CHECK_TIMEOUT,
             data == null ? "rebooted" : "boot",
             machines(),
-            name.equals("n") ? Set.of("a") : Set.of());
+            name.equals("n") ? Set.of("a") : Set.of(),
+            Set.of());
     Participant me =
         known.participant(
             instance,

@@ -14,22 +14,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OwnershipCheckTest {
   private static final int BOUND = Integer.getInteger("e2d.ownership.faults", 2);
 
-  /** The faults that the rules still have. */
-  private static final Set<String> OPEN =
-      Set.of("invariant 8: an automatic restore passes over another store");
-
   @Test
   void noScheduleBreaksAnInvariant() {
     Explorer explorer = new Explorer(BOUND, Mistake.NONE);
     System.out.printf(
         "ownership check: %d states with up to %d faults and commands%n", explorer.states(), BOUND);
     assertEquals(
-        OPEN,
-        explorer.violations.keySet(),
-        () ->
-            explorer.violations.entrySet().stream()
-                .map(v -> v.getKey() + "\n  " + v.getValue() + "\n")
-                .collect(Collectors.joining()));
+        "",
+        explorer.violations.entrySet().stream()
+            .map(v -> v.getKey() + "\n  " + v.getValue() + "\n")
+            .collect(Collectors.joining()));
   }
 
   @ParameterizedTest

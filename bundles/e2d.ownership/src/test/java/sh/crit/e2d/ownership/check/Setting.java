@@ -6,11 +6,11 @@ package sh.crit.e2d.ownership.check;
  */
 enum Setting {
   /** The empty machine n has production in its discovery, but cannot reach it. */
-  HEALTHY("n", "3 TICK"),
+  HEALTHY("n", "5 TICK"),
   /** Production was lost an hour ago, and b has restored it. */
-  REPLACED("n", "3 TICK, a POWER_OFF, b POWER_ON, 20 TICK, HOUR"),
+  REPLACED("n", "5 TICK, a POWER_OFF, b POWER_ON, 20 TICK, HOUR"),
   /** Machine m is a member of production that is cut off from the majority. */
-  PARTITIONED("m", "4 TICK");
+  PARTITIONED("m", "5 TICK");
 
   private final String third;
   private final String schedule;

@@ -31,7 +31,8 @@ class NetworkCopyTest {
             OwnerRecord.Exchange.NONE,
             Map.of(),
             OwnerRecord.Exchange.NONE,
-            Map.of());
+            Map.of(),
+            "");
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));
@@ -44,6 +45,7 @@ class NetworkCopyTest {
             Duration.ofMinutes(5),
             "",
             address.isEmpty() ? Map.of() : Map.of(address, fingerprint),
+            Set.of(),
             Set.of());
     Participant me =
         new Participant(

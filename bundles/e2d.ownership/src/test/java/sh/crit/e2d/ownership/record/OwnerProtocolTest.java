@@ -101,6 +101,7 @@ class OwnerProtocolTest {
               Duration.ZERO,
               boot,
               members,
+              Set.of(),
               Set.of()),
           past);
     }

@@ -44,7 +44,7 @@ class AnnouncementTest {
             minute,
             false,
             Optional.empty());
-    OwnerInfo owner = new OwnerInfo("", "", OwnerInfo.State.NONE, "", "");
+    OwnerInfo owner = new OwnerInfo("", "", OwnerInfo.State.NONE, "", "", "");
     return Announcement.of(config, state, seen, Optional.empty(), owner, false, 0);
   }
 

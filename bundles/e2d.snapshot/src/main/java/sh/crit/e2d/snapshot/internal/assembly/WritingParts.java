@@ -118,7 +118,7 @@ final class WritingParts {
         store::marker,
         store.chunks,
         timing,
-        settings.files().ownerBookmark(),
+        settings.files(),
         queue::request,
         () -> recorder.ifPresent(Recorder::noteNewBackup));
   }

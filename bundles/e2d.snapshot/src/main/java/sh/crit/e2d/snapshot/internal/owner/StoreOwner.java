@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -8,6 +7,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
@@ -48,6 +48,7 @@ public final class StoreOwner implements StoreOwnership {
   private final Runnable newTimeline;
   private final StoreLedger ledger;
   private final BookmarkFile bookmark;
+  private final PreviousStores previous;
   private final OwnerProtocol protocol;
   private final OwnerProblems problems;
   private final ReentrantLock lock = new ReentrantLock();
@@ -70,7 +71,7 @@ public final class StoreOwner implements StoreOwnership {
       Marker ownMarker,
       ChunkStore chunks,
       Timing timing,
-      Path bookmark,
+      NodeFiles files,
       Consumer<BackupCause> request,
       Runnable newTimeline) {
     this.known = known;
@@ -78,7 +79,9 @@ public final class StoreOwner implements StoreOwnership {
     this.ownMarker = ownMarker;
     this.timing = timing;
     this.request = request;
-    this.bookmark = new BookmarkFile(bookmark, timing);
+    this.bookmark = new BookmarkFile(files.ownerBookmark(), timing);
+    this.previous =
+        new PreviousStores(files.home().resolve("owned-stores.json"), known, chunks, timing);
     this.newTimeline = newTimeline;
     this.problems =
         new OwnerProblems(known.url(), history.inspector(), new Points(new Chains(chunks), chunks));
@@ -160,6 +163,9 @@ public final class StoreOwner implements StoreOwnership {
       last = ownership;
       history.reportOwnership(listing, me, last);
       bookmark.update(catalog, me, last.verdict(), ledger.last());
+      if (last.isOwner() && me.role() == Role.SERVING && me.knowsMachines()) {
+        previous.owns(me, listing);
+      }
       updateStatus(catalog, listing, before, me);
       boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
       if (newcomer && decided && (before.asked() || last.asked())) {

@@ -85,7 +85,9 @@ public final class BackupOffers implements Backups {
     this.marks = marks;
     this.points = points;
     PlainBackups plain = new PlainBackups(encrypted, known.inheritance());
-    this.chooser = new StateChooser(known, points, plain, followed);
+    this.chooser =
+        new StateChooser(
+            known, points, new LaterData(points, fetcher.replayer().chunks()), plain, followed);
     this.reader = new StateReader(fetcher, plain);
   }
 

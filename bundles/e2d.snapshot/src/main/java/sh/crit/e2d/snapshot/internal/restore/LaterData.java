@@ -10,23 +10,40 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
+import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
 import sh.crit.e2d.spi.storage.StoredObject;
 
-/** Looks for data of the same cluster that is later than the history, which restores use. */
-record LaterData(Points points) {
+/**
+ * Looks for data of the same cluster that is later than the history, which restores use: in a store
+ * to which the cluster has moved, or in its diverged backups.
+ */
+record LaterData(Points points, ChunkStore chunks) {
   /** Returns the question to the operator if an automatic restore would pass over such data. */
   Optional<String> question(Catalog catalog, Listing listing, Point newest) throws E2dException {
     Optional<OwnerRecord.History> history = listing.history();
     if (history.isEmpty()) {
       return Optional.empty();
     }
+    String movedTo =
+        OwnerRecord.inForce(new OwnerObject(chunks).read(catalog), history.get()).movedTo();
+    return movedTo.isEmpty()
+        ? afterRollback(catalog, listing, history.get(), newest)
+        : Optional.of(
+            "the cluster has moved its backups to %s, so those here are outdated; to restore the latest data, set snapshot.file to that URL on all nodes; to restore the outdated data anyway: e2d restore %s"
+                .formatted(movedTo, newest.id()));
+  }
+
+  private Optional<String> afterRollback(
+      Catalog catalog, Listing listing, OwnerRecord.History history, Point newest)
+      throws E2dException {
     Optional<Entry> diverged =
         listing
             .with(
                 listing.entries().stream()
-                    .filter(e -> hasOwnersWrites(e.origin(), history.get()))
+                    .filter(e -> hasOwnersWrites(e.origin(), history))
                     .toList())
             .best();
     if (diverged.isEmpty()) {

@@ -42,6 +42,7 @@ final class StateChooser {
 
   private final KnownStore known;
   private final Points points;
+  private final LaterData laterData;
   private final PlainBackups plain;
   private final boolean followed;
   private final Map<String, String> unusable;
@@ -54,9 +55,11 @@ final class StateChooser {
    * @param followed whether a standby reads this store from its primary, in which case the operator
    *     is never asked to choose a state
    */
-  StateChooser(KnownStore known, Points points, PlainBackups plain, boolean followed) {
+  StateChooser(
+      KnownStore known, Points points, LaterData laterData, PlainBackups plain, boolean followed) {
     this.known = known;
     this.points = points;
+    this.laterData = laterData;
     this.plain = plain;
     this.followed = followed;
     this.unusable = known.status().unusable();
@@ -153,7 +156,7 @@ final class StateChooser {
 
   private Optional<String> question(Catalog catalog, Listing listing, Doubts doubts)
       throws E2dException {
-    Optional<String> later = new LaterData(points).question(catalog, listing, doubts.state());
+    Optional<String> later = laterData.question(catalog, listing, doubts.state());
     return Stream.concat(later.stream(), doubts.question().stream())
         .reduce((one, other) -> one + ". Also, " + other);
   }

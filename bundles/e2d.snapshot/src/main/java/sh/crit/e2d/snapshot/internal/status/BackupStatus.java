@@ -89,6 +89,8 @@ public final class BackupStatus {
         WarningCode.BACKUP_INCOMPLETE,
         "lease renewals are not stored, so a restore may expire active leases: "),
     FILES(WarningCode.BACKUP_INCOMPLETE, "control plane files are not saved: "),
+    PREVIOUS_STORE(
+        WarningCode.BACKUP_MAINTENANCE, "the previous backup store cannot be marked as left: "),
     PUBLISHING(WarningCode.BACKUP_MAINTENANCE, ""),
     WRONG_DATA(WarningCode.BACKUP_UNUSABLE, ""),
     OWNERSHIP(WarningCode.STORE_CONFLICT, ""),

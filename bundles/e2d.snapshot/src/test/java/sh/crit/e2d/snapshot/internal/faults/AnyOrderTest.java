@@ -191,6 +191,7 @@ class AnyOrderTest {
               Duration.ofMinutes(5),
               "boot",
               instance.machines(),
+              Set.of(),
               Set.of());
       try {
         machines

@@ -133,6 +133,7 @@ final class SiteNode {
             Duration.ofMinutes(5),
             fingerprint(),
             byAddress(SiteNode::fingerprint),
+            Set.of(),
             Set.of());
     Participant.Role idle = empty ? Participant.Role.EMPTY : Participant.Role.DOWN;
     return new Participant(

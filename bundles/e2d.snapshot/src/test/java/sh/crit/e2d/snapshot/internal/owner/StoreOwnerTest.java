@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.ownership.node.Participant.Role.DOWN;
@@ -9,7 +10,9 @@ import static sh.crit.e2d.ownership.node.Participant.Role.SERVING;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +30,7 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership.Verdict;
 import sh.crit.e2d.ownership.node.EtcdStart;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.OwnerState;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
@@ -216,6 +220,71 @@ class StoreOwnerTest {
     empty.release(after);
     assertEquals(after, empty.newest().orElseThrow().id());
     assertEquals(owner.service().make(true, line -> {}).id(), newest());
+  }
+
+  /** Changes snapshot.file on a machine whose node has owned the first store. */
+  private BackupNode move(Bench machine) throws Exception {
+    Files.copy(
+        first.settings().files().home().resolve("owned-stores.json"),
+        Files.createDirectories(machine.settings().files().home()).resolve("owned-stores.json"),
+        StandardCopyOption.REPLACE_EXISTING);
+    machine.folder = Files.createDirectories(dir.resolve("second"));
+    BackupNode moved = machine.node();
+    machine.turn(moved, SERVING);
+    machine.timing.pass(Duration.ZERO);
+    assertFalse(isMarked(), "the new store has no backup yet");
+    machine.backup(moved, 200);
+    machine.timing.pass(Duration.ZERO);
+    return moved;
+  }
+
+  private boolean isMarked() throws Exception {
+    return Files.readString(record).contains(dir.resolve("second").toString());
+  }
+
+  @Test
+  void aStoreSaysThatItWasLeftOnceAllMembersHaveMoved() throws Exception {
+    first.otherStores = Set.of(NodeOwnership.digest(first.url()));
+    BackupNode moved = move(first);
+    assertFalse(isMarked());
+    first.otherStores = Set.of(NodeOwnership.digest(first.url()));
+    first.turn(moved, SERVING);
+    first.timing.pass(Duration.ZERO);
+    Backups outdated = first.beside("n2", 0).node().offers();
+    String question = assertThrows(E2dException.class, outdated::newest).getMessage();
+    assertTrue(question.contains("has moved its backups to file://" + first.newest()), question);
+    first.turn(owner, DOWN);
+    assertTrue(isMarked());
+    first.turn(owner, SERVING);
+    assertTrue(outdated.newest().isPresent());
+  }
+
+  @Test
+  void aCloneThatGetsItsOwnStoreDoesNotMarkTheOriginals() throws Exception {
+    move(first.beside("n2", 0xc1));
+    assertFalse(isMarked());
+  }
+
+  @Test
+  void aPreviousStoreThatFailsIsReportedAndMarkedLater() throws Exception {
+    first.otherStores = Set.of("");
+    Path old = first.folder;
+    BackupNode moved = move(first);
+    Files.move(old, dir.resolve("away"));
+    Files.writeString(old, "not a directory");
+    first.otherStores = Set.of();
+    first.turn(moved, SERVING);
+    first.timing.pass(Duration.ZERO);
+    assertTrue(
+        moved.warnings().toString().contains("cannot be marked as left"),
+        moved.warnings()::toString);
+    Files.delete(old);
+    Files.move(dir.resolve("away"), old);
+    first.timing.pass(Duration.ofMinutes(1));
+    first.turn(moved, SERVING);
+    first.timing.pass(Duration.ZERO);
+    assertTrue(isMarked());
+    assertEquals(List.of(), moved.warnings());
   }
 
   @Test

@@ -46,7 +46,7 @@ public final class Bench {
   public final ManualTiming timing;
   public final FaultyStore.Plan faults = new FaultyStore.Plan();
   public final Stores stores = new Stores();
-  public final Path folder;
+  public Path folder;
   public final Path temporary;
   public BackupFormat form =
       BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
@@ -68,6 +68,9 @@ public final class Bench {
 
   /** The addresses in the discovery at which no node is reachable. */
   public Set<String> nearby = Set.of();
+
+  /** The digests of the stores that the other members use. */
+  public Set<String> otherStores = Set.of();
 
   public long seed = 1;
 
@@ -179,7 +182,8 @@ public final class Bench {
             Duration.ofMinutes(5),
             "boot",
             Map.of(name, fingerprint),
-            nearby);
+            nearby,
+            otherStores);
     try {
       return node.ownership()
           .turn(

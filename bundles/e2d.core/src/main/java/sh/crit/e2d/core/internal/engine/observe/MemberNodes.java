@@ -134,6 +134,14 @@ public final class MemberNodes {
         && others().noneMatch(node -> node.status() == NodeStatus.RUNNING);
   }
 
+  /** The digests of the other members' stores, as last gossiped; an empty string if unknown. */
+  public Set<String> otherStores() {
+    return members().stream()
+        .filter(member -> !isSelf(member))
+        .map(member -> lastSeen(member).flatMap(NodeInfo::owner).map(OwnerInfo::store).orElse(""))
+        .collect(Collectors.toSet());
+  }
+
   /** The IDs of the other clusters whose data the reachable nodes have. */
   public Set<Long> otherClusterIds() {
     return present()

@@ -135,8 +135,7 @@ public final class OwnerPoller {
 
   /** Resets the knowledge if the store or the cluster has changed. */
   private void follow(EngineConfig config, long cluster) {
-    String store =
-        config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
+    String store = NodeOwnership.digest(config.backupUrl());
     if (!store.equals(known.store()) || cluster != known.cluster()) {
       turns.forget();
     }
@@ -164,7 +163,8 @@ public final class OwnerPoller {
         parts.fingerprint(),
         known.announced(turns.current().value()),
         known.state().replacedBy().orElse(""),
-        ownStoreTakeover);
+        ownStoreTakeover,
+        known.store());
   }
 
   /**

@@ -129,7 +129,8 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
         config.spec().healthTimeout(),
         parts.boot(),
         members,
-        cluster == 0 ? nearby() : Set.of());
+        cluster == 0 ? nearby() : Set.of(),
+        nodes.otherStores());
   }
 
   /** An address with a reachable node proves nothing, because two networks may have the same. */
