@@ -7,6 +7,8 @@ import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.history.HistoryRule;
+import sh.crit.e2d.ownership.history.HistoryRule.Identity;
 import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
@@ -24,14 +26,14 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   private Optional<OwnerRecord> read = Optional.empty();
 
   /**
-   * The files on a machine's disk, including the backup bundle's note that the cluster is a copy.
+   * The files on a machine's disk, including the backup bundle's note that the cluster is a clone.
    */
   record Saved(
-      NodeOwnership content, boolean startedFirst, boolean copy, Optional<Bookmark> bookmark) {
+      NodeOwnership content, boolean startedFirst, boolean cloned, Optional<Bookmark> bookmark) {
     static final Saved NONE = new Saved(NodeOwnership.NONE, false, false, Optional.empty());
 
     Saved with(NodeOwnership next, boolean first) {
-      return new Saved(next, first, copy, bookmark);
+      return new Saved(next, first, cloned, bookmark);
     }
   }
 
@@ -47,7 +49,10 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   }
 
   OwnerParts parts() {
-    sim.store().holdBack(machine.node(), true);
+    sim.store()
+        .identity(
+            machine.node(),
+            machine.diskContent().owner().cloned() ? Identity.CLONE : Identity.PENDING);
     long ready = sim.world().now() + sim.store().bundleDelay();
     return new OwnerParts(
         () -> sim.world().now() < ready ? Optional.empty() : Optional.of(this),
@@ -61,7 +66,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   @Override
   public Ownership turn(Participant participant) throws E2dException {
     if (sim.variant().has(Variant.Flaw.HIDES_RESTORES)) {
-      sim.store().holdBack(machine.node(), false);
+      sim.store().identity(machine.node(), Identity.SETTLED);
       return Ownership.VACANT;
     }
     Participant me = completed(participant);
@@ -88,7 +93,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
     String instead = ClusterInstance.of(machine.diskContent().restoredInstead(), 0, "").cluster();
     Participant.Past past = me.past().withRestore(restored, restored, instead);
     long left =
-        machine.diskContent().owner().copy()
+        machine.diskContent().owner().cloned()
             ? history().map(OwnerRecord.History::timeline).orElse(1L)
             : 0;
     Participant.Place place =
@@ -99,18 +104,20 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   private void remember(Participant me, Ownership ownership) {
     Saved before = machine.diskContent().owner();
     boolean owns = ownership.verdict() == Ownership.Verdict.OWNER;
-    boolean copy = !owns && (before.copy() || ownership.finding() == Ownership.Finding.CLONE);
+    Identity identity = sim.store().identity(machine.node());
+    if (ownership.finding() != Ownership.Finding.UNLISTED) {
+      identity = HistoryRule.identity(identity, ownership, me.role() == Participant.Role.SERVING);
+    }
+    sim.store().identity(machine.node(), identity);
+    boolean cloned = identity == Identity.CLONE;
     Optional<Bookmark> bookmark =
         read.filter(r -> ownership.finding() == Ownership.Finding.NONE && OwnerBookmark.fits(r, me))
             .map(r -> new Bookmark(r, OwnerBookmark.isShared(r, me)))
             .or(before::bookmark)
             .filter(any -> owns);
-    machine.diskContent().owner(new Saved(before.content(), before.startedFirst(), copy, bookmark));
-    boolean undecided =
-        me.role() != Participant.Role.SERVING
-            || ownership.verdict() == Ownership.Verdict.ASKING
-            || ownership.finding() == Ownership.Finding.UNLISTED;
-    sim.store().holdBack(machine.node(), copy || undecided);
+    machine
+        .diskContent()
+        .owner(new Saved(before.content(), before.startedFirst(), cloned, bookmark));
   }
 
   @Override

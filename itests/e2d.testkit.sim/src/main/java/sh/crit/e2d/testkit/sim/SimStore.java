@@ -11,6 +11,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.BackupState.Offer;
 import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.history.HistoryRelation;
+import sh.crit.e2d.ownership.history.HistoryRule;
+import sh.crit.e2d.ownership.history.HistoryRule.Head;
+import sh.crit.e2d.ownership.history.HistoryRule.Identity;
+import sh.crit.e2d.ownership.history.TimelineChoice;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.testkit.sim.etcd.Ids;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
@@ -47,7 +52,7 @@ final class SimStore {
   private boolean loading;
   private long loadedClasses;
   private boolean asksOwner;
-  private final Set<Integer> heldBack = new HashSet<>();
+  private final Map<Integer, Identity> identities = new HashMap<>();
   private final Set<Integer> writers = new HashSet<>();
   private int made;
 
@@ -119,7 +124,6 @@ final class SimStore {
   void acknowledged(int node, MemberData leader, int index, int writes) {
     if (configured
         && writes % WORTH_KEEPING == 0
-        && !heldBack.contains(node)
         && !cutOff.contains(node)
         && !isKeptApart(node, leader)) {
       keep(node, leader, index);
@@ -129,12 +133,16 @@ final class SimStore {
   /** No restore uses such a backup, so the model leaves it out. */
   private boolean isKeptApart(int node, MemberData data) {
     ClusterInstance own = instance(data);
-    return asksOwner
-        && history(node)
-            .filter(h ->
-                !h.cluster().isSame(own)
-                    && !OwnerRecord.inForce(owner(node), h).owner().isSame(own))
+    Head head = Head.of(history(node).map(OwnerRecord.History::cluster), own);
+    HistoryRelation relation = HistoryRule.decide(identity(node), head, Set.of());
+    boolean recorded =
+        history(node)
+            .filter(h -> OwnerRecord.inForce(owner(node), h).owner().isSame(own))
             .isPresent();
+    return asksOwner
+        && (relation instanceof HistoryRelation.Unknown
+            || TimelineChoice.of(head, relation, relation, recorded, false)
+                == TimelineChoice.DIVERGED);
   }
 
   /** From now on only the owner begins a timeline. With a single site, every cluster does. */
@@ -150,13 +158,13 @@ final class SimStore {
     return ClusterInstance.of(data.clusterId(), asksOwner ? data.lastTerm() : 0, "");
   }
 
-  /** Keeps a node's backups out of the history while its cluster may be a copy. */
-  void holdBack(int node, boolean held) {
-    if (held && asksOwner) {
-      heldBack.add(node);
-    } else {
-      heldBack.remove(node);
-    }
+  /** Returns whether a node knows its cluster to be the owner's or a clone. */
+  Identity identity(int node) {
+    return identities.getOrDefault(node, Identity.PENDING);
+  }
+
+  void identity(int node, Identity next) {
+    identities.put(node, next);
   }
 
   /** Returns the nodes that have added to the history since the last call. */

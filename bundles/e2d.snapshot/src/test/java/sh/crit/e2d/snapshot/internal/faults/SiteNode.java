@@ -14,8 +14,13 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.node.HomeMachine;
+import sh.crit.e2d.ownership.node.MemberStates;
+import sh.crit.e2d.ownership.node.NodeEvent;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.StoreOwnership;
+import sh.crit.e2d.ownership.start.StartVerdict;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
@@ -135,13 +140,14 @@ final class SiteNode {
             byAddress(SiteNode::fingerprint),
             Set.of(),
             Set.of());
-    Participant.Role idle = empty ? Participant.Role.EMPTY : Participant.Role.DOWN;
-    return new Participant(
-        instance.on(byAddress(any -> "")),
-        site.serves ? Participant.Role.SERVING : idle,
-        Participant.Intent.CLAIM,
-        place,
-        site.moved ? Participant.Past.NONE.with(Participant.Mark.MOVED) : Participant.Past.NONE);
+    HomeMachine home = site.moved ? HomeMachine.of("elsewhere", "") : place.machine();
+    return NodeOwnership.NONE
+        .next(new NodeEvent.Inspected(store.url(), empty ? 0 : site.data.base().clusterId(), home))
+        .participant(
+            instance.on(byAddress(any -> "")),
+            place,
+            new MemberStates(site.serves, site.size, true, List.of(), false),
+            StartVerdict.CLAIM);
   }
 
   private Map<String, String> byAddress(Function<SiteNode, String> value) {
