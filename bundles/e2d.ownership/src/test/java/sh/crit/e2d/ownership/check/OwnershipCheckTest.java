@@ -3,9 +3,14 @@ package sh.crit.e2d.ownership.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,5 +43,19 @@ class OwnershipCheckTest {
     World world = known.setting.create(Mistake.NONE);
     Step.parse(known.schedule).forEach(world::play);
     assertEquals(Set.of(known), world.cases);
+  }
+
+  @Test
+  void theManualListsTheSameCases() throws IOException {
+    String page = Files.readString(Path.of("../../docs/repair/split-brain.md"));
+    String section =
+        page.substring(page.indexOf("## When split brain is possible"), page.indexOf("### Clones"));
+    assertEquals(
+        Stream.of(SplitBrainCase.values()).map(known -> known.title).toList(),
+        Pattern.compile("(?m)^- \\*\\*(.*?)[.,]?\\*\\*")
+            .matcher(section)
+            .results()
+            .map(item -> item.group(1))
+            .toList());
   }
 }

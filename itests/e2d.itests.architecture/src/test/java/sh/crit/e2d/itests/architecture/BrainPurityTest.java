@@ -1,8 +1,10 @@
 package sh.crit.e2d.itests.architecture;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static sh.crit.e2d.itests.architecture.RuleViolations.assertReports;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +17,23 @@ class BrainPurityTest {
   @Test
   void theBrainDecidesFromItsArgumentsAlone() {
     BrainPurity.pure().check(CodeBase.SHIPPED);
+  }
+
+  /** Unlike the brain, the module may use hash maps, because their order decides nothing there. */
+  @Test
+  void theOwnershipRulesUseNoClockFileOrThread() {
+    noClasses()
+        .that()
+        .resideInAPackage("sh.crit.e2d.ownership..")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "reads a clock", access -> BrainPurity.readsClockOrChance(access.getTarget())))
+        .orShould()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "java\\.(io|nio\\.file\\.Files|nio\\.channels|net\\.(?!URI$)|util\\.concurrent|lang\\.Thread).*")
+        .check(CodeBase.SHIPPED);
   }
 
   @ParameterizedTest

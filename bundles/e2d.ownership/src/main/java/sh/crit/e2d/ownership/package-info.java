@@ -1,0 +1,66 @@
+/**
+ * Decides which cluster is the real one. The module is pure: {@code core}, {@code snapshot} and the
+ * launcher do its I/O and run its timers. {@code OwnershipCheckTest} explores it exhaustively.
+ *
+ * <h2>The record</h2>
+ *
+ * A backup store records one cluster as its <em>owner</em>, with its ID and its machines. Restores
+ * use the owner's backups, the <em>history</em>. Another cluster that wants the store writes a
+ * question into the record. Every node with the owner's data reads the record every 10 s, and
+ * answers. The store is free after 25 s of <em>silence</em>, or with <em>proof</em> that the
+ * owner's machines are terminated or empty. A cluster then <em>claims</em> it by a conditional
+ * write, and is the old owner's <em>successor</em>. A lost record is derived from the backups.
+ *
+ * <pre>
+ * who asks             if the owner answers                  after silence
+ * empty nodes          they restore nothing (1)              they claim, and restore
+ * the owner's ID on    a clone: it serves and alerts, with   it has moved, and owns the store
+ *   other machines       diverged backups (2)
+ * a recovered cluster  the same as a clone (3)               it claims
+ * an unrelated one     it serves and alerts, with diverged backups, in either case
+ *
+ * (1) From then on, silence frees the store only for a Neighbour, after healthCheckTimeout.
+ * (2) It stays a clone, also after a restart or silence, until e2d snapshot --replace-newer.
+ * (3) Only an answer from a node with a quorum counts.
+ * </pre>
+ *
+ * <h2>A node's states</h2>
+ *
+ * <pre>
+ * state          entered when                             effect
+ * Current        the store names the cluster              etcd starts, even without the store
+ * Neighbour      an empty node has discovered the owner   it may replace the owner
+ * Outsider       the owner answers an empty node that     it restores only with proof or after e2d
+ *                  has never discovered it                  takeover, however long the silence
+ * Replaced       a successor has served while etcd was    etcd does not start until e2d takeover,
+ *                  down                                     even if the successor is down
+ * ServedThrough  a successor came while etcd served       etcd goes on, may restart, and alerts
+ * Outdated       etcd started unchecked after it was      etcd goes on until a majority agrees
+ *                  replaced (4)
+ * Stopped        a majority of the voters is Outdated     a last backup; then as Replaced
+ * TakenOver      the operator has run e2d takeover        the store's answers do not count
+ *
+ * (4) A start is unchecked if the store had not answered. The node serves, and later reads the
+ *     record. It is Outdated if the successor answers, and their clocks show that the start came
+ *     after the claim. After silence, it is Outdated only if the start came over ten minutes
+ *     after the claim. Otherwise it goes on and alerts.
+ * </pre>
+ *
+ * All states but Outdated and TakenOver survive a restart. An empty node forgets its state when it
+ * joins a cluster, or when the store gets another owner.
+ *
+ * <h2>Who acts</h2>
+ *
+ * <pre>
+ * record   OwnerRule decides, and OwnerProtocol asks, answers and claims. The result is an Ownership
+ * node     NodeOwnership.next(NodeEvent) changes the state. The events are the store's answers,
+ *            starts of etcd, the members' gossip, and e2d takeover
+ * start    EarlyStart lets the launcher start etcd if the record is unchanged since the node last
+ *            owned the store. StartVerdict tells the brain whether to start, wait or stop
+ * history  HistoryRule finds clones and rollbacks, and TimelineChoice places each backup
+ * </pre>
+ *
+ * Empty nodes wait for the operator's choice if the owner has later data than the history: diverged
+ * backups from after a rollback, or another store, which the record then names.
+ */
+package sh.crit.e2d.ownership;

@@ -1,0 +1,2 @@
+/** Whether etcd may start. */
+package sh.crit.e2d.ownership.start;
