@@ -101,6 +101,8 @@ public final class TwoSites {
       }
       if (seed % 2 == 1 && sim.world().chance(0.4)) {
         bootBeforeUplink(sites.get(0));
+      } else if (seed % 4 == 3) {
+        restoreBeside(sites.get(0));
       }
       for (int i = 0; i < EVENTS; i++) {
         disturb(sites.get(sim.world().below(2)));
@@ -175,6 +177,14 @@ public final class TwoSites {
     site.link(true);
     pass(30);
     awaitStops();
+  }
+
+  /** A site is cut off from the store before the other one has heard of it. */
+  private void restoreBeside(Site site) {
+    disturbed = true;
+    site.link(false);
+    other(site).switchOn();
+    await(other(site)::serves, "a silent owner is not replaced");
   }
 
   private void awaitStops() {

@@ -276,6 +276,7 @@ final class HistorySchedule {
 
   private ModelEtcd.State restore() throws Exception {
     ModelEtcd.State state = store.restore();
+    store.require(rolledBack || !store.asked, "a restore asks although nothing was rolled back");
     TreeSet<String> keys = new TreeSet<>(state.keys().keySet());
     store.require(
         !keys.isEmpty() && states.keySet().containsAll(keys),
@@ -308,8 +309,10 @@ final class HistorySchedule {
     restore();
   }
 
-  private boolean isRollbackReported() {
-    return production.nodes.stream()
-        .anyMatch(node -> node.backups.service().state().problem().contains("--replace-newer"));
+  private boolean isRollbackReported() throws Exception {
+    restore();
+    return (store.asked || production.companions)
+        && production.nodes.stream()
+            .anyMatch(node -> node.backups.service().state().problem().contains("--replace-newer"));
   }
 }

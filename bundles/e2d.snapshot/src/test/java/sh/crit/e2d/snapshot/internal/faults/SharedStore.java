@@ -93,7 +93,10 @@ final class SharedStore implements Disks {
     return new MemoryStore(contents);
   }
 
-  /** Returns what a node without data restores. */
+  /** Whether the last restore has waited for the operator's choice. */
+  boolean asked;
+
+  /** Returns what a node without data restores. If it asks, the operator chooses the history. */
   ModelEtcd.State restore() throws E2dException, IOException {
     require(wrongDeletion.isEmpty(), wrongDeletion);
     BackupNode node =
@@ -102,6 +105,12 @@ final class SharedStore implements Disks {
             new WatchedStore((verb, name) -> new MemoryStore(contents)).everywhere(),
             () -> false,
             clock.new Threads());
+    try {
+      node.offers().newest();
+    } catch (E2dException e) {
+      node.offers().release(node.offers().choice().orElseThrow(() -> e).newest().id());
+    }
+    asked = node.offers().choice().isPresent();
     String id =
         node.offers().newest().orElseThrow(() -> new AssertionError("there is no backup")).id();
     return reader.fetched(node, id);
