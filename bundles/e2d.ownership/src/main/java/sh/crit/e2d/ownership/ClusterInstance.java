@@ -44,6 +44,11 @@ public record ClusterInstance(
     return new ClusterInstance(cluster, term, timeline, machines, node);
   }
 
+  /** Whether the cluster has diverged from a timeline with its own ID. */
+  public boolean hasLeftTimeline() {
+    return leftTimeline != 0;
+  }
+
   /** Whether both are the same cluster with the same history, although one may be more recent. */
   public boolean isSame(ClusterInstance other) {
     return !cluster.isEmpty()

@@ -19,7 +19,8 @@
  * a recovered cluster  the same as a clone (3)               it claims
  * an unrelated one     it serves and alerts, with diverged backups, in either case
  *
- * (1) From then on, silence frees the store only for a Neighbour, after healthCheckTimeout.
+ * (1) If they have never discovered the owner, they ignore its later silence. Otherwise they wait
+ *     for healthCheckTimeout. See Outsider and Neighbour below.
  * (2) It stays a clone, also after a restart or silence, until e2d snapshot --replace-newer.
  * (3) Only an answer from a node with a quorum counts.
  * </pre>
@@ -32,18 +33,18 @@
  * Neighbour      an empty node has discovered the owner   it may replace the owner
  * Outsider       the owner answers an empty node that     it restores only with proof or after e2d
  *                  has never discovered it                  takeover, however long the silence
- * Replaced       a successor has served while etcd was    etcd does not start until e2d takeover,
- *                  down                                     even if the successor is down
+ * Replaced       a node without a quorum reads that a     etcd does not start until e2d takeover,
+ *                  successor has served                     even if the successor is down
  * ServedThrough  a successor came while etcd served       etcd goes on, may restart, and alerts
- * Outdated       etcd started unchecked after it was      etcd goes on until a majority agrees
- *                  replaced (4)
+ * Outdated       a serving node finds that its start      etcd goes on until a majority agrees
+ *                  came after the replacement (4)
  * Stopped        a majority of the voters is Outdated     a last backup; then as Replaced
  * TakenOver      the operator has run e2d takeover        the store's answers do not count
  *
- * (4) A start is unchecked if the store had not answered. The node serves, and later reads the
- *     record. It is Outdated if the successor answers, and their clocks show that the start came
- *     after the claim. After silence, it is Outdated only if the start came over ten minutes
- *     after the claim. Otherwise it goes on and alerts.
+ * (4) The node had started without an answer from the store, and reads the record later. It asks
+ *     the successor, whose answer tells the difference between the two sites' clocks. Without an
+ *     answer, the node is Outdated only if the store was unreachable at its start, and that start
+ *     came over ten minutes after the claim. Otherwise it stays Current, serves and alerts.
  * </pre>
  *
  * All states but Outdated and TakenOver survive a restart. An empty node forgets its state when it
@@ -60,7 +61,7 @@
  * history  HistoryRule finds clones and rollbacks, and TimelineChoice places each backup
  * </pre>
  *
- * Empty nodes wait for the operator's choice if the owner has later data than the history: diverged
- * backups from after a rollback, or another store, which the record then names.
+ * Empty nodes also wait for the operator if the owner has later data than the history. That is so
+ * if it has served on after a rollback, or has noted in the record that it uses another store.
  */
 package sh.crit.e2d.ownership;

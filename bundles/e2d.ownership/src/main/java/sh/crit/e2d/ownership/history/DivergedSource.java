@@ -1,6 +1,7 @@
 package sh.crit.e2d.ownership.history;
 
 import java.util.Objects;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 
 /**
@@ -24,13 +25,12 @@ public record DivergedSource(String address, String fingerprint, boolean rolledB
    * Whether an automatic restore must not pass over this node's backup, because it has writes of
    * the owner that the history lacks. Only the owner knows itself as rolled back: a clone knows
    * itself as a clone, whatever its data.
-   *
-   * @param backup the cluster and the timeline of the backup
    */
-  public boolean hasOwnersWrites(OwnerRecord.History backup, OwnerRecord.History history) {
+  public boolean hasOwnersWrites(
+      ClusterInstance maker, long timeline, OwnerRecord.History history) {
     return rolledBack
         && !address.isEmpty()
-        && backup.cluster().isSame(history.cluster())
-        && backup.timeline() >= history.timeline();
+        && maker.isSame(history.cluster())
+        && timeline >= history.timeline();
   }
 }

@@ -71,7 +71,7 @@ public record NodeOwnership(
               .at(found.joins() ? new HomeMachine.Joined() : home, servedBeside);
       case NodeEvent.Ordered _ -> confirmed(new TakenOver()).dated(OptionalLong.empty());
       case NodeEvent.Answered(Ownership answer, boolean owned) when isTakenOver() ->
-          owned && answer.verdict() == Verdict.TAKEN ? in(CURRENT) : this;
+          owned && answer.verdict() == Verdict.TAKEN ? in(CURRENT).answered(answer) : this;
       case NodeEvent.Answered answer -> answered(answer.ownership());
       case NodeEvent.Started started -> started(started);
       case NodeEvent.StartedEarly _ -> unchecked(new EtcdStart.Undated(), true);

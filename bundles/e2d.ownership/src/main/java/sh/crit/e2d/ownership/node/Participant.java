@@ -78,7 +78,7 @@ public record Participant(
    * @param members the fingerprints of all members of the node's cluster, by address; an empty
    *     string where the fingerprint is unknown
    * @param nearby for a node without data, the IDs of the clusters and machines that it has found,
-   *     and the discovered addresses at which no node is reachable
+   *     and the discovered addresses that cannot belong to a copy of the network
    * @param stores the digests of the stores that the other members use; an empty string for a store
    *     that is not known
    */
@@ -133,10 +133,6 @@ public record Participant(
       all.addAll(marks);
       return new Past(restored, fromHere, instead, state, start, Set.copyOf(all));
     }
-
-    public Past with(OwnerState next, EtcdStart how) {
-      return new Past(restored, fromHere, instead, next, how, marks);
-    }
   }
 
   /** Whether the cluster serves, and each other member is known to use another store than this. */
@@ -181,7 +177,7 @@ public record Participant(
    * Whether this node has recorded locally that its cluster runs on a clone of the owner's data.
    */
   public boolean isKnownClone() {
-    return knowsMachines() && instance.leftTimeline() != 0;
+    return knowsMachines() && instance.hasLeftTimeline();
   }
 
   /**

@@ -25,6 +25,7 @@ final class OwnerInquiry {
   private static final int OVERWRITES = 3;
 
   private int overwritten;
+  private boolean refused;
   private Optional<StoreQuestion> open = Optional.empty();
   private long number;
   private long readNanos;
@@ -34,8 +35,18 @@ final class OwnerInquiry {
   /** Records that a question is in the store. */
   void asked(long question, long nowNanos) {
     number = question;
+    refused = false;
     readNanos = nowNanos;
     open = open.or(() -> Optional.of(new StoreQuestion(nowNanos)));
+  }
+
+  /** Records that the store is full or read-only, so that the question could not be written. */
+  void refused() {
+    refused = true;
+  }
+
+  boolean isRefused() {
+    return refused;
   }
 
   boolean hasAsked() {

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.node.Participant.Mark;
 
@@ -71,11 +70,17 @@ record OwnerMachines(OwnerRecord record, Participant me) {
         .anyMatch(at -> !isKnownMember(at) || !recorded.contains(at));
   }
 
-  /** Whether the node has found the owner, or one of its machines, by discovery or gossip. */
-  boolean areNearby() {
-    ClusterInstance owner = record.owner();
-    return Stream.of(Set.of(owner.cluster()), owner.machines().keySet(), owner.machines().values())
-        .anyMatch(names -> !Collections.disjoint(names, me.place().nearby()));
+  /**
+   * Whether the node has found the owner's cluster ID in gossip, or a machine's ID in discovery.
+   */
+  boolean areIdentified() {
+    return me.place().nearby().contains(record.owner().cluster())
+        || !Collections.disjoint(record.owner().machines().values(), me.place().nearby());
+  }
+
+  /** Whether the node discovers the address of one of the owner's machines. */
+  boolean areDiscovered() {
+    return !Collections.disjoint(record.owner().machines().keySet(), me.place().nearby());
   }
 
   /** Whether each of the owner's machines is permanently gone, or is back without its data. */

@@ -153,7 +153,7 @@ public final class OwnerProtocol {
       return Ownership.of(probe.turn(ledger, rule, begun, nanos), record.owner().describe());
     }
     OwnerRule.Answer answer = listen(rule, begun, ended);
-    OwnerRule.Ruling ruling = rule.decide(history, answer, inquiry.skewMillis());
+    OwnerRule.Ruling ruling = rule.decide(history, answer, inquiry);
     Optional<OwnerRecord> owned = owned(rule, ruling, history);
     if (owned.isPresent()) {
       if (!stored.equals(owned)) {
@@ -253,6 +253,7 @@ public final class OwnerProtocol {
       if (e.code() != ErrorCode.STORAGE_UNUSABLE || rule.me().role() == Role.EMPTY) {
         throw e;
       }
+      inquiry.refused();
     }
   }
 
@@ -293,7 +294,8 @@ public final class OwnerProtocol {
     OwnerRecord next =
         (alone ? record.withoutRivals() : record)
             .with(owner, Math.max(record.timeline(), history.timeline()));
-    return answered(me.role() == Role.SERVING ? next.servedAt(me.place()).inUse() : next, me);
+    return answered(
+        me.role() == Role.SERVING ? next.servedAt(me.place()).usedAt(me.place()) : next, me);
   }
 
   private OwnerRecord answered(OwnerRecord record, Participant me) {

@@ -36,6 +36,7 @@ import sh.crit.e2d.ownership.node.Participant;
  * @param replacedMillis when each previous owner, except the latest, was replaced. A record written
  *     by 1.0.0 lacks this, and the time of the last claim is used instead
  * @param movedTo the URL of the store that the cluster uses now, if it has left this one; or empty
+ * @param movedDigest the digest by which the members gossip that store
  */
 public record OwnerRecord(
     ClusterInstance owner,
@@ -49,7 +50,8 @@ public record OwnerRecord(
     Map<String, String> boots,
     Exchange quorum,
     Map<String, Long> replacedMillis,
-    String movedTo) {
+    String movedTo,
+    String movedDigest) {
   private static final int KEPT = 32;
 
   /** Why a cluster owns the store. */
@@ -148,6 +150,7 @@ public record OwnerRecord(
     replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
     // The URL appears in messages.
     movedTo = movedTo == null ? "" : movedTo.replaceAll("\\p{C}", "?");
+    movedDigest = Objects.requireNonNullElse(movedDigest, "");
   }
 
   /**
@@ -173,6 +176,7 @@ public record OwnerRecord(
                 Map.of(),
                 Exchange.NONE,
                 Map.of(),
+                "",
                 ""));
   }
 
@@ -194,6 +198,7 @@ public record OwnerRecord(
     Map<String, String> boots = boots();
     Exchange quorum = quorum();
     String movedTo = movedTo();
+    String movedDigest = movedDigest();
 
     OwnerRecord build() {
       return new OwnerRecord(
@@ -208,7 +213,8 @@ public record OwnerRecord(
           boots,
           quorum,
           replacedMillis,
-          movedTo);
+          movedTo,
+          movedDigest);
     }
   }
 
@@ -236,10 +242,10 @@ public record OwnerRecord(
    *
    * @param ownedAt the machine on which the node last owned this store. A clone runs on another
    */
-  public Optional<OwnerRecord> leftBy(Participant me, HomeMachine ownedAt, String url) {
+  public Optional<OwnerRecord> leftBy(
+      Participant me, HomeMachine ownedAt, String url, String digest) {
     boolean owns = ownedAt.equals(me.place().machine()) && new OwnerRule(this, me).isOwner();
-    return Optional.of(edit(draft -> draft.movedTo = url))
-        .filter(next -> owns && !next.equals(this));
+    return Optional.of(moved(url, digest)).filter(next -> owns && !next.equals(this));
   }
 
   /**
@@ -267,9 +273,16 @@ public record OwnerRecord(
         .edit(draft -> draft.boots = newBoots);
   }
 
-  /** Returns the record after its owner has served with this store. */
-  OwnerRecord inUse() {
-    return edit(draft -> draft.movedTo = "");
+  /**
+   * Returns the record after a member has served with this store. The mark stays while others use
+   * the new store, because that member may be a replacement with an outdated configuration.
+   */
+  OwnerRecord usedAt(Participant.Place place) {
+    return !movedDigest.isEmpty() && place.stores().contains(movedDigest) ? this : moved("", "");
+  }
+
+  private OwnerRecord moved(String url, String digest) {
+    return edit(draft -> draft.movedTo = url).edit(draft -> draft.movedDigest = digest);
   }
 
   /**
@@ -296,7 +309,8 @@ public record OwnerRecord(
             Map.of(),
             Exchange.NONE,
             replacementTimes(next),
-            movedTo)
+            movedTo,
+            movedDigest)
         .servedAt(participant.place());
   }
 

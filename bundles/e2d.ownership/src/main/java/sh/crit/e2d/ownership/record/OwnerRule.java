@@ -63,12 +63,8 @@ record OwnerRule(OwnerRecord record, Participant me) {
     }
   }
 
-  /**
-   * Decides what the store's ownership means for this node.
-   *
-   * @param skewMillis how far this node's clock is ahead of the owner's; 0 if that is not known
-   */
-  Ruling decide(OwnerRecord.History history, Answer answer, long skewMillis) {
+  /** Decides what the store's ownership means for this node. */
+  Ruling decide(OwnerRecord.History history, Answer answer, OwnerInquiry inquiry) {
     if (me.intent() == Participant.Intent.ORDER) {
       return Ruling.free(Reason.ORDER);
     }
@@ -82,9 +78,7 @@ record OwnerRule(OwnerRecord record, Participant me) {
       case EMPTY -> ofEmpty(answer);
       case DOWN -> ofDown(answer);
       case SERVING ->
-          isPreviousOwner(history)
-              ? ofPreviousOwner(history, answer, skewMillis)
-              : ofServing(answer);
+          isPreviousOwner(history) ? ofPreviousOwner(history, answer, inquiry) : ofServing(answer);
     };
   }
 
@@ -204,18 +198,24 @@ record OwnerRule(OwnerRecord record, Participant me) {
         : unlessAlive(answer, Verdict.TAKEN).with(contact);
   }
 
-  /** Decides at the owner's first answer whether a node without data is an outsider. */
+  /**
+   * Decides at the owner's first answer whether a node without data is an outsider. Later, only an
+   * ID changes that, because any reboot in a copy of the network leaves one of its addresses
+   * unreachable.
+   */
   private Finding contact(Answer answer) {
     String owner = record.owner().cluster();
     OwnerState state = me.past().state();
     if (state instanceof OwnerState.Outsider(String heard)
         && (owner.isEmpty() || owner.equals(heard))) {
-      return Finding.OUTSIDER;
+      return machines().areIdentified() ? Finding.NEIGHBOUR : Finding.OUTSIDER;
     }
     if (answer != Answer.ALIVE || owner.isEmpty()) {
       return Finding.NONE;
     }
-    return state.equals(new OwnerState.Neighbour(owner)) || machines().areNearby()
+    return state.equals(new OwnerState.Neighbour(owner))
+            || machines().areIdentified()
+            || machines().areDiscovered()
         ? Finding.NEIGHBOUR
         : Finding.OUTSIDER;
   }
@@ -265,7 +265,8 @@ record OwnerRule(OwnerRecord record, Participant me) {
    * Decides for a serving cluster that has been replaced. If it has served without interruption, it
    * is never stopped, and may get its store back.
    */
-  private Ruling ofPreviousOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
+  private Ruling ofPreviousOwner(OwnerRecord.History history, Answer answer, OwnerInquiry inquiry) {
+    long skewMillis = inquiry.skewMillis();
     EtcdStart start = me.past().start();
     OptionalLong replaced =
         record.replacedAt(record.replaced().stream().filter(this::continues).findFirst());
@@ -282,8 +283,8 @@ record OwnerRule(OwnerRecord record, Participant me) {
       boolean certain =
           answer == Answer.ALIVE
               ? dated || me.has(Mark.UNLISTED)
-              : answer == Answer.SILENT && muchLater;
-      return Ruling.of(answer == Answer.PENDING ? Verdict.ASKING : Verdict.APART)
+              : muchLater && (answer == Answer.SILENT || inquiry.isRefused());
+      return Ruling.of(answer == Answer.PENDING && !certain ? Verdict.ASKING : Verdict.APART)
           .with(certain ? Finding.OUTDATED : Finding.NONE);
     }
     boolean mayReturn =

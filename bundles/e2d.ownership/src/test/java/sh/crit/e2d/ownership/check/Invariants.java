@@ -10,6 +10,7 @@ import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
 import sh.crit.e2d.ownership.history.TimelineChoice;
 import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /** Invariants 1, 3, 7, 8, 9 and 23 of the design, in terms of what has really happened. */
 final class Invariants {
@@ -52,7 +53,7 @@ final class Invariants {
       node.truth.heardOf =
           record
               .map(OwnerRecord::owner)
-              .filter(owner -> !(node.name.equals("n") && owner.machines().containsKey("a")))
+              .filter(owner -> !(!node.name.equals("b") && owner.machines().containsKey("a")))
               .map(ClusterInstance::cluster)
               .filter(id -> !id.isEmpty())
               .orElse(node.truth.heardOf);
@@ -65,6 +66,7 @@ final class Invariants {
       if (other.data != null
           && !other.serves
           && !other.truth.replaced
+          && !other.known.isTakenOver()
           && other.store == node.store
           && other.instance().isAmong(record.get().replaced())) {
         other.truth.replaced = true;
@@ -78,11 +80,14 @@ final class Invariants {
     boolean whole = node.chosen || backup.writes().startsWith(node.world.calledStored);
     boolean moved = node.world.second.has(node.world.calledStored);
     require(
-        8, whole, "an automatic restore passes over " + (moved ? "another store" : "later data"));
+        8,
+        whole || (moved && node.truth.ordered),
+        "an automatic restore passes over " + (moved ? "another store" : "later data"));
     boolean heard = backup.history().cluster().cluster().equals(node.truth.heardOf);
     boolean mayReturn =
         node.world.others(node).stream()
-            .anyMatch(other -> other.instance().cluster().equals(node.truth.heardOf));
+            .anyMatch(other ->
+                !other.truth.cloned && other.instance().cluster().equals(node.truth.heardOf));
     require(
         9,
         !heard || !mayReturn || node.truth.ordered,
@@ -104,7 +109,9 @@ final class Invariants {
           author != node
               && author.store == node.store
               && author.hasBeenReachable()
-              && author.owns();
+              && author.owns()
+              && node.world.millis - author.truth.startedMillis
+                  > StoreOwnership.TIME_TO_ANSWER.toMillis();
       require(
           23,
           !lives || !node.store.conditional,
@@ -116,7 +123,10 @@ final class Invariants {
   }
 
   static void beforeStop(Node node) {
-    require(9, node.truth.replaced, "a cluster is stopped that was not replaced before its start");
+    require(
+        9,
+        node.truth.replaced || node.truth.cloned,
+        "a cluster is stopped that was not replaced before its start");
   }
 
   /** Checks a node in a state that recurs forever, unless another fault happens. */
@@ -146,10 +156,7 @@ final class Invariants {
       boolean late = truth.startedMillis - truth.replacedMillis > (answers ? 0 : TEN_MINUTES);
       require(
           23,
-          !truth.replaced
-              || !late
-              || truth.servedBeside
-              || node.store.record.stream().allMatch(r -> r.millis() == 0),
+          !truth.replaced || !late || truth.servedBeside || node.store.lostRecord,
           "replaced data goes on serving");
     }
   }

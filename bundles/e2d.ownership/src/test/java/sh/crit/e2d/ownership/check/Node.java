@@ -170,7 +170,11 @@ final class Node {
   }
 
   private void lose(boolean machine) {
+    // A command still counts while the record has its claim.
+    boolean ordered =
+        truth.ordered && store.record.filter(r -> r.owner().cluster().isEmpty()).isPresent();
     truth = new Truth();
+    truth.ordered = ordered;
     bootWith(
         new Disk(null, NodeOwnership.NONE, Optional.empty(), Identity.PENDING, Optional.empty()));
     if (machine) {
@@ -268,7 +272,10 @@ final class Node {
         && me.hasLeft(world.first.url)) {
       Store old = world.first;
       OwnerRecord record = OwnerRecord.inForce(old.record, old.history().orElseThrow());
-      old.record = ownedFirst.flatMap(at -> record.leftBy(me, at, store.url)).or(() -> old.record);
+      old.record =
+          ownedFirst
+              .flatMap(at -> record.leftBy(me, at, store.url, store.url))
+              .or(() -> old.record);
       ownedFirst = Optional.empty();
     }
   }
@@ -464,7 +471,7 @@ final class Node {
             HEALTH_CHECK_TIMEOUT,
             data == null ? "rebooted" : "boot",
             machines(),
-            name.equals("n") ? Set.of("a") : Set.of(),
+            name.equals("b") ? Set.of() : Set.of("a"),
             Set.of());
     Participant me =
         known.participant(

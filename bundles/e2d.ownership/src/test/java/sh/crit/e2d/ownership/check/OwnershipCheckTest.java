@@ -1,15 +1,15 @@
 package sh.crit.e2d.ownership.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +34,8 @@ class OwnershipCheckTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void catchesAMistake(Mistake mistake) {
-    assertNotEquals(Map.of(), new Explorer(2, mistake).violations);
+    assertTrue(
+        IntStream.of(1, 2).anyMatch(bound -> !new Explorer(bound, mistake).violations.isEmpty()));
   }
 
   @ParameterizedTest

@@ -18,6 +18,8 @@ final class Store {
   Map<String, Backup> diverged = Map.of();
   boolean conditional = true;
 
+  boolean lostRecord;
+
   /** Whether the record was lost while it was the only trace of its owner. */
   boolean lostUnbackedOwner;
 
@@ -44,7 +46,10 @@ final class Store {
     return diverged.values().stream()
         .anyMatch(backup ->
             backup.millis() >= last.millis()
-                && backup.source().hasOwnersWrites(backup.history(), last.history()));
+                && backup
+                    .source()
+                    .hasOwnersWrites(
+                        backup.history().cluster(), backup.history().timeline(), last.history()));
   }
 
   void addDiverged(Backup backup) {
@@ -54,6 +59,7 @@ final class Store {
   }
 
   void loseRecord() {
+    lostRecord = true;
     lostUnbackedOwner |=
         history().filter(h -> h.cluster().isSame(record.orElseThrow().owner())).isEmpty();
     record = Optional.empty();

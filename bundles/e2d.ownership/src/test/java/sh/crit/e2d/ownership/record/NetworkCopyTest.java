@@ -32,6 +32,7 @@ class NetworkCopyTest {
             Map.of(),
             OwnerRecord.Exchange.NONE,
             Map.of(),
+            "",
             "");
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))

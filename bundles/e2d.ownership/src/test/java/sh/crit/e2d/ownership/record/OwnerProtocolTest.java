@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
@@ -40,6 +41,7 @@ class OwnerProtocolTest {
   private long millis = 10 * DAY;
 
   private static final class Store implements OwnerProtocol.Ledger {
+    boolean readOnly;
     Optional<OwnerRecord> record = Optional.empty();
     OwnerRecord.History history =
         new OwnerRecord.History(ClusterInstance.of(0xc1, 1, ""), 2, List.of());
@@ -55,7 +57,10 @@ class OwnerProtocolTest {
     }
 
     @Override
-    public void write(OwnerRecord next) {
+    public void write(OwnerRecord next) throws E2dException {
+      if (readOnly) {
+        throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "test", "store", "is read-only");
+      }
       record = Optional.of(next);
     }
   }
@@ -72,6 +77,7 @@ class OwnerProtocolTest {
     Role role;
     Intent intent = Intent.CLAIM;
     Past past = Past.NONE;
+    Set<String> nearby = Set.of();
 
     Node(long cluster, String address) {
       this.cluster = cluster;
@@ -101,7 +107,7 @@ class OwnerProtocolTest {
               Duration.ZERO,
               boot,
               members,
-              Set.of(),
+              nearby,
               Set.of()),
           past);
     }
@@ -127,8 +133,12 @@ class OwnerProtocolTest {
     assertEquals(Verdict.OWNER, original.turn().verdict());
   }
 
+  private static Past past(OwnerState state, EtcdStart start) {
+    return new Past(false, false, "", state, start, Set.of());
+  }
+
   private static Past uncheckedAt(long millis) {
-    return Past.NONE.with(OwnerState.CURRENT, new EtcdStart.Unchecked(millis));
+    return past(OwnerState.CURRENT, new EtcdStart.Unchecked(millis));
   }
 
   private Node successor() {
@@ -207,6 +217,17 @@ class OwnerProtocolTest {
     assertEquals(Verdict.OWNER, new Node(0, "a").turn().verdict());
   }
 
+  @ParameterizedTest
+  @CsvSource({"z, TAKEN", "a, TAKEN", "c1, OWNER"})
+  void anOutsiderRestoresOnlyAfterItHasFoundTheOwnersId(String found, Verdict expected) {
+    Node test = new Node(0, "y");
+    assertEquals(Finding.OUTSIDER, test.ask(original).finding());
+    Node restarted = new Node(0, "y");
+    restarted.past = past(new OwnerState.Outsider("c1"), EtcdStart.CONFIRMED);
+    restarted.nearby = Set.of(found);
+    assertEquals(expected, restarted.ask().verdict());
+  }
+
   @Test
   void aBareClaimYieldsToTheOldCluster() {
     new Node(0, "y").ask();
@@ -222,8 +243,7 @@ class OwnerProtocolTest {
     new Node(0, "z").ask();
     assertEquals(Verdict.TAKEN, original.ask().verdict());
     store.record = Optional.empty();
-    original.past =
-        Past.NONE.with(new OwnerState.Replaced("cluster c2", false), EtcdStart.CONFIRMED);
+    original.past = past(new OwnerState.Replaced("cluster c2", false), EtcdStart.CONFIRMED);
     assertNotEquals(Verdict.OWNER, original.ask().verdict());
   }
 
@@ -254,9 +274,11 @@ class OwnerProtocolTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"590, NONE", "610, OUTDATED"})
-  void withoutAnAnswerOnlyAMuchLaterStartIsOutdated(long seconds, Finding expected) {
+  @CsvSource({"590, false, NONE", "610, false, OUTDATED", "590, true, NONE", "610, true, OUTDATED"})
+  void withoutAnAnswerOnlyAMuchLaterStartIsOutdated(
+      long seconds, boolean readOnly, Finding expected) {
     successor();
+    store.readOnly = readOnly;
     original.past = uncheckedAt(store.record.orElseThrow().millis() + seconds * 1000);
     assertEquals(expected, original.ask().finding());
   }
@@ -345,7 +367,7 @@ class OwnerProtocolTest {
       boolean checked, Finding expected) {
     millis += 60_000;
     Past started =
-        Past.NONE.with(
+        past(
             OwnerState.CURRENT,
             checked ? new EtcdStart.OnDirectory(millis) : new EtcdStart.Unchecked(millis));
     successor();

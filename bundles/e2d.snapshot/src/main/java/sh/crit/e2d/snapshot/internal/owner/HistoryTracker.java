@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
+import java.util.OptionalLong;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -38,9 +39,9 @@ public final class HistoryTracker {
 
   /**
    * The number of the timeline in which a rollback was reported, until the report is passed to the
-   * HistoryInspector; 0 for none.
+   * HistoryInspector.
    */
-  private long reported;
+  private OptionalLong reported = OptionalLong.empty();
 
   /**
    * @param takesTurns whether the store's ownership is checked regularly, as on a running node
@@ -55,7 +56,7 @@ public final class HistoryTracker {
   }
 
   synchronized HistoryRelation relation() {
-    boolean contradicts = reported != 0 && reported >= timeline;
+    boolean contradicts = reported.isPresent() && reported.getAsLong() >= timeline;
     return HistoryRule.decide(
         identity, head, contradicts ? Set.of(Evidence.CONTRADICTS_STORE) : evidence);
   }
@@ -101,7 +102,7 @@ public final class HistoryTracker {
    */
   public synchronized void reportDivergence(Entry backup) {
     if (!backup.origin().timeline().diverged()) {
-      reported = backup.origin().timeline().number();
+      reported = OptionalLong.of(backup.origin().timeline().number());
       clusterId = backup.origin().clusterId();
     }
   }
@@ -124,7 +125,7 @@ public final class HistoryTracker {
    */
   public void reportDamagedMember() {
     synchronized (this) {
-      reported = 0;
+      reported = OptionalLong.empty();
     }
     inspector.forgetRollback();
   }
@@ -155,7 +156,7 @@ public final class HistoryTracker {
    * be called concurrently.
    */
   ClusterInstance review(Listing listing, ClusterInstance cluster) throws E2dException {
-    long report;
+    OptionalLong report;
     boolean savedClone = inspector.isClone();
     synchronized (this) {
       // If the node has saved that its cluster is a clone, apply that only at the first review.
@@ -167,12 +168,13 @@ public final class HistoryTracker {
       clusterId = cluster.cluster().isEmpty() ? 0 : HexId.parse(cluster.cluster());
     }
     Listing own = listing.seenFrom(viewpoint());
-    Set<Evidence> found = inspector.examine(own, cluster, report != 0 && report == own.timeline());
+    Set<Evidence> found =
+        inspector.examine(own, cluster, report.equals(OptionalLong.of(own.timeline())));
     synchronized (this) {
       timeline = own.timeline();
       head = head(own, cluster);
       evidence = found;
-      reported = reported == report ? 0 : reported;
+      reported = reported.equals(report) ? OptionalLong.empty() : reported;
     }
     return inspector.remember(own, cluster, relation());
   }

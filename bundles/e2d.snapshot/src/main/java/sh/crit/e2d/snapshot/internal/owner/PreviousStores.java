@@ -13,13 +13,16 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.ownership.node.HomeMachine;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
@@ -42,7 +45,7 @@ final class PreviousStores {
   private final Timing timing;
   private final SavedRecord<Owned> saved;
   private final AtomicBoolean marking = new AtomicBoolean();
-  private final Duration begun;
+  private volatile Optional<Duration> failingSince = Optional.empty();
 
   /** Maps the URL of each store to the machine on which this node last served as its owner. */
   private record Owned(Map<String, HomeMachine.At> stores) {
@@ -56,7 +59,6 @@ final class PreviousStores {
     this.chunks = chunks;
     this.timing = timing;
     this.saved = new SavedRecord<>(file, Owned.class, new Owned(Map.of()));
-    this.begun = timing.elapsed();
   }
 
   /** Reports that the cluster serves as the owner of the current store, which has this listing. */
@@ -84,10 +86,11 @@ final class PreviousStores {
       try {
         mark(me, store.getKey(), store.getValue());
       } catch (E2dException e) {
-        if (timing.elapsed().minus(begun).compareTo(GIVE_UP) < 0) {
+        failingSince = failingSince.or(() -> Optional.of(timing.elapsed()));
+        if (timing.elapsed().minus(failingSince.orElseThrow()).compareTo(GIVE_UP) < 0) {
           problem =
               e.getMessage()
-                  + ". Nodes that are still configured with it would restore its outdated backups; make it writable, or delete it. This warning ends after a day";
+                  + ". Nodes that are still configured with it would restore its outdated backups; make it writable, or correct their configuration. e2d retries for a day";
           continue;
         }
         LOG.warn("the previous backup store stays unmarked: {}", e.getMessage());
@@ -97,16 +100,28 @@ final class PreviousStores {
     known.status().recordResult(Topic.PREVIOUS_STORE, problem);
   }
 
+  /** Nodes with the old configuration may have no key, if the old backups are not encrypted. */
+  private ChunkStore inFormOf(Listing old) {
+    BackupFormat plain =
+        BackupFormat.unpadded(chunks.form().family(), false, chunks.form().packing());
+    return old.head().flatMap(Entry::seal).isPresent()
+        ? chunks
+        : new ChunkStore(chunks.cipher(), chunks.caKey(), plain, chunks.spool());
+  }
+
   private void mark(Participant me, String url, HomeMachine ownedAt) throws E2dException {
     try (Catalog current = known.open();
         Catalog old =
             new Catalog(known.stores().openUrl(url), new CatalogCache(), () -> Viewpoint.NONE)) {
       String target = current.store().url(current.names().newest());
-      Optional<OwnerRecord.History> history = old.listing().history();
-      OwnerObject object = new OwnerObject(chunks);
+      Listing listing = old.listing();
+      Optional<OwnerRecord.History> history = listing.history();
+      OwnerObject object = new OwnerObject(inFormOf(listing));
       Optional<OwnerRecord> stored = object.read(old);
       Optional<OwnerRecord> marked =
-          history.flatMap(h -> OwnerRecord.inForce(stored, h).leftBy(me, ownedAt, target));
+          history.flatMap(h ->
+              OwnerRecord.inForce(stored, h)
+                  .leftBy(me, ownedAt, target, NodeOwnership.digest(known.url())));
       if (marked.isPresent()) {
         object.write(old, marked.get());
         LOG.info("{} now says that this cluster has moved to {}", old.url(), target);

@@ -221,7 +221,7 @@ public final class StoreOwner implements StoreOwnership {
     if (history.inspector().isClone()) {
       return problems.cloned();
     }
-    boolean beginsTimeline = me.instance().leftTimeline() != 0 && last.verdict() == Verdict.OWNER;
+    boolean beginsTimeline = me.instance().hasLeftTimeline() && last.verdict() == Verdict.OWNER;
     return history.isDiverged() && !beginsTimeline
         ? problems.rolledBack(catalog, listing, me.instance())
         : problems.of(last, me.instance());

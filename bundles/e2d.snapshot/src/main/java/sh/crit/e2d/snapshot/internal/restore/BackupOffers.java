@@ -58,6 +58,13 @@ public final class BackupOffers implements Backups {
   private final StateChooser chooser;
   private final StateReader reader;
 
+  /** Why this node reads the store. */
+  private enum Use {
+    OWN,
+    COPY,
+    STANDBY
+  }
+
   public BackupOffers(
       KnownStore known,
       boolean encrypted,
@@ -65,7 +72,7 @@ public final class BackupOffers implements Backups {
       Fetcher fetcher,
       Points points,
       PendingMarks marks) {
-    this(known, encrypted, pruner, fetcher, points, marks, false, new AtomicLong());
+    this(known, encrypted, pruner, fetcher, points, marks, Use.OWN, new AtomicLong());
   }
 
   private BackupOffers(
@@ -75,7 +82,7 @@ public final class BackupOffers implements Backups {
       Fetcher fetcher,
       Points points,
       PendingMarks marks,
-      boolean followed,
+      Use use,
       AtomicLong answers) {
     this.answers = answers;
     this.known = known;
@@ -85,15 +92,15 @@ public final class BackupOffers implements Backups {
     this.marks = marks;
     this.points = points;
     PlainBackups plain = new PlainBackups(encrypted, known.inheritance());
-    this.chooser =
-        new StateChooser(
-            known, points, new LaterData(points, fetcher.replayer().chunks()), plain, followed);
+    String key = use == Use.COPY ? RestoreSource.KEY : "snapshot.file";
+    LaterData later = new LaterData(points, fetcher.replayer().chunks(), key);
+    this.chooser = new StateChooser(known, points, later, plain, use == Use.STANDBY);
     this.reader = new StateReader(fetcher, plain);
   }
 
   /** Returns the offers for a standby from its primary's store, in which nothing is deleted. */
   public BackupOffers at(KnownStore other, ChunkStore chunks) {
-    return at(other, chunks, true);
+    return at(other, chunks, Use.STANDBY);
   }
 
   /**
@@ -101,13 +108,12 @@ public final class BackupOffers implements Backups {
    * store has no backup.
    */
   public Backups orThoseOf(RestoreSource stores) {
-    return new CopyOffers(stores, this, at(stores.source(), fetcher.replayer().chunks(), false));
+    return new CopyOffers(stores, this, at(stores.source(), fetcher.replayer().chunks(), Use.COPY));
   }
 
-  private BackupOffers at(KnownStore other, ChunkStore chunks, boolean followed) {
+  private BackupOffers at(KnownStore other, ChunkStore chunks, Use use) {
     Points ofThatStore = new Points(new Chains(points.copies()), chunks);
-    return new BackupOffers(
-        other, encrypted, pruner, fetcher, ofThatStore, marks, followed, answers);
+    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, marks, use, answers);
   }
 
   @Override

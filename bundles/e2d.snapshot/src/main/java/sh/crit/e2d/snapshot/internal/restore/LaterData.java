@@ -1,9 +1,9 @@
 package sh.crit.e2d.snapshot.internal.restore;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -14,13 +14,16 @@ import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Looks for data of the same cluster that is later than the history, which restores use: in a store
  * to which the cluster has moved, or in its diverged backups.
+ *
+ * @param key the configuration key that names the store
  */
-record LaterData(Points points, ChunkStore chunks) {
+record LaterData(Points points, ChunkStore chunks, String key) {
   /** Returns the question to the operator if an automatic restore would pass over such data. */
   Optional<String> question(Catalog catalog, Listing listing, Point newest) throws E2dException {
     Optional<OwnerRecord.History> history = listing.history();
@@ -32,8 +35,8 @@ record LaterData(Points points, ChunkStore chunks) {
     return movedTo.isEmpty()
         ? afterRollback(catalog, listing, history.get(), newest)
         : Optional.of(
-            "the cluster has moved its backups to %s, so those here are outdated; to restore the latest data, set snapshot.file to that URL on all nodes; to restore the outdated data anyway: e2d restore %s"
-                .formatted(movedTo, newest.id()));
+            "the cluster has moved its backups to %s, so those here are outdated; to restore the latest data, set %s to that URL on all nodes; to restore the outdated data anyway: e2d restore %s"
+                .formatted(movedTo, key, newest.id()));
   }
 
   private Optional<String> afterRollback(
@@ -49,11 +52,8 @@ record LaterData(Points points, ChunkStore chunks) {
     if (diverged.isEmpty()) {
       return Optional.empty();
     }
-    Chain later =
-        points
-            .readable(catalog, listing, diverged.get(), false)
-            .orElse(Point.of(diverged.get()).chain());
-    if (stored(catalog, later).isBefore(stored(catalog, newest.chain()))) {
+    Chain later = changesAfter(catalog, listing, diverged.get());
+    if (isEarlier(catalog, later, newest.chain())) {
       return Optional.empty();
     }
     return Optional.of(
@@ -63,12 +63,33 @@ record LaterData(Points points, ChunkStore chunks) {
   }
 
   private static boolean hasOwnersWrites(Origin backup, OwnerRecord.History history) {
-    OwnerRecord.History own =
-        new OwnerRecord.History(backup.instance(), backup.timeline().number(), List.of());
-    return backup.timeline().diverged() && backup.source().hasOwnersWrites(own, history);
+    return backup.timeline().diverged()
+        && backup.source().hasOwnersWrites(backup.instance(), backup.timeline().number(), history);
   }
 
-  /** Uses the store's clock, because a machine's clock may have been reverted with its disk. */
+  /** An archived incremental backup of another history must not hold up the restore. */
+  private Chain changesAfter(Catalog catalog, Listing listing, Entry backup) throws E2dException {
+    Chain alone = Point.of(backup).chain();
+    try {
+      return points.readable(catalog, listing, backup, false).orElse(alone);
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE);
+      return alone;
+    }
+  }
+
+  /**
+   * Whether both the nodes' clocks and the store's say so. A machine's clock may have been reverted
+   * with its disk, and the store's times change when it is copied.
+   */
+  private static boolean isEarlier(Catalog catalog, Chain one, Chain other) throws E2dException {
+    return made(one).isBefore(made(other)) && !stored(catalog, one).isAfter(stored(catalog, other));
+  }
+
+  private static Instant made(Chain chain) {
+    return chain.time(chain.reach()).orElse(chain.base().time());
+  }
+
   private static Instant stored(Catalog catalog, Chain chain) throws E2dException {
     String last =
         chain.chunks().isEmpty() ? chain.base().object() : chain.chunks().getLast().object();

@@ -254,9 +254,27 @@ class StoreOwnerTest {
     String question = assertThrows(E2dException.class, outdated::newest).getMessage();
     assertTrue(question.contains("has moved its backups to file://" + first.newest()), question);
     first.turn(owner, DOWN);
-    assertTrue(isMarked());
+    first.turn(owner, SERVING);
+    assertTrue(isMarked(), "the other members still use the new store");
+    first.otherStores = Set.of("");
     first.turn(owner, SERVING);
     assertTrue(outdated.newest().isPresent());
+  }
+
+  @Test
+  void aCopyOfALeftStoreIsPointedToTheNewSource() throws Exception {
+    Bench copy = new Bench(dir.resolve("copy"));
+    copy.restoreFrom = Optional.of(first.url());
+    move(first);
+    String question = assertThrows(E2dException.class, copy.node().backups()::newest).getMessage();
+    assertTrue(question.contains("set snapshot.restoreFrom to that URL"), question);
+  }
+
+  @Test
+  void anUnencryptedStoreGetsAnUnencryptedMark() throws Exception {
+    first.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    move(first);
+    assertTrue(isMarked());
   }
 
   @Test
@@ -408,8 +426,13 @@ class StoreOwnerTest {
     Bench next = successor();
     next.backup(next.node(), 5000);
     Participant.Past late =
-        Participant.Past.NONE.with(
-            new OwnerState.ServedThrough(), new EtcdStart.Unchecked(first.timing.millis()));
+        new Participant.Past(
+            false,
+            false,
+            "",
+            OwnerState.CURRENT,
+            new EtcdStart.Unchecked(first.timing.millis()),
+            Set.of());
     Participant stale =
         new Participant(
             ClusterInstance.of(0xc1, 3, "n1"),

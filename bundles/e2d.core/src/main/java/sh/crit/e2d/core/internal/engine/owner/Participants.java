@@ -133,7 +133,9 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
         nodes.otherStores());
   }
 
-  /** An address with a reachable node proves nothing, because two networks may have the same. */
+  /**
+   * Without a site ID, a reachable node's address proves nothing, because two networks may have it.
+   */
   private Set<String> nearby() {
     Observation.Peers peers = at.seen().peers();
     int port = MemberNames.address(config.peerUrl()).port();
@@ -141,8 +143,10 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
     for (HostPort node : peers.discovered().value().orElse(List.of())) {
       found.add(parts.address("://" + new HostPort(node.host(), port)));
     }
-    found.remove(own().address());
-    nodes.present().map(this::address).forEach(found::remove);
+    if (parts.site().isEmpty()) {
+      found.remove(own().address());
+      nodes.present().map(this::address).forEach(found::remove);
+    }
     peers.platform().existing().forEach(machine -> found.add(machine.id()));
     peers.sightings().forEach(node -> found.add(HexId.format(node.info().data().clusterId())));
     found.remove("");
