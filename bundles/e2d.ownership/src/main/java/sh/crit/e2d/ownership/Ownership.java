@@ -3,7 +3,6 @@ package sh.crit.e2d.ownership;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
  * What a node has found out about which cluster owns the backup store. A node checks whether the

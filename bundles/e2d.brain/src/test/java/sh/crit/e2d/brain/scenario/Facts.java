@@ -40,8 +40,8 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.RestoreTrace;
 
 /**
  * The situation of one case, built line by line. Defaults: node n1 of size 3, no data, no etcd, no

@@ -12,8 +12,8 @@ import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.internal.cluster.Placement;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.RestoreTrace;
 
 /** What a case says about machines. Node nK runs on machine mK, and has member #K. */
 final class Machines {

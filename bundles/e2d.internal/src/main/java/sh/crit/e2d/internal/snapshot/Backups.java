@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.BackupState;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
@@ -102,14 +101,6 @@ public interface Backups {
    * reached.
    */
   long highestRevision() throws E2dException;
-
-  /**
-   * Returns whether the given cluster was restored from this store after its own last backup. Reads
-   * only the catalog and the record of which cluster owns the store.
-   *
-   * @param revision the revision that the cluster has reached
-   */
-  RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException;
 
   /** Records a revision for {@link #highestRevision}, even if no backup will ever have it. */
   void noteRevision(long revision) throws E2dException;

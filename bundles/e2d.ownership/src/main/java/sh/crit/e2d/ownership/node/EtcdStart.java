@@ -5,7 +5,6 @@ package sh.crit.e2d.ownership.node;
  * time tells whether the cluster had been replaced before it started.
  */
 public sealed interface EtcdStart {
-  EtcdStart CONFIRMED = new Confirmed();
 
   /** The store allowed the start, or has named the cluster as its owner since. */
   record Confirmed() implements EtcdStart {}

@@ -1,8 +1,5 @@
 package sh.crit.e2d.ownership.node;
 
-import static sh.crit.e2d.ownership.node.EtcdStart.CONFIRMED;
-import static sh.crit.e2d.ownership.node.OwnerState.CURRENT;
-
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -49,6 +46,9 @@ public record NodeOwnership(
     OptionalLong directoryStart,
     HomeMachine home,
     Set<Long> servedBeside) {
+
+  private static final OwnerState CURRENT = new OwnerState.Current();
+  private static final EtcdStart CONFIRMED = new EtcdStart.Confirmed();
 
   public static final NodeOwnership NONE = fresh("", 0, HomeMachine.UNKNOWN);
 

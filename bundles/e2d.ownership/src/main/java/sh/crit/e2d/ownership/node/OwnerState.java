@@ -4,7 +4,6 @@ import java.util.Optional;
 
 /** What a node has concluded about its cluster. {@link NodeOwnership#next} has the transitions. */
 public sealed interface OwnerState {
-  OwnerState CURRENT = new Current();
 
   /** The node knows of no successor. */
   record Current() implements OwnerState {}
@@ -49,7 +48,7 @@ public sealed interface OwnerState {
   /** Returns the state that the node has after a restart. */
   default OwnerState saved() {
     return switch (this) {
-      case Outdated _, TakenOver _ -> CURRENT;
+      case Outdated _, TakenOver _ -> new Current();
       case Replaced replaced -> new Replaced(replaced.successor(), false);
       default -> this;
     };

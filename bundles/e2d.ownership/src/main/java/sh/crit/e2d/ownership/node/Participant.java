@@ -120,7 +120,7 @@ public record Participant(
       Set<Mark> marks) {
     /** The value for a cluster without a relevant past. */
     public static final Past NONE =
-        new Past(false, false, "", OwnerState.CURRENT, EtcdStart.CONFIRMED, Set.of());
+        new Past(false, false, "", new OwnerState.Current(), new EtcdStart.Confirmed(), Set.of());
 
     /** Returns a copy with other facts about a restore. */
     public Past withRestore(boolean restored, boolean fromHere, String instead) {
@@ -154,11 +154,6 @@ public record Participant(
   /** Returns a copy for another cluster. */
   public Participant with(ClusterInstance other) {
     return new Participant(other, role, intent, place, past);
-  }
-
-  /** Returns a copy with another role. */
-  public Participant with(Role other) {
-    return new Participant(instance, other, intent, place, past);
   }
 
   public boolean has(Mark mark) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.RestoreTrace;
 import sh.crit.e2d.ownership.node.HomeMachine;
 import sh.crit.e2d.ownership.node.Participant;
 
@@ -181,7 +181,7 @@ public record OwnerRecord(
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
-  public RestoreTrace trace(ClusterInstance cluster, History history) {
+  RestoreTrace trace(ClusterInstance cluster, History history) {
     if (cluster.isSame(owner) || !cluster.isAmong(replaced)) {
       return RestoreTrace.NONE;
     }

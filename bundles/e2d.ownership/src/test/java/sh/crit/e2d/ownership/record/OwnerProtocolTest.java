@@ -23,6 +23,7 @@ import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Finding;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.RestoreTrace;
 import sh.crit.e2d.ownership.node.EtcdStart;
 import sh.crit.e2d.ownership.node.OwnerState;
 import sh.crit.e2d.ownership.node.Participant;
@@ -138,7 +139,7 @@ class OwnerProtocolTest {
   }
 
   private static Past uncheckedAt(long millis) {
-    return past(OwnerState.CURRENT, new EtcdStart.Unchecked(millis));
+    return past(new OwnerState.Current(), new EtcdStart.Unchecked(millis));
   }
 
   private Node successor() {
@@ -223,7 +224,7 @@ class OwnerProtocolTest {
     Node test = new Node(0, "y");
     assertEquals(Finding.OUTSIDER, test.ask(original).finding());
     Node restarted = new Node(0, "y");
-    restarted.past = past(new OwnerState.Outsider("c1"), EtcdStart.CONFIRMED);
+    restarted.past = past(new OwnerState.Outsider("c1"), new EtcdStart.Confirmed());
     restarted.nearby = Set.of(found);
     assertEquals(expected, restarted.ask().verdict());
   }
@@ -243,8 +244,18 @@ class OwnerProtocolTest {
     new Node(0, "z").ask();
     assertEquals(Verdict.TAKEN, original.ask().verdict());
     store.record = Optional.empty();
-    original.past = past(new OwnerState.Replaced("cluster c2", false), EtcdStart.CONFIRMED);
+    original.past = past(new OwnerState.Replaced("cluster c2", false), new EtcdStart.Confirmed());
     assertNotEquals(Verdict.OWNER, original.ask().verdict());
+  }
+
+  @Test
+  void theRecordShowsHowFarASuccessorHasCome() {
+    original.role = Role.DOWN;
+    assertEquals(RestoreTrace.NONE, original.turn().trace());
+    successor();
+    assertEquals(RestoreTrace.BEGUN, original.turn().trace());
+    store.history = new OwnerRecord.History(ClusterInstance.of(0xc2, 1, ""), 3, List.of());
+    assertEquals(RestoreTrace.BACKED_UP, original.turn().trace());
   }
 
   @Test
@@ -368,7 +379,7 @@ class OwnerProtocolTest {
     millis += 60_000;
     Past started =
         past(
-            OwnerState.CURRENT,
+            new OwnerState.Current(),
             checked ? new EtcdStart.OnDirectory(millis) : new EtcdStart.Unchecked(millis));
     successor();
     original.intent = Intent.ASK;

@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.BackupState;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.operation.PreparedOperation;
@@ -223,11 +222,6 @@ final class SimLife implements StandbyNode, Replication {
       @Override
       public long highestRevision() throws E2dException {
         return 0;
-      }
-
-      @Override
-      public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
-        return RestoreTrace.NONE;
       }
 
       @Override

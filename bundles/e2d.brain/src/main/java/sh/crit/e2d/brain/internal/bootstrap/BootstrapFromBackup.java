@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.ownership.RestoreTrace;
 
 /**
  * Bootstraps a cluster from a backup (situations 3, 4 and 12). As for an empty cluster, all initial

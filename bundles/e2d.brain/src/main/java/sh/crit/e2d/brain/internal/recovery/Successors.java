@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.RestoreTrace;
 import sh.crit.e2d.ownership.start.StartVerdict;
 
 /**

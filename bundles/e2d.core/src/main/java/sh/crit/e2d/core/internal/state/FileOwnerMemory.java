@@ -55,7 +55,7 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
         lines.get(0),
         HexId.parse(lines.get(1)),
         state(lines),
-        started == 0 ? EtcdStart.CONFIRMED : unchecked,
+        started == 0 ? new EtcdStart.Confirmed() : unchecked,
         false,
         onDirectory == 0 ? OptionalLong.empty() : OptionalLong.of(onDirectory),
         switch (lines.get(6)) {
@@ -83,7 +83,7 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
       default ->
           Long.parseLong(lines.get(2)) == ALWAYS
               ? new OwnerState.ServedThrough()
-              : OwnerState.CURRENT;
+              : new OwnerState.Current();
     };
   }
 

@@ -20,7 +20,7 @@ class FileOwnerMemoryTest {
   @TempDir Path dir;
 
   static Stream<Arguments> files() {
-    EtcdStart confirmed = EtcdStart.CONFIRMED;
+    EtcdStart confirmed = new EtcdStart.Confirmed();
     return Stream.of(
         Arguments.of(
             "0\n7\ncluster c2\n",
@@ -29,7 +29,7 @@ class FileOwnerMemoryTest {
         Arguments.of(Long.MAX_VALUE + "\n0\n\n", new OwnerState.ServedThrough(), confirmed),
         Arguments.of(
             "5\n" + Long.MAX_VALUE + "\n\nfalse\njoined\n\n0\n",
-            OwnerState.CURRENT,
+            new OwnerState.Current(),
             new EtcdStart.Undated()),
         Arguments.of(
             "0\n0\ncluster c2\ntrue\na f\nffffffffffffffff,2\n9\n",

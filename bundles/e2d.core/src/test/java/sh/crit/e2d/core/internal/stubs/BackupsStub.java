@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.BackupState;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
@@ -65,11 +64,6 @@ public interface BackupsStub extends Backups {
   @Override
   default long highestRevision() throws E2dException {
     return 0;
-  }
-
-  @Override
-  default RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
-    return RestoreTrace.NONE;
   }
 
   @Override

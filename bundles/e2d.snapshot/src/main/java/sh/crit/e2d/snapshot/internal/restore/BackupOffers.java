@@ -11,11 +11,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
-import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -29,7 +27,6 @@ import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
-import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.retention.Pruner;
@@ -232,14 +229,6 @@ public final class BackupOffers implements Backups {
   public long highestRevision() throws E2dException {
     try (Catalog catalog = known.open()) {
       return RevisionMark.highest(catalog);
-    }
-  }
-
-  @Override
-  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
-    try (Catalog catalog = known.open()) {
-      return new OwnerObject(fetcher.replayer().chunks())
-          .trace(catalog, catalog.listing(), ClusterInstance.of(clusterId, 0, ""));
     }
   }
 

@@ -6,7 +6,6 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
@@ -146,11 +145,6 @@ final class CopyOffers implements Backups {
   @Override
   public long highestRevision() throws E2dException {
     return own.highestRevision();
-  }
-
-  @Override
-  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
-    return own.restoreTrace(clusterId, revision);
   }
 
   @Override

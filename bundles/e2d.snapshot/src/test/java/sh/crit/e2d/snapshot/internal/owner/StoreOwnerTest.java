@@ -430,7 +430,7 @@ class StoreOwnerTest {
             false,
             false,
             "",
-            OwnerState.CURRENT,
+            new OwnerState.Current(),
             new EtcdStart.Unchecked(first.timing.millis()),
             Set.of());
     Participant stale =

@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.snapshot.BackupView;
-import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
@@ -45,38 +43,6 @@ class OtherHistoryTest {
     bench.timing.pass(Duration.ofHours(25));
     restarted.service().list();
     assertFalse(warns(restarted, words), restarted.warnings()::toString);
-  }
-
-  @Test
-  void theStoreKnowsOfASuccessorFromTheBeginningOfItsRestoreUntilTheOriginalMakesABackup()
-      throws Exception {
-    Bench bench = new Bench(dir);
-    String before = bench.backup(bench.node(), 100).id();
-    BackupOffers offers = bench.node().offers();
-    assertEquals(RestoreTrace.NONE, offers.restoreTrace(0xc1, 150));
-
-    bench.settle(bench.node(), Participant.Role.EMPTY);
-    assertEquals(RestoreTrace.BEGUN, offers.restoreTrace(0xc1, 150));
-    assertEquals(
-        RestoreTrace.NONE,
-        offers.restoreTrace(0xc9, 150),
-        "a cluster that has never used the store");
-
-    bench.etcd.clusterId = 0xc2;
-    bench.etcd.keys.put("/_e2d/snapshot", "{\"backup\":\"" + before + "\"}");
-    bench.backup(bench.node(), 1_100_000_000);
-    assertEquals(
-        RestoreTrace.BACKED_UP,
-        offers.restoreTrace(0xc1, 2_000_000_000),
-        "without the help of the revision");
-    assertEquals(RestoreTrace.NONE, offers.restoreTrace(0xc2, 1_100_000_000));
-
-    bench.timing.pass(Duration.ofMinutes(1));
-    bench.etcd.keys.clear();
-    bench.etcd.clusterId = 0xc1;
-    bench.backup(bench.node(), 150);
-    assertEquals(
-        RestoreTrace.NONE, offers.restoreTrace(0xc1, 150), "the other one was only a test");
   }
 
   private static boolean warns(BackupNode node, String what) {

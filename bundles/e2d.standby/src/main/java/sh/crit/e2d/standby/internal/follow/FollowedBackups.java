@@ -10,7 +10,6 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
@@ -270,11 +269,6 @@ public final class FollowedBackups implements Backups {
   @Override
   public long highestRevision() throws E2dException {
     return own.highestRevision();
-  }
-
-  @Override
-  public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
-    return own.restoreTrace(clusterId, revision);
   }
 
   @Override

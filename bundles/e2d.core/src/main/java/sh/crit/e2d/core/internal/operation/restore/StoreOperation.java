@@ -7,9 +7,9 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.ownership.Ownership;
+import sh.crit.e2d.ownership.RestoreTrace;
 
 /** Unblocks nodes that are waiting because another cluster owns their backup store. */
 public record StoreOperation(NodeControl control) {

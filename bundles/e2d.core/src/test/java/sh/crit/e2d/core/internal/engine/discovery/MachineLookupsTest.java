@@ -14,9 +14,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.core.internal.HandScheduler;
-import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.RestoreTrace;
 
 class MachineLookupsTest {
   private static final List<CloudMachine> LISTED =

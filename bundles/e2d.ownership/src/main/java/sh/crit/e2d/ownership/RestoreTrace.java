@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.cluster;
+package sh.crit.e2d.ownership;
 
 /**
  * The evidence in a backup store that a cluster has been replaced by a restored cluster since its
