@@ -57,6 +57,28 @@ case_neighbours() {
   restore_production "$before"
 }
 
+case_test-node() {
+  local -x E2D_HEALTH_CHECK_TIMEOUT=10s
+  use_store directory 1
+  start_production
+  add_site west 4
+  launch 4
+  step 'a test node restores nothing' waits_in store-conflict 4
+  end_node 1 stop
+  cut_power 4
+  launch 4
+  step 'it restarts while production is stopped' logged 4 ' ms after exec'
+  # This is longer than the timeout and the 25 s that an owner has to answer.
+  pause 45
+  step "production's silence does not free the store" waits_in store-conflict 4
+  start 'production starts without a command' 1
+  step 'it is backed up' back_up 1 'production, later'
+  end_node 1 stop
+  step 'the operator gives the store to the test node' e2d_confirmed 4 takeover
+  poll=0.5 step 'the test node restores' serve 4
+  holds 4 'production, later'
+}
+
 case_cut-off() {
   local before
   use_store s3 1

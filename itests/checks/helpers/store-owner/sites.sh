@@ -3,7 +3,7 @@
 
 . "$(dirname "${BASH_SOURCE[0]}")/../../../lib/minio.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../../../lib/machines.sh"
-require perl socat unzip
+require jq perl socat unzip
 direct=$(free_port)
 relayed=$(free_port)
 relay=
@@ -91,6 +91,8 @@ refuse() { # words, nodes
   done
   for n in "${@:2}"; do status_has "$n" "$1" || return; done
 }
+
+waits_in() { refuse "\"code\": *\"$1\"" "${@:2}"; } # code, nodes
 
 start_production() {
   add_site east "${east[@]}"

@@ -15,6 +15,8 @@ case_sites() {
   launch 4 5 6
   step 'a second group restores nothing, and names the choices' refuse 'snapshot.restoreFrom' 4 5 6
   cut_power 4 5 6
+  # Nodes that have heard the owner answer would wait for "e2d takeover".
+  wipe 4 5 6
   fail_over
   launch 1 2 3
   step 'the former site returns, and starts no etcd' refuse "$replaced" 1 2 3
@@ -138,6 +140,29 @@ case_late-uplink() {
   holds 1 stale
 }
 
+has_stopped() { ! listens "$1"; } # node
+
+# Changes the time of the claim in the store, so that the check need not wait.
+backdate_claim() { # minutes
+  owner_record | jq -c ".millis -= $1 * 60000" >"$work/backdated"
+  owner_record -X PUT --data-binary "@$work/backdated"
+}
+
+case_move-back() {
+  use_store s3 1
+  linked=yes start_production
+  add_site west 4
+  fail_over
+  end_node 4 stop
+  backdate_claim 11
+  cut_link
+  start 'the former node serves without its store' 1
+  holds 1 production
+  mend_link
+  patience=120 poll=1 step 'it stops, although its successor does not answer' has_stopped 1
+  step 'it says why' status_has 1 '"code": *"cluster-replaced"'
+}
+
 power_cycle() { # what node 1 logs of its start
   cut_power 1
   launch 1
@@ -213,6 +238,7 @@ case_slow-listing() {
   launch 4
   step 'it answers empty nodes meanwhile' refuse 'snapshot.restoreFrom' 4
   cut_power 4
+  wipe 4
   fail_over
   launch 1
   patience=480 poll=10 step 'the replaced cluster starts no etcd' refuse "$replaced" 1
