@@ -37,6 +37,8 @@ import sh.crit.e2d.ownership.node.Participant;
  *     by 1.0.0 lacks this, and the time of the last claim is used instead
  * @param movedTo the URL of the store that the cluster uses now, if it has left this one; or empty
  * @param movedDigest the digest by which the members gossip that store
+ * @param usedSinceMove whether a member has served with this store since then, and may have stored
+ *     later data here
  */
 public record OwnerRecord(
     ClusterInstance owner,
@@ -51,7 +53,8 @@ public record OwnerRecord(
     Exchange quorum,
     Map<String, Long> replacedMillis,
     String movedTo,
-    String movedDigest) {
+    String movedDigest,
+    boolean usedSinceMove) {
   private static final int KEPT = 32;
 
   /** Why a cluster owns the store. */
@@ -177,7 +180,8 @@ public record OwnerRecord(
                 Exchange.NONE,
                 Map.of(),
                 "",
-                ""));
+                "",
+                false));
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
@@ -199,6 +203,7 @@ public record OwnerRecord(
     Exchange quorum = quorum();
     String movedTo = movedTo();
     String movedDigest = movedDigest();
+    boolean usedSinceMove = usedSinceMove();
 
     OwnerRecord build() {
       return new OwnerRecord(
@@ -214,7 +219,8 @@ public record OwnerRecord(
           quorum,
           replacedMillis,
           movedTo,
-          movedDigest);
+          movedDigest,
+          usedSinceMove);
     }
   }
 
@@ -278,11 +284,17 @@ public record OwnerRecord(
    * the new store, because that member may be a replacement with an outdated configuration.
    */
   OwnerRecord usedAt(Participant.Place place) {
-    return !movedDigest.isEmpty() && place.stores().contains(movedDigest) ? this : moved("", "");
+    return !movedDigest.isEmpty() && place.stores().contains(movedDigest)
+        ? edit(draft -> draft.usedSinceMove = true)
+        : moved("", "");
   }
 
   private OwnerRecord moved(String url, String digest) {
-    return edit(draft -> draft.movedTo = url).edit(draft -> draft.movedDigest = digest);
+    return edit(draft -> {
+      draft.movedTo = url;
+      draft.movedDigest = digest;
+      draft.usedSinceMove = false;
+    });
   }
 
   /**
@@ -310,7 +322,8 @@ public record OwnerRecord(
             Exchange.NONE,
             replacementTimes(next),
             movedTo,
-            movedDigest)
+            movedDigest,
+            usedSinceMove)
         .servedAt(participant.place());
   }
 

@@ -33,7 +33,8 @@ class NetworkCopyTest {
             OwnerRecord.Exchange.NONE,
             Map.of(),
             "",
-            "");
+            "",
+            false);
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));

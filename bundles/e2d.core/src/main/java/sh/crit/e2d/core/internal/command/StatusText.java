@@ -116,7 +116,7 @@ public final class StatusText {
       page.field(
           safe,
           TextStyle.BAD,
-          "nothing for an automatic restore, which would use the other history");
+          "nothing for an automatic restore, which does not use diverged backups");
     } else if (!backupProblem.isEmpty()) {
       page.field(safe, TextStyle.BAD, "nothing for certain: " + backupProblem);
     } else if (Triage.isStoreUnsaved(view)) {

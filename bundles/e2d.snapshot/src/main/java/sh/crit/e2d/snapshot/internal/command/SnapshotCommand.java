@@ -188,7 +188,7 @@ public final class SnapshotCommand implements Command {
     Optional.ofNullable(snapshots.state().newest())
         .map(BackupView::id)
         .filter(id -> backups.stream().skip(1).anyMatch(backup -> backup.id().equals(id)))
-        .ifPresent(id -> progress.accept("a restore uses backup " + id + ", not the later ones"));
+        .ifPresent(id -> progress.accept("no backup after " + id + " is restored automatically"));
     outlook()
         .restorable()
         .flatMap(stored -> BackupText.anySecond(stored, TextLayout.PLAIN))

@@ -21,7 +21,7 @@ record OwnerProblems(String url, HistoryInspector inspector, Points points) {
     String restore =
         inspector.restoreCommand(points.lastState(catalog, listing, listing.head().orElseThrow()));
     return line(
-        "cluster %s has lost its data, was rolled back, or is another cluster with the same ID, so restores keep using the earlier backups. To restore that data: %s"
+        "cluster %s has lost its data, was rolled back, or is another cluster with the same ID, so its new backups are not restored automatically. To restore the earlier data: %s"
                 .formatted(own.cluster(), restore)
             + TAKE_OVER);
   }

@@ -205,6 +205,15 @@ public final class StoreOwner implements StoreOwnership {
                 what + ", which had replaced it; the writes to that cluster are missing here");
       }
     }
+    ledger
+        .last()
+        .map(OwnerObject.Stored::record)
+        .ifPresent(record ->
+            known
+                .status()
+                .recordResult(
+                    Topic.LEFT_STORE,
+                    last.isOwner() && record.usedSinceMove() ? record.movedTo() : ""));
     if (last.verdict() != Verdict.ASKING) {
       known.status().recordResult(Topic.OWNERSHIP, problem(catalog, listing, me));
     } else if (before.verdict() != Verdict.ASKING || me.role() != Role.SERVING) {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -30,13 +31,18 @@ record LaterData(Points points, ChunkStore chunks, String key) {
     if (history.isEmpty()) {
       return Optional.empty();
     }
-    String movedTo =
-        OwnerRecord.inForce(new OwnerObject(chunks).read(catalog), history.get()).movedTo();
-    return movedTo.isEmpty()
+    OwnerRecord record = OwnerRecord.inForce(new OwnerObject(chunks).read(catalog), history.get());
+    return record.movedTo().isEmpty()
         ? afterRollback(catalog, listing, history.get(), newest)
-        : Optional.of(
-            "the cluster has moved its backups to %s, so those here are outdated; to restore the latest data, set %s to that URL on all nodes; to restore the outdated data anyway: e2d restore %s"
-                .formatted(movedTo, key, newest.id()));
+        : Optional.of(afterMove(record, newest));
+  }
+
+  private String afterMove(OwnerRecord record, Point newest) {
+    String text =
+        record.usedSinceMove()
+            ? "some members have moved their backups to %1$s, and others have gone on here, so either store may have the latest data. This one reaches revision %4$d, and e2d snapshot drill --url %1$s shows the revision there; to restore from there, set %2$s to that URL on all nodes; to restore from here: e2d restore %3$s"
+            : "the cluster has moved its backups to %1$s, so those here are outdated; to restore the latest data, set %2$s to that URL on all nodes; to restore the outdated data anyway: e2d restore %3$s";
+    return text.formatted(record.movedTo(), key, newest.id(), newest.revision());
   }
 
   private Optional<String> afterRollback(
@@ -58,8 +64,12 @@ record LaterData(Points points, ChunkStore chunks, String key) {
     }
     return Optional.of(
         ("the cluster was rolled back after backup %s, and then went on serving, so each history has writes that the other lacks;"
-                + " to restore the latest data: e2d restore %s; to restore the data from before the rollback: e2d restore %1$s")
-            .formatted(newest.id(), new Point(later, later.reach(), false).id()));
+                + " to restore the latest data, of %s: e2d restore %s; to restore the data from before the rollback, of %s: e2d restore %1$s")
+            .formatted(
+                newest.id(),
+                HumanText.time(made(later)),
+                new Point(later, later.reach(), false).id(),
+                HumanText.time(made(newest.chain()))));
   }
 
   private static boolean hasOwnersWrites(Origin backup, OwnerRecord.History history) {

@@ -91,6 +91,9 @@ public final class BackupStatus {
     FILES(WarningCode.BACKUP_INCOMPLETE, "control plane files are not saved: "),
     PREVIOUS_STORE(
         WarningCode.BACKUP_MAINTENANCE, "the previous backup store cannot be marked as left: "),
+    LEFT_STORE(
+        WarningCode.CONFIG_MISMATCH,
+        "this node uses a backup store that other members have left, so neither store gets all writes; set snapshot.file here to "),
     PUBLISHING(WarningCode.BACKUP_MAINTENANCE, ""),
     WRONG_DATA(WarningCode.BACKUP_UNUSABLE, ""),
     OWNERSHIP(WarningCode.STORE_CONFLICT, ""),

@@ -255,10 +255,17 @@ class StoreOwnerTest {
     assertTrue(question.contains("has moved its backups to file://" + first.newest()), question);
     first.turn(owner, DOWN);
     first.turn(owner, SERVING);
-    assertTrue(isMarked(), "the other members still use the new store");
+    first.turn(owner, SERVING);
+    question = assertThrows(E2dException.class, outdated::newest).getMessage();
+    assertTrue(question.contains("either store may have the latest data"), question);
+    assertTrue(
+        owner.warnings().toString().contains("set snapshot.file here to " + first.url()),
+        owner.warnings()::toString);
     first.otherStores = Set.of("");
     first.turn(owner, SERVING);
+    first.turn(owner, SERVING);
     assertTrue(outdated.newest().isPresent());
+    assertEquals(List.of(), owner.warnings());
   }
 
   @Test

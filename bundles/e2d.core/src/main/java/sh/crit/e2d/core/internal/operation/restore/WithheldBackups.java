@@ -53,7 +53,7 @@ final class WithheldBackups {
     warning(chosen).ifPresent(effects::add);
     if (!chosen.id().equals(asked.newest().id())) {
       effects.add(
-          "everything written after revision %s is lost (the store reaches %s)"
+          "that state ends at revision %s, and the writes that only %s has are lost"
               .formatted(chosen.revision(), asked.newest().id()));
     }
     effects.add(ONE_COMMAND_SUFFICES);

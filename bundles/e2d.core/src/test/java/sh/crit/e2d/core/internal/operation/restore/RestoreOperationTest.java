@@ -175,7 +175,7 @@ class RestoreOperationTest {
     String all = lost.plan(Kind.RESTORE, "b7@20").toString();
     assertTrue(all.contains("b7@20: has former users") && !all.contains("is lost"), all);
     String less = lost.plan(Kind.RESTORE, "b6@11").toString();
-    assertTrue(less.contains("after revision 11 is lost (the store reaches b7@20)"), less);
+    assertTrue(less.contains("the writes that only b7@20 has are lost"), less);
     assertFalse(lost.backups.done.toString().contains("release"), "a plan changes nothing");
 
     lost.operation(Kind.RESTORE, "b6@11");
