@@ -185,7 +185,7 @@ public record OwnerRecord(
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
-  RestoreTrace trace(ClusterInstance cluster, History history) {
+  public RestoreTrace trace(ClusterInstance cluster, History history) {
     if (cluster.isSame(owner) || !cluster.isAmong(replaced)) {
       return RestoreTrace.NONE;
     }

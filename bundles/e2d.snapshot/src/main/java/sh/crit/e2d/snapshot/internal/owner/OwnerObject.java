@@ -6,9 +6,12 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.ownership.ClusterInstance;
+import sh.crit.e2d.ownership.RestoreTrace;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.SealedText;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -87,5 +90,15 @@ public final class OwnerObject {
             catalog.store(),
             name(catalog),
             object.map(Condition::unchanged).orElse(Condition.ABSENT));
+  }
+
+  /** Returns the store's evidence, if any, that a restored cluster has replaced the given one. */
+  public RestoreTrace trace(Catalog catalog, Listing listing, ClusterInstance cluster)
+      throws E2dException {
+    Optional<OwnerRecord> stored = read(catalog);
+    return listing
+        .history()
+        .map(history -> OwnerRecord.inForce(stored, history).trace(cluster, history))
+        .orElse(RestoreTrace.NONE);
   }
 }
