@@ -19,6 +19,7 @@ import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.SpaceView;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
@@ -87,6 +88,7 @@ final class Metrics {
           flag(status.state() == state));
     }
     counts(metrics, status);
+    warnings(metrics, status);
     members(metrics, status);
     etcd(metrics, status);
     RestoreMetrics.progress(metrics, status.restores());
@@ -150,6 +152,14 @@ final class Metrics {
         "e2d_gossip_secured", "Whether gossip is encrypted", flag(status.gossipSecured()));
     metrics.gauge(
         "e2d_required_members", "The configured number of members", status.requiredClusterSize());
+  }
+
+  private static void warnings(MetricsText metrics, NodeStatusView status) {
+    status.codedWarnings().stream()
+        .map(Notice::code)
+        .distinct()
+        .forEach(code ->
+            metrics.labelled("e2d_warning", "1 for each warning of this node", "code", code, 1));
   }
 
   private static void members(MetricsText metrics, NodeStatusView status) {
