@@ -132,7 +132,7 @@ class OperatorCommandsIT {
 
     assertEquals(to, cluster.leader());
     assertEquals(
-        1, nodes.get(2).e2d("move-leader", to.reports("node")).exit(), "it is already the leader");
+        0, nodes.get(2).e2d("move-leader", to.reports("node")).exit(), "it is already the leader");
     cluster.assertWhole();
   }
 

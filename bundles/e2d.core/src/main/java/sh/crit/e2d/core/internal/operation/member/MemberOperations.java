@@ -138,7 +138,8 @@ public final class MemberOperations {
                 () -> refused(name, "the cluster has no leader at the moment; try again shortly"));
     Member to = operation.to().isEmpty() ? anyBut(cluster, leader) : cluster.named(name);
     if (to.id() == leader.id()) {
-      throw refused(name, CurrentCluster.label(to) + " is the leader already");
+      List<String> nothing = List.of(CurrentCluster.label(to) + " is the leader already");
+      return PreparedOperation.of(cluster.basis(), nothing, () -> nothing);
     }
     if (to.learner() || !cluster.answers(to)) {
       String why = to.learner() ? " is a learner and cannot be the leader" : " does not answer";
