@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal.process;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -209,7 +210,11 @@ public final class NodeProcesses {
 
   /** The error for an unreadable process record. */
   public static E2dException unreadable(String operation, Path record, IOException cause) {
-    String message = record + " cannot be read: " + cause.getMessage();
+    String why =
+        cause instanceof AccessDeniedException
+            ? "only root and the user that runs e2d can run its commands; use sudo"
+            : cause.getMessage();
+    String message = record + " cannot be read: " + why;
     return new E2dException(
         ErrorCode.STORAGE_UNUSABLE, operation, record.toString(), message, cause);
   }
