@@ -165,7 +165,7 @@ status_has() { { e2d "$1" status -o json || true; } | tee /dev/stderr | grep -- 
 json_is() { # node, condition for jq, command of e2d
   local output
   output=$(e2d "$1" "${@:3}" -o json) || true
-  jq -en "input | $2" <<<"$output" || { echo "$output" >&2 && return 1; }
+  jq -en "input | select([.error?] | any | not) | $2" <<<"$output" || { echo "$output" >&2 && return 1; }
 }
 
 is_running() { status_has "$1" '"state": *"running"'; } # node

@@ -10,9 +10,14 @@ import java.util.List;
  * @param sickness the health problem of this node's member, in one sentence; empty for none. A
  *     member that is merely slow still passes the checks
  * @param assessment what the status of the node means for an operator
+ * @param pending the restarts, restores and other steps that the node has yet to finish
  */
 public record HealthChecksView(
-    boolean healthy, List<Check> checks, String sickness, Assessment assessment) {
+    boolean healthy,
+    List<Check> checks,
+    String sickness,
+    Assessment assessment,
+    List<String> pending) {
   /**
    * One check.
    *
@@ -22,10 +27,11 @@ public record HealthChecksView(
    */
   public record Check(String name, boolean passed, String detail) {}
 
-  /** Defaults the health problem and the assessment, which e2d 1.0.0 and older do not send. */
+  /** Defaults the values that earlier versions of e2d do not send. */
   public HealthChecksView {
     sickness = sickness == null ? "" : sickness;
     assessment = assessment == null ? Assessment.NONE : assessment;
     checks = List.copyOf(checks);
+    pending = pending == null ? List.of() : List.copyOf(pending);
   }
 }

@@ -7,6 +7,8 @@ import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.commands.ErrorAnswer;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.LaunchLogging;
 import sh.crit.e2d.spi.command.Call;
@@ -42,6 +44,10 @@ public final class Program {
       return code;
     } catch (E2dException e) {
       e.getMessage().lines().forEach(context::say);
+      if (CommandParser.asksForJson(words)) {
+        context.process().out().println(ViewJson.write(new ErrorAnswer(e.code(), e.getMessage())));
+        context.process().out().flush();
+      }
       return e.code().exitCode();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -73,17 +73,19 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
     words.addAll(
         2, choice.file().map(file -> List.of("--config", file.toString())).orElse(List.of()));
     ClientTimeouts timeout = RemoteCommands.timeout(call, context.catalog());
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     try {
       int code =
           new ControlClient(files.get(), timeout, context.process().screen(), call.editor())
-              .call(words, call.json(), context.process().out(), errors);
+              .call(words, call.json(), answer, errors);
       if (code == ErrorCode.NOT_RUNNING.exitCode()) {
         return OptionalInt.empty();
       } else if (code != 0 && call.name().equals("config show")) {
         context.warn("only the file is shown, because the node cannot report its active settings");
         return OptionalInt.empty();
       }
+      context.process().out().writeBytes(answer.toByteArray());
       context.process().err().writeBytes(errors.toByteArray());
       return OptionalInt.of(code);
     } catch (E2dException e) {

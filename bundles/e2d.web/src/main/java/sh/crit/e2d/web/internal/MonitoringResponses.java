@@ -96,7 +96,8 @@ final class MonitoringResponses {
               false,
               List.of(new HealthChecksView.Check("appliance", false, NOT_READY)),
               "",
-              Assessment.NONE));
+              Assessment.NONE,
+              List.of()));
     }
     HealthChecksView health = nodeService.get().healthChecks();
     return WebResponse.json(health.healthy(), health);

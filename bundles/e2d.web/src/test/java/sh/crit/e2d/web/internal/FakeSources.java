@@ -361,7 +361,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         healthy,
         List.of(new HealthChecksView.Check("quorum", healthy, "it is")),
         "",
-        Assessment.NONE);
+        Assessment.NONE,
+        List.of());
   }
 
   @Override

@@ -2,6 +2,7 @@ package sh.crit.e2d.commands;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,6 +42,14 @@ public final class CommandParser {
       parser.requireComplete(call);
     }
     return call;
+  }
+
+  /** Whether the words ask for JSON, even if they are not a valid command. */
+  public static boolean asksForJson(List<String> words) {
+    List<String> flags = words.stream().takeWhile(word -> !word.equals("--")).toList();
+    return flags.contains("--output=json")
+        || Collections.indexOfSubList(flags, List.of("--output", "json")) >= 0
+        || Collections.indexOfSubList(flags, List.of("-o", "json")) >= 0;
   }
 
   /** Parses a command that may be incomplete. */

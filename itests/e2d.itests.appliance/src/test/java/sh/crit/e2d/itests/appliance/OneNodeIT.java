@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -64,7 +65,8 @@ class OneNodeIT {
   @Test
   @Order(1)
   void everyVerbAnswersInTextAndJson() {
-    for (String verb : List.of("status", "members", "plan", "explain", "health", "discover")) {
+    for (String verb :
+        List.of("status", "members", "plan", "explain", "health", "discover", "wait")) {
       Commands.Result text = node.e2d(verb);
       Commands.Result json = node.e2d(verb, "--output", "json");
       assertEquals(0, text.exit(), verb + ": " + text.err());
@@ -72,9 +74,18 @@ class OneNodeIT {
       assertTrue(json.out().startsWith("{") || json.out().startsWith("["), json.out());
       assertNotEquals(text.out(), json.out());
     }
+    assertEquals("not_found", errorCode(node.e2d("health", "nobody", "-o", "json")));
+    assertEquals("bad_usage", errorCode(node.e2d("status", "--frob", "--output=json")));
     JsonObject member = node.members().get(0).getAsJsonObject();
     assertEquals("leader", member.get("role").getAsString());
     assertEquals(node.peerUrl(), member.get("peerUrl").getAsString());
+  }
+
+  private static String errorCode(Commands.Result failed) {
+    JsonObject error =
+        JsonParser.parseString(failed.out()).getAsJsonObject().getAsJsonObject("error");
+    assertEquals("e2d: " + error.get("message").getAsString(), failed.err().strip());
+    return error.get("code").getAsString();
   }
 
   /** It is set up like the node of the quickstart. The log's other lines are etcd's own. */
@@ -213,6 +224,9 @@ class OneNodeIT {
     assertFalse(appliance.isAlive());
     assertFalse(etcd.isAlive());
     assertEquals(3, node.bin("status").exit());
+    Commands.Result waited = node.e2d("wait", "--timeout", "1", "-o", "json");
+    assertEquals(3, waited.exit());
+    assertEquals("not_running", errorCode(waited));
 
     String peers = "[127.0.0.1:P, 127.0.0.2:P, 127.0.0.3:P]".replace("P", "" + ports.gossip());
     node.configure("name: solo\ndiscovery: {initialPeers: " + peers + "}");

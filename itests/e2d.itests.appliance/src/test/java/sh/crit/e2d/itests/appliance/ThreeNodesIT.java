@@ -3,6 +3,7 @@ package sh.crit.e2d.itests.appliance;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
@@ -189,5 +190,20 @@ class ThreeNodesIT {
       assertEquals("waiting", status.get("state").getAsString());
       assertFalse(Files.exists(node.files().member()));
     }
+  }
+
+  @Test
+  @Order(5)
+  void waitReturnsOnlyAfterAnotherNodeHasRestartedItsEtcd() {
+    Node node = nodes.get(1);
+    String before = node.reports("etcdPid");
+    node.e2d("config", "set", "etcd.flags", "{quota-backend-bytes: 3GB}").orFail();
+
+    nodes.get(0).e2d("wait").orFail();
+
+    assertNotEquals(before, node.reports("etcdPid"));
+    assertEquals(
+        "Healthy",
+        node.status().orElseThrow().getAsJsonObject("assessment").get("condition").getAsString());
   }
 }

@@ -241,6 +241,7 @@ public final class SampleViews {
             new HealthChecksView.Check("etcd", true, "answers in 3 ms"),
             new HealthChecksView.Check("quorum", healthy, healthy ? "3 of 3" : "1 of 3")),
         "",
-        Assessment.NONE);
+        Assessment.NONE,
+        List.of());
   }
 }

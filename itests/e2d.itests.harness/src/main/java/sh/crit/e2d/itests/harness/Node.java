@@ -310,7 +310,8 @@ public class Node implements AutoCloseable {
   private static Optional<JsonObject> parsed(Commands.Result result) {
     return Optional.of(result.out())
         .filter(text -> text.startsWith("{"))
-        .map(text -> JsonParser.parseString(text).getAsJsonObject());
+        .map(text -> JsonParser.parseString(text).getAsJsonObject())
+        .filter(answer -> !answer.has("error"));
   }
 
   /** Returns a text field of the status, such as {@code clusterId}. */

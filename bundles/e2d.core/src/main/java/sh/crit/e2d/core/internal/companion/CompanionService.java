@@ -243,7 +243,8 @@ public final class CompanionService implements NodeService {
         checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,
         "",
-        Triage.assess(status));
+        Triage.assess(status),
+        List.of());
   }
 
   @Override

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
@@ -19,8 +21,10 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /** Runs the node's health checks on demand, instead of reporting the last observation. */
 public final class HealthReport {
@@ -88,7 +92,22 @@ public final class HealthReport {
         checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,
         impairment,
-        quorum.passed() ? Triage.assess(status) : Triage.assessAfterFailedRead(status));
+        quorum.passed() ? Triage.assess(status) : Triage.assessAfterFailedRead(status),
+        pending(status));
+  }
+
+  /**
+   * A spare waits for as long as it is not needed, and a restore into a directory changes nothing.
+   */
+  private static List<String> pending(NodeStatusView status) {
+    return Stream.concat(
+            status.restores().stream()
+                .filter(restore -> restore.to().isEmpty())
+                .map(RestoreView::summary),
+            status.codedWaits().stream()
+                .filter(wait -> !wait.code().equals(WaitingState.SPARE.code()))
+                .map(Notice::line))
+        .toList();
   }
 
   /**

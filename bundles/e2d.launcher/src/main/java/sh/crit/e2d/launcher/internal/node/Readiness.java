@@ -47,7 +47,10 @@ public record Readiness(
     try {
       client.call(List.of("status"), true, out, OutputStream.nullOutputStream());
       String text = out.toString(StandardCharsets.UTF_8);
-      return text.isBlank() ? Optional.empty() : Optional.of(parse(text));
+      if (text.isBlank()) {
+        return Optional.empty();
+      }
+      return Optional.of(parse(text)).filter(answer -> !answer.fields().has("error"));
     } catch (E2dException e) {
       if (e.code() == ErrorCode.NOT_RUNNING || e.code() == ErrorCode.UNREACHABLE) {
         return Optional.empty();

@@ -14,6 +14,7 @@ import org.jline.utils.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -169,6 +170,7 @@ public final class StartWait {
     coded.addProperty("code", awaited.code());
     coded.addProperty("message", awaited.line());
     status.getAsJsonArray("codedWaits").add(coded);
+    status.add("assessment", ViewJson.tree(assess(etcd != 0, awaited.code())));
     return status.toString();
   }
 }

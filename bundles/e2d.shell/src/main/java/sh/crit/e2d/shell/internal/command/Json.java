@@ -3,6 +3,8 @@ package sh.crit.e2d.shell.internal.command;
 import java.util.Map;
 import java.util.Set;
 import sh.crit.e2d.common.json.ViewJson;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.snapshot.BackupView;
 
 /** Formats the answer of a command for {@code --output json}. */
@@ -16,7 +18,8 @@ public final class Json {
 
   /**
    * Returns the JSON fields of a result record. For a backup, {@code verified} becomes a boolean,
-   * and the times of the verification and the restore test get their own fields.
+   * and the times of the verification and the restore test get their own fields. A status also gets
+   * its assessment.
    */
   private static Map<String, Object> fields(Record view) {
     Map<String, Object> fields = ViewJson.fields(view);
@@ -28,6 +31,8 @@ public final class Json {
       fields.put("problem", backup.problem());
       fields.put("node", backup.node());
       fields.put("diverged", backup.diverged());
+    } else if (view instanceof NodeStatusView status) {
+      fields.put("assessment", Triage.assess(status));
     }
     return fields;
   }

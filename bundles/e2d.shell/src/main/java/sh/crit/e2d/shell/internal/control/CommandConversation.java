@@ -8,7 +8,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.commands.ErrorAnswer;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Help;
 import sh.crit.e2d.commands.Request;
@@ -42,17 +44,24 @@ public final class CommandConversation implements Conversation {
     try {
       return answer();
     } catch (E2dException e) {
-      CommandFailure failure = new CommandFailure(e);
-      write(Frame.ERROR, HumanText.withoutFractions(failure.toString()));
-      return failure.exitCode();
+
+      fail(e.code(), HumanText.withoutFractions(TextLayout.clean(e.getMessage())));
+      return new CommandFailure(e).exitCode();
     } catch (RuntimeException | LinkageError e) {
       // Do not log the arguments, because a password may have been typed by mistake.
       List<String> words = request.words();
       LOG.warn("Command {} failed", words.isEmpty() ? "" : words.get(0), e);
-      write(
-          Frame.ERROR,
-          "e2d: the command failed: " + JavaInstallation.describe(e) + "; see the log");
+      fail(
+          ErrorCode.FAILED,
+          "the command failed: " + JavaInstallation.describe(e) + "; see the log");
       return 1;
+    }
+  }
+
+  private void fail(ErrorCode code, String message) throws IOException {
+    write(Frame.ERROR, "e2d: " + message);
+    if (request.json() || CommandParser.asksForJson(request.words())) {
+      write(Frame.OUTPUT, Json.of(new ErrorAnswer(code, message)));
     }
   }
 

@@ -68,6 +68,11 @@ final class Ordered {
       allowPauseOfOne(scene);
       give(scene, scene.victim(), "restart");
     }
+    if (scene.isAlone()
+        && scene.victim().e2d("wait", "--timeout", "10").exit() == 0
+        && scene.members().stream().anyMatch(node -> node.etcd().isEmpty())) {
+      scene.violate("e2d wait has returned while a member is down");
+    }
   }
 
   private static void inTurn(Scene scene, String order) {

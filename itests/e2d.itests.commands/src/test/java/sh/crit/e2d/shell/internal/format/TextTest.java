@@ -351,7 +351,8 @@ class TextTest {
             List.of(SampleViews.SLOW.appliedTo(SampleViews.LEADER)), TextLayout.PLAIN);
     assertTrue(members.matches("(?s).* sick +4711 .*\n\nthe disk of alpha is slow"), members);
     HealthChecksView health =
-        new HealthChecksView(true, List.of(), SampleViews.SLOW.summary(), Assessment.NONE);
+        new HealthChecksView(
+            true, List.of(), SampleViews.SLOW.summary(), Assessment.NONE, List.of());
     assertEquals(
         "impaired: the disk of alpha is slow", HealthCommand.text(health, TextLayout.PLAIN));
     assertEquals(
