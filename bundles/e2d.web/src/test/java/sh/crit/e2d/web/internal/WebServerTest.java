@@ -105,7 +105,8 @@ class WebServerTest {
     assertEquals(
         "{\"healthy\":true,\"checks\":[{\"name\":\"quorum\",\"passed\":true,\"detail\":\"it"
             + " is\"}],\"sickness\":\"\","
-            + "\"assessment\":{\"condition\":\"\",\"writes\":\"\",\"data\":\"\",\"action\":\"\"}}\n",
+            + "\"assessment\":{\"condition\":\"\",\"writes\":\"\",\"data\":\"\",\"action\":\"\"},"
+            + "\"pending\":[]}\n",
         get("/health").body());
 
     sources.healthy = false;
