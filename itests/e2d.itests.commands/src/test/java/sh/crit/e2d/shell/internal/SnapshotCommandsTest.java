@@ -201,7 +201,7 @@ class SnapshotCommandsTest {
     Client.Reply refused =
         new Client.Reply(1, "", "e2d: no backups are configured: set snapshot.file\n");
     for (String typed :
-        List.of("snapshot", "snapshot list -o json", "snapshot status", "restore --to /new")) {
+        List.of("snapshot", "snapshot list", "snapshot status", "restore --to /new")) {
       assertEquals(refused, command(words(typed)), typed);
       assertEquals(refused, line(typed), typed);
     }
@@ -222,7 +222,7 @@ class SnapshotCommandsTest {
   void aFailureIsOneLine(ErrorCode code, int exitCode) throws IOException {
     snapshots.refusal = new E2dException(code, "snapshot", "x", "backup x is\nno\u001b[2J good");
     Client.Reply refused = new Client.Reply(exitCode, "", "e2d: backup x is no?[2J good\n");
-    for (String typed : List.of("snapshot", "snapshot verify x", "restore x --to /new -o json")) {
+    for (String typed : List.of("snapshot", "snapshot verify x", "restore x --to /new")) {
       assertEquals(refused, command(words(typed)));
       assertEquals(refused, line(typed));
     }

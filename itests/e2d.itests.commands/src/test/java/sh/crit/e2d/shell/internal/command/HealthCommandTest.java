@@ -74,7 +74,8 @@ class HealthCommandTest {
             "writes": "",
             "data": "",
             "action": ""
-          }
+          },
+          "pending": []
         }\
         """,
         Json.of(ask("health gamma").value()));

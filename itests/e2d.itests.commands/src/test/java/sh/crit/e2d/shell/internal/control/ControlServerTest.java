@@ -110,8 +110,12 @@ class ControlServerTest {
   @Test
   void failureIsOneLine() throws IOException {
     nodeService.quorum = false;
+    String json =
+        "{\n  \"error\": {\n    \"code\": \"no_quorum\",\n    \"message\": \"no quorum answers\"\n  }\n}\n";
     assertEquals(
-        new Client.Reply(1, "", "e2d: no quorum answers\n"), Client.run(path, true, "members"));
+        new Client.Reply(1, json, "e2d: no quorum answers\n"), Client.run(path, true, "members"));
+    assertEquals(
+        new Client.Reply(1, "", "e2d: no quorum answers\n"), Client.run(path, false, "members"));
     services.remove(NodeService.class);
     Client.Reply absent = Client.run(path, false, "status");
     assertEquals(1, absent.exitCode());
