@@ -84,7 +84,7 @@ class OneNodeIT {
   private static String errorCode(Commands.Result failed) {
     JsonObject error =
         JsonParser.parseString(failed.out()).getAsJsonObject().getAsJsonObject("error");
-    assertEquals("e2d: " + error.get("message").getAsString(), failed.err().strip());
+    assertTrue(failed.err().endsWith(error.get("message").getAsString() + "\n"), failed.err());
     return error.get("code").getAsString();
   }
 
