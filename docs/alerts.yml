@@ -8,6 +8,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "e2d is unreachable on {{ $labels.instance }}; etcd may still be serving"
+      # Fires if no e2d reports on the quorum and no etcd reports a leader. One of the two jobs is enough.
+      # Targets that have disappeared from service discovery count as down for a day.
+      - alert: EtcdClusterDown
+        expr: >-
+          count(count_over_time(up{job=~"e2d|etcd"}[1d]))
+          unless on () e2d_check_passed{job="e2d", check="quorum"}
+          unless on () etcd_server_has_leader{job="etcd"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "no node reports that etcd is serving, so the whole cluster may be down; check the machines, and see e2d status on each"
       - alert: EtcdWithoutQuorum
         expr: max(e2d_check_passed{job="e2d", check="quorum"}) == 0
         for: 1m
@@ -20,6 +31,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a health check is failing on {{ $labels.instance }}; see e2d health"
+      - alert: E2dWarning
+        expr: e2d_warning{job="e2d"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has the warning {{ $labels.code }}; see e2d status there"
       - alert: E2dMembersMissing
         expr: >-
           sum by (instance) (e2d_members_by_status{job="e2d", status=~"HEALTHY|UNKNOWN"})
