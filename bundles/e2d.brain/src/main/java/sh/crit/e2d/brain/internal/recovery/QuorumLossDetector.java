@@ -265,12 +265,16 @@ public record QuorumLossDetector(
                 + ": one of the copies to be moved away");
   }
 
-  /** Returns the member list of the freshest copy that has one. */
+  /**
+   * Returns the member list of the freshest copy that has one. A running etcd does not report the
+   * term of its last entry, so it is compared by its index. Otherwise, the list of a stopped member
+   * that was just removed would win.
+   */
   private static List<Member> members(List<Survivor> survivors) {
     return survivors.stream()
+        .filter(s -> !s.data().members().isEmpty())
+        .reduce((best, s) -> s.running() && s.data().index() > best.data().index() ? s : best)
         .map(s -> s.data().members())
-        .filter(m -> !m.isEmpty())
-        .findFirst()
         .orElse(List.of());
   }
 
