@@ -197,7 +197,7 @@ class ThreeNodesIT {
   void waitReturnsOnlyAfterAnotherNodeHasRestartedItsEtcd() {
     Node node = nodes.get(1);
     String before = node.reports("etcdPid");
-    node.e2d("config", "set", "etcd.flags", "{quota-backend-bytes: 3GB}").orFail();
+    node.e2d("config", "set", "etcd.flags.quota-backend-bytes", "3GB").orFail();
 
     nodes.get(0).e2d("wait").orFail();
 
