@@ -35,22 +35,29 @@ case_later-data() {
 
 has_moved_to() { jq -en --arg url "$1" 'input | debug | .movedTo == $url' "$store/backups/etcd.snapshot.history/owner.json"; } # URL
 
+has_forgotten() { jq -en --arg path "$2" 'input | .stores | keys | map(contains($path)) == [false]' "$work/data$1/e2d/owned-stores.json"; } # node, path
+
 case_left-store() {
-  local new=$store/new url=file://$store/new/backups/etcd.snapshot
-  use_store directory 1
+  local new=$store/new url=file://$store/new/backups/etcd.snapshot n
+  use_store directory 3
   mkdir -p "$new/backups"
   start_production
-  store=$new group 1
+  for n in 1 2 3; do await "node $n has owned the store" test -s "$work/data$n/e2d/owned-stores.json"; done
+  linked=yes group 1 2 3
+  for n in 1 2 3; do poll=1 await "node $n uses another URL of the same store" has_forgotten "$n" "$store"; done
+  patience=30 poll=1 step 'that store does not count as left' has_moved_to ''
+
+  store=$new group 1 2 3
   store=$new/backups poll=0.5 step 'production is backed up in a new store' backed_up
   patience=30 poll=0.5 step 'the old store names the new one' has_moved_to "$url"
   step 'a later write is backed up' back_up 1 moved
 
-  wipe 1
-  group 1
-  launch 1
-  step 'an empty node with the old URL waits for a choice' waits_in restore-choice 1
-  patience=10 step 'it names the new URL' status_has 1 "$url"
-  store=$new group 1
-  poll=0.5 step 'it restores with the new URL' serve 1
+  wipe 1 2 3
+  group 1 2 3
+  launch 1 2 3
+  step 'empty nodes with the old URL wait for a choice' waits_in restore-choice 1
+  patience=10 step 'they name the new URL' status_has 1 "$url"
+  store=$new group 1 2 3
+  poll=0.5 step 'they restore with the new URL' serve 1 2 3
   holds 1 moved
 }

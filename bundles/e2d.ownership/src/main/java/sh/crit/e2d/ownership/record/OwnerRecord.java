@@ -1,5 +1,6 @@
 package sh.crit.e2d.ownership.record;
 
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,6 @@ import sh.crit.e2d.ownership.node.Participant;
  * @param replacedMillis when each previous owner, except the latest, was replaced. A record written
  *     by 1.0.0 lacks this, and the time of the last claim is used instead
  * @param movedTo the URL of the store that the cluster uses now, if it has left this one; or empty
- * @param movedDigest the digest by which the members gossip that store
  * @param usedSinceMove whether a member has served with this store since then, and may have stored
  *     later data here
  */
@@ -53,7 +53,6 @@ public record OwnerRecord(
     Exchange quorum,
     Map<String, Long> replacedMillis,
     String movedTo,
-    String movedDigest,
     boolean usedSinceMove) {
   private static final int KEPT = 32;
 
@@ -153,7 +152,7 @@ public record OwnerRecord(
     replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
     // The URL appears in messages.
     movedTo = movedTo == null ? "" : movedTo.replaceAll("\\p{C}", "?");
-    movedDigest = Objects.requireNonNullElse(movedDigest, "");
+    
   }
 
   /**
@@ -178,10 +177,7 @@ public record OwnerRecord(
                 Exchange.NONE,
                 Map.of(),
                 Exchange.NONE,
-                Map.of(),
-                "",
-                "",
-                false));
+                Map.of(), "", false));
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
@@ -202,7 +198,7 @@ public record OwnerRecord(
     Map<String, String> boots = boots();
     Exchange quorum = quorum();
     String movedTo = movedTo();
-    String movedDigest = movedDigest();
+    
     boolean usedSinceMove = usedSinceMove();
 
     OwnerRecord build() {
@@ -217,9 +213,7 @@ public record OwnerRecord(
           exchange,
           boots,
           quorum,
-          replacedMillis,
-          movedTo,
-          movedDigest,
+          replacedMillis, movedTo,
           usedSinceMove);
     }
   }
@@ -249,9 +243,9 @@ public record OwnerRecord(
    * @param ownedAt the machine on which the node last owned this store. A clone runs on another
    */
   public Optional<OwnerRecord> leftBy(
-      Participant me, HomeMachine ownedAt, String url, String digest) {
+      Participant me, HomeMachine ownedAt, String url) {
     boolean owns = ownedAt.equals(me.place().machine()) && new OwnerRule(this, me).isOwner();
-    return Optional.of(moved(url, digest)).filter(next -> owns && !next.equals(this));
+    return Optional.of(moved(url)).filter(next -> owns && !next.equals(this));
   }
 
   /**
@@ -284,18 +278,12 @@ public record OwnerRecord(
    * the new store, because that member may be a replacement with an outdated configuration.
    */
   OwnerRecord usedAt(Participant.Place place) {
-    return !movedDigest.isEmpty() && place.stores().contains(movedDigest)
+    return !movedTo.isEmpty() && place.stores().contains(NodeOwnership.digest(movedTo))
         ? edit(draft -> draft.usedSinceMove = true)
-        : moved("", "");
+        : moved("");
   }
 
-  private OwnerRecord moved(String url, String digest) {
-    return edit(draft -> {
-      draft.movedTo = url;
-      draft.movedDigest = digest;
-      draft.usedSinceMove = false;
-    });
-  }
+  private OwnerRecord moved(String url) { return edit(draft -> draft.movedTo = url).edit(draft -> draft.usedSinceMove = false); }
 
   /**
    * Returns the record after a claim. If an operator gives the store to an unrelated cluster, the
@@ -320,9 +308,7 @@ public record OwnerRecord(
             Exchange.NONE,
             Map.of(),
             Exchange.NONE,
-            replacementTimes(next),
-            movedTo,
-            movedDigest,
+            replacementTimes(next), movedTo,
             usedSinceMove)
         .servedAt(participant.place());
   }

@@ -274,7 +274,7 @@ final class Node {
       OwnerRecord record = OwnerRecord.inForce(old.record, old.history().orElseThrow());
       old.record =
           ownedFirst
-              .flatMap(at -> record.leftBy(me, at, store.url, store.url))
+              .flatMap(at -> record.leftBy(me, at, store.url))
               .or(() -> old.record);
       ownedFirst = Optional.empty();
     }

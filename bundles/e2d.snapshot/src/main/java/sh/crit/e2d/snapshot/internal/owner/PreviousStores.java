@@ -109,11 +109,11 @@ final class PreviousStores {
         : new ChunkStore(chunks.cipher(), chunks.caKey(), plain, chunks.spool());
   }
 
-  private void mark(Participant me, String url, HomeMachine ownedAt) throws E2dException {
-    try (Catalog current = known.open();
-        Catalog old =
+  /** The new URL has no credentials, because the configuration refuses them. */
+ private void mark(Participant me, String url, HomeMachine ownedAt) throws E2dException {
+    try (Catalog old =
             new Catalog(known.stores().openUrl(url), new CatalogCache(), () -> Viewpoint.NONE)) {
-      String target = current.store().url(current.names().newest());
+      
       Listing listing = old.listing();
       Optional<OwnerRecord.History> history = listing.history();
       OwnerObject object = new OwnerObject(inFormOf(listing));
@@ -121,10 +121,10 @@ final class PreviousStores {
       Optional<OwnerRecord> marked =
           history.flatMap(h ->
               OwnerRecord.inForce(stored, h)
-                  .leftBy(me, ownedAt, target, NodeOwnership.digest(known.url())));
+                  .leftBy(me, ownedAt, known.url()));
       if (marked.isPresent()) {
         object.write(old, marked.get());
-        LOG.info("{} now says that this cluster has moved to {}", old.url(), target);
+        LOG.info("{} now says that this cluster has moved to {}", url, known.url());
       }
     }
   }

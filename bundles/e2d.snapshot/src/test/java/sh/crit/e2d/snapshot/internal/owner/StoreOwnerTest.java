@@ -252,7 +252,7 @@ class StoreOwnerTest {
     first.timing.pass(Duration.ZERO);
     Backups outdated = first.beside("n2", 0).node().offers();
     String question = assertThrows(E2dException.class, outdated::newest).getMessage();
-    assertTrue(question.contains("has moved its backups to file://" + first.newest()), question);
+    assertTrue(question.contains("has moved its backups to " + first.url()), question);
     first.turn(owner, DOWN);
     first.turn(owner, SERVING);
     first.turn(owner, SERVING);

@@ -134,11 +134,13 @@ public final class MemberNodes {
         && others().noneMatch(node -> node.status() == NodeStatus.RUNNING);
   }
 
-  /** The digests of the other members' stores, as last gossiped; an empty string if unknown. */
-  public Set<String> otherStores() {
+  /**
+ * The digests of the members' stores that differ from this node's, as last gossiped; an empty string if unknown. An earlier URL may name the same place, so this node's own never counts as another store.
+ */
+ public Set<String> otherStores(String own) {
     return members().stream()
         .filter(member -> !isSelf(member))
-        .map(member -> lastSeen(member).flatMap(NodeInfo::owner).map(OwnerInfo::store).orElse(""))
+        .map(member -> lastSeen(member).flatMap(NodeInfo::owner).map(OwnerInfo::store).orElse("")).filter(store -> !store.equals(own))
         .collect(Collectors.toSet());
   }
 

@@ -130,7 +130,7 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
         parts.boot(),
         members,
         cluster == 0 ? nearby() : Set.of(),
-        nodes.otherStores());
+        nodes.otherStores(NodeOwnership.digest(config.backupUrl())));
   }
 
   /**
