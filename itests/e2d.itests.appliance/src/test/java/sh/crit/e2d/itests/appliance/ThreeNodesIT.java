@@ -194,9 +194,10 @@ class ThreeNodesIT {
 
   @Test
   @Order(5)
-  void waitReturnsOnlyAfterAnotherNodeHasRestartedItsEtcd() {
+  void waitReturnsOnlyAfterAnotherNodeHasRestartedItsEtcd() throws IOException {
     Node node = nodes.get(1);
     String before = node.reports("etcdPid");
+    Files.writeString(node.config(), node.e2d("config", "convert").orFail());
     node.e2d("config", "set", "etcd.flags.quota-backend-bytes", "3GB").orFail();
 
     nodes.get(0).e2d("wait").orFail();
