@@ -79,8 +79,8 @@ public record Participant(
    *     string where the fingerprint is unknown
    * @param nearby for a node without data, the IDs of the clusters and machines that it has found,
    *     and the discovered addresses that cannot belong to a copy of the network
-   * @param stores the digests of the stores that members use instead of this node's; an empty string for a store
-   *     that is not known
+   * @param stores the digests of the stores that members use instead of this node's; an empty
+   *     string for a store that is not known
    */
   public record Place(
       String address,

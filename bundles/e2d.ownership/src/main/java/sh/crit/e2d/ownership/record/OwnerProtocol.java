@@ -230,7 +230,8 @@ public final class OwnerProtocol {
   /**
    * Whether the node should ask the owner. A cluster that serves concurrently with the owner asks
    * too, because that is how the owner learns of it. A clone does not overwrite an unreadable
-   * record, because its original may use another encryption key.
+   * record, because its original may use another encryption key. An outsider needs no further
+   * answer, and asks only so that the record keeps a rival.
    */
   private static boolean asks(OwnerRule rule, OwnerRule.Ruling ruling, boolean readable) {
     Verdict verdict = ruling.verdict();
@@ -238,7 +239,7 @@ public final class OwnerProtocol {
     return me.intent() != Intent.WATCH
         && (readable || !rule.isClone())
         && verdict != Verdict.FREE
-        && ruling.finding() != Finding.OUTSIDER
+        && (ruling.finding() != Finding.OUTSIDER || !rule.record().exchange().rivals().isEmpty())
         && (verdict != Verdict.APART || me.role() == Role.SERVING);
   }
 

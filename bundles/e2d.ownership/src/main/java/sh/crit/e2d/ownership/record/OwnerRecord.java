@@ -1,6 +1,5 @@
 package sh.crit.e2d.ownership.record;
 
-import sh.crit.e2d.ownership.node.NodeOwnership;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.RestoreTrace;
 import sh.crit.e2d.ownership.node.HomeMachine;
+import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 
 /**
@@ -152,7 +152,6 @@ public record OwnerRecord(
     replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
     // The URL appears in messages.
     movedTo = movedTo == null ? "" : movedTo.replaceAll("\\p{C}", "?");
-    
   }
 
   /**
@@ -177,7 +176,9 @@ public record OwnerRecord(
                 Exchange.NONE,
                 Map.of(),
                 Exchange.NONE,
-                Map.of(), "", false));
+                Map.of(),
+                "",
+                false));
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
@@ -198,7 +199,7 @@ public record OwnerRecord(
     Map<String, String> boots = boots();
     Exchange quorum = quorum();
     String movedTo = movedTo();
-    
+
     boolean usedSinceMove = usedSinceMove();
 
     OwnerRecord build() {
@@ -213,7 +214,8 @@ public record OwnerRecord(
           exchange,
           boots,
           quorum,
-          replacedMillis, movedTo,
+          replacedMillis,
+          movedTo,
           usedSinceMove);
     }
   }
@@ -242,8 +244,7 @@ public record OwnerRecord(
    *
    * @param ownedAt the machine on which the node last owned this store. A clone runs on another
    */
-  public Optional<OwnerRecord> leftBy(
-      Participant me, HomeMachine ownedAt, String url) {
+  public Optional<OwnerRecord> leftBy(Participant me, HomeMachine ownedAt, String url) {
     boolean owns = ownedAt.equals(me.place().machine()) && new OwnerRule(this, me).isOwner();
     return Optional.of(moved(url)).filter(next -> owns && !next.equals(this));
   }
@@ -283,7 +284,9 @@ public record OwnerRecord(
         : moved("");
   }
 
-  private OwnerRecord moved(String url) { return edit(draft -> draft.movedTo = url).edit(draft -> draft.usedSinceMove = false); }
+  private OwnerRecord moved(String url) {
+    return edit(draft -> draft.movedTo = url).edit(draft -> draft.usedSinceMove = false);
+  }
 
   /**
    * Returns the record after a claim. If an operator gives the store to an unrelated cluster, the
@@ -294,6 +297,7 @@ public record OwnerRecord(
     boolean unrelated =
         why == Reason.ORDER
             && participant.role() == Participant.Role.SERVING
+            && !owner.cluster().isEmpty()
             && !next.isAmong(replaced)
             && !next.cluster().equals(owner.cluster());
     boolean settled = why == Reason.ORDER || why == Reason.RETURN;
@@ -308,7 +312,8 @@ public record OwnerRecord(
             Exchange.NONE,
             Map.of(),
             Exchange.NONE,
-            replacementTimes(next), movedTo,
+            replacementTimes(next),
+            movedTo,
             usedSinceMove)
         .servedAt(participant.place());
   }

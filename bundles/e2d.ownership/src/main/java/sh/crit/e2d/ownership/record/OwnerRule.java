@@ -189,11 +189,9 @@ record OwnerRule(OwnerRecord record, Participant me) {
    */
   private Ruling ofEmpty(Answer answer) {
     boolean ofRival = record.exchange().rivals().stream().anyMatch(this::isOnMachineOf);
-    if (ofRival && !isOnMachineOf(record.owner())) {
-      return Ruling.of(Verdict.TAKEN);
-    }
     Finding contact = contact(answer);
-    return contact == Finding.OUTSIDER && !machines().areGone()
+    return (ofRival && !isOnMachineOf(record.owner()))
+            || (contact == Finding.OUTSIDER && !machines().areGone())
         ? Ruling.of(Verdict.TAKEN).with(contact)
         : unlessAlive(answer, Verdict.TAKEN).with(contact);
   }
