@@ -192,7 +192,7 @@ class RefusalTest {
         "snapshot: {file: 's3://a/b/.etcd'} | 1: snapshot.file: s3://a/b/.etcd ends in a name that"
             + " backups cannot have; use letters, digits, '.', '_' and '-', and no '.' first",
         "snapshot: {file: 's3://a/x,s3://b/x'} | 1: snapshot.file: s3://a/x,s3://b/x lists several stores; write one URL",
-"snapshot: {file: 's3:///b'} | 1: snapshot.file: s3:///b has no bucket or host; write it"
+        "snapshot: {file: 's3:///b'} | 1: snapshot.file: s3:///b has no bucket or host; write it"
             + " after s3://",
         "snapshot: {file: 's3://a/b c'} | 1: snapshot.file: s3://a/b c has a space in it; write %20"
             + " for a space",

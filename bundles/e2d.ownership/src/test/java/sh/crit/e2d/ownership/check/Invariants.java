@@ -1,11 +1,11 @@
 package sh.crit.e2d.ownership.check;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
 import sh.crit.e2d.ownership.history.TimelineChoice;
@@ -28,7 +28,7 @@ final class Invariants {
     Truth truth = node.truth;
     require(
         23,
-        !truth.replaced || !node.linked || truth.servedBeside || node.store.lostUnbackedOwner,
+        !node.wasReplaced() || !node.linked || truth.servedBeside || node.store.lostUnbackedOwner,
         "replaced data serves without a command");
     for (Node other : node.world.others(node)) {
       if (other.serves) {
@@ -47,24 +47,19 @@ final class Invariants {
   }
 
   /** Notes whom the node has heard, and whom it has replaced. */
-  static void afterAnswer(Node node) {
+  static void afterAnswer(Node node, Optional<OwnerRecord> read) {
     Optional<OwnerRecord> record = node.store.record;
     if (node.data == null && node.answer.orElseThrow().verdict() == Verdict.TAKEN) {
-      node.truth.heardOf =
-          record
-              .map(OwnerRecord::owner)
-              .filter(owner -> !(!node.name.equals("b") && owner.machines().containsKey("a")))
-              .map(ClusterInstance::cluster)
-              .filter(id -> !id.isEmpty())
-              .orElse(node.truth.heardOf);
+      record.ifPresent(now -> noteAnswer(node, read.orElse(now), now));
     }
     if (!node.serves || !node.owns() || record.isEmpty()) {
       return;
     }
     node.truth.replaced = false;
+    node.truth.ownedFirst |= node.store == node.world.first;
     for (Node other : node.world.others(node)) {
       if (other.data != null
-          && !other.serves
+          && (!other.serves || other.truth.startedMillis > record.get().millis())
           && !other.truth.replaced
           && !other.known.isTakenOver()
           && other.store == node.store
@@ -76,6 +71,21 @@ final class Invariants {
     }
   }
 
+  /** A node on a rival's machine is refused without an answer. */
+  private static void noteAnswer(Node node, OwnerRecord read, OwnerRecord record) {
+    String owner = record.owner().cluster();
+    boolean ofRival =
+        Stream.of(read, record)
+            .flatMap(each -> each.exchange().rivals().stream())
+            .anyMatch(rival -> rival.machines().containsKey(node.name));
+    if (!Collections.disjoint(record.owner().machines().keySet(), node.discovered())) {
+      node.truth.discovered = owner;
+    } else if (!owner.isEmpty() && !owner.equals(node.truth.discovered)) {
+      node.truth.heardOf = owner;
+      node.truth.hasHeard |= !ofRival;
+    }
+  }
+
   static void beforeRestore(Node node, Store.Backup backup) {
     boolean whole = node.chosen || backup.writes().startsWith(node.world.calledStored);
     boolean moved = node.world.second.has(node.world.calledStored);
@@ -83,7 +93,8 @@ final class Invariants {
         8,
         whole || (moved && node.truth.ordered),
         "an automatic restore passes over " + (moved ? "another store" : "later data"));
-    boolean heard = backup.history().cluster().cluster().equals(node.truth.heardOf);
+    boolean heard =
+        node.truth.hasHeard && backup.history().cluster().cluster().equals(node.truth.heardOf);
     boolean mayReturn =
         node.world.others(node).stream()
             .anyMatch(other ->
@@ -114,10 +125,13 @@ final class Invariants {
                   > StoreOwnership.TIME_TO_ANSWER.toMillis();
       require(
           23,
-          !lives || !node.store.conditional,
+          !lives || !node.store.conditional || node.store.lostUnbackedOwner,
           "a cluster displaces the backups of a living owner");
     }
-    if (choice != TimelineChoice.DIVERGED || (node.owns() && !node.truth.cloned)) {
+    // Only the owner of the first store can mark it, and the mark needs a conditional write.
+    boolean unmarkable =
+        node.store != node.world.first && (!node.world.first.conditional || !node.truth.ownedFirst);
+    if (choice == TimelineChoice.DIVERGED ? node.owns() && !node.truth.cloned : !unmarkable) {
       node.world.calledStored = node.data.writes();
     }
   }

@@ -152,6 +152,7 @@ final class Node {
       case CLONE_PRODUCTION -> {
         truth = new Truth();
         truth.cloned = true;
+        truth.servedBeside = world.production().truth.servedBeside;
         truth.replaced = world.production().truth.replaced;
         truth.replacedMillis = world.production().truth.replacedMillis;
         bootWith(world.production().disk());
@@ -185,6 +186,8 @@ final class Node {
 
   private void changeStore() {
     store = world.second;
+    truth.ownedFirst &= !truth.replaced;
+    truth.replaced = false;
     identity = Identity.PENDING;
     bookmark = Optional.empty();
     startProcess();
@@ -227,8 +230,17 @@ final class Node {
   }
 
   private void takeOver() {
-    truth.ordered = true;
-    truth.replaced = false;
+    // The command counts for the whole cluster.
+    for (Node node : world.nodes) {
+      if (node == this
+          || (data != null
+              && !truth.cloned
+              && node.data != null
+              && node.data.cluster() == data.cluster())) {
+        node.truth.ordered = true;
+        node.truth.replaced = false;
+      }
+    }
     HistoryRelation before = relation();
     Optional<Ownership> result = turn(participant().with(Intent.ORDER), store.record);
     if (serves) {
@@ -257,7 +269,7 @@ final class Node {
           read.filter(r -> read.equals(store.record) && OwnerBookmark.fits(r, me))
               .or(() -> bookmark)
               .filter(_ -> owns());
-      Invariants.afterAnswer(this);
+      Invariants.afterAnswer(this, read);
     }
     known = known.next(new NodeEvent.Gossiped(members(), answer));
     if (serves && answer.isPresent()) {
@@ -272,10 +284,7 @@ final class Node {
         && me.hasLeft(world.first.url)) {
       Store old = world.first;
       OwnerRecord record = OwnerRecord.inForce(old.record, old.history().orElseThrow());
-      old.record =
-          ownedFirst
-              .flatMap(at -> record.leftBy(me, at, store.url))
-              .or(() -> old.record);
+      old.record = ownedFirst.flatMap(at -> record.leftBy(me, at, store.url)).or(() -> old.record);
       ownedFirst = Optional.empty();
     }
   }
@@ -336,6 +345,7 @@ final class Node {
               .toList();
       backedUp = false;
       data = new Data(++world.lastClusterId, 1, List.of(name), backup.writes(), ancestors);
+      inspect();
       serve();
     }
   }
@@ -424,6 +434,18 @@ final class Node {
         identity, head(), contradicts ? Set.of(HistoryRule.Evidence.CONTRADICTS_STORE) : Set.of());
   }
 
+  /**
+   * Whether the store recorded a successor before the current tick, so that this node can know it.
+   */
+  boolean wasReplaced() {
+    return truth.replaced && truth.replacedMillis < world.millis;
+  }
+
+  /** Returns the addresses in this node's discovery. */
+  Set<String> discovered() {
+    return name.equals("b") ? Set.of() : Set.of("a", "m");
+  }
+
   boolean owns() {
     return answer.filter(Ownership::isOwner).isPresent();
   }
@@ -471,7 +493,7 @@ final class Node {
             HEALTH_CHECK_TIMEOUT,
             data == null ? "rebooted" : "boot",
             machines(),
-            name.equals("b") ? Set.of() : Set.of("a"),
+            discovered(),
             Set.of());
     Participant me =
         known.participant(

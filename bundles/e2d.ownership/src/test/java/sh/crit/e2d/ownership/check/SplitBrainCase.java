@@ -53,11 +53,13 @@ enum SplitBrainCase {
       case CLONE -> starting.truth.cloned || serving.truth.cloned;
       case COMMAND -> starting.truth.ordered;
       case OTHER_STORE -> starting.store != serving.store;
-      case CANNOT_ANSWER -> !serving.hasBeenReachable();
+      // A claim that was made in such a moment stays valid.
+      case CANNOT_ANSWER ->
+          !serving.hasBeenReachable() || (serving.truth.servedBeside && !serving.owns());
       case STARTS_WITHOUT_STORE -> !starting.linked || serving.truth.startedUnlinked;
       case RESTART -> starting.truth.servedBeside;
       case OLD_MEMBERS ->
-          (serving.truth.recovered && !starting.truth.replaced)
+          (serving.truth.recovered && !starting.wasReplaced())
               || (starting.truth.recovered
                   && serving.truth.startedMillis > starting.truth.askedMillis);
       case LOST_RECORD -> starting.store.lostUnbackedOwner;

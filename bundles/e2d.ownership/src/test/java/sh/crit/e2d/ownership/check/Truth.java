@@ -6,6 +6,9 @@ final class Truth {
   boolean reverted;
   boolean recovered;
 
+  /** Whether this node has served as the recorded owner of the first store. */
+  boolean ownedFirst;
+
   /** When the operator ran {@code e2d recover}. */
   long askedMillis;
 
@@ -22,8 +25,14 @@ final class Truth {
   /** Whether this data has served while another cluster did. */
   boolean servedBeside;
 
-  /** The cluster that has answered this empty node, although the node does not discover it. */
+  /** The cluster that has held up this empty node, although the node has never discovered it. */
   String heardOf = "";
+
+  /** Whether that cluster has answered the node. */
+  boolean hasHeard;
+
+  /** The last cluster of which the record has listed a machine that this node discovers. */
+  String discovered = "";
 
   /** How many more ticks must pass until another node can have seen this one answer again. */
   int unreachableFor;

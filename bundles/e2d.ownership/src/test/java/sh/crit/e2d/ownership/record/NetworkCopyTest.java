@@ -32,7 +32,8 @@ class NetworkCopyTest {
             Map.of(),
             OwnerRecord.Exchange.NONE,
             Map.of(),
-            "", false);
+            "",
+            false);
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));

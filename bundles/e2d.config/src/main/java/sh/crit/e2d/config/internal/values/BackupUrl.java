@@ -43,7 +43,7 @@ final class BackupUrl {
 
   private static final Pattern SECOND_URL = Pattern.compile("[,;][a-z0-9]+://");
 
- private static final String RIGHT =
+  private static final String RIGHT =
       "write file:///path, s3://bucket/path or https://REGION" + SPACES + "/space/path";
 
   /** Matches URL forms for Google Cloud Storage that other tools use, but e2d does not support. */
@@ -184,7 +184,9 @@ final class BackupUrl {
       values.refuse(key, url, "is not a URL; " + RIGHT);
     } else if (!text.chars().allMatch(c -> c > ' ' && c != 127)) {
       values.refuse(key, url, "has a space in it; write %20 for a space");
-    } else if (SECOND_URL.matcher(rest).find()) { values.refuse(key, url, "lists several stores; write one URL"); } else if (scheme.equals("file") && !authority.isEmpty()) {
+    } else if (SECOND_URL.matcher(rest).find()) {
+      values.refuse(key, url, "lists several stores; write one URL");
+    } else if (scheme.equals("file") && !authority.isEmpty()) {
       values.refuse(key, url, "is not an absolute path; write file:/// and the path");
     } else if (!scheme.equals("file") && authority.isEmpty()) {
       values.refuse(key, url, "has no bucket or host; write it after " + scheme + "://");

@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.ownership.node.HomeMachine;
-import sh.crit.e2d.ownership.node.NodeOwnership;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -110,18 +109,16 @@ final class PreviousStores {
   }
 
   /** The new URL has no credentials, because the configuration refuses them. */
- private void mark(Participant me, String url, HomeMachine ownedAt) throws E2dException {
+  private void mark(Participant me, String url, HomeMachine ownedAt) throws E2dException {
     try (Catalog old =
-            new Catalog(known.stores().openUrl(url), new CatalogCache(), () -> Viewpoint.NONE)) {
-      
+        new Catalog(known.stores().openUrl(url), new CatalogCache(), () -> Viewpoint.NONE)) {
+
       Listing listing = old.listing();
       Optional<OwnerRecord.History> history = listing.history();
       OwnerObject object = new OwnerObject(inFormOf(listing));
       Optional<OwnerRecord> stored = object.read(old);
       Optional<OwnerRecord> marked =
-          history.flatMap(h ->
-              OwnerRecord.inForce(stored, h)
-                  .leftBy(me, ownedAt, known.url()));
+          history.flatMap(h -> OwnerRecord.inForce(stored, h).leftBy(me, ownedAt, known.url()));
       if (marked.isPresent()) {
         object.write(old, marked.get());
         LOG.info("{} now says that this cluster has moved to {}", url, known.url());

@@ -135,12 +135,15 @@ public final class MemberNodes {
   }
 
   /**
- * The digests of the members' stores that differ from this node's, as last gossiped; an empty string if unknown. An earlier URL may name the same place, so this node's own never counts as another store.
- */
- public Set<String> otherStores(String own) {
+   * The digests of the members' stores that differ from this node's, as last gossiped; an empty
+   * string if unknown. An earlier URL may name the same place, so this node's own never counts as
+   * another store.
+   */
+  public Set<String> otherStores(String own) {
     return members().stream()
         .filter(member -> !isSelf(member))
-        .map(member -> lastSeen(member).flatMap(NodeInfo::owner).map(OwnerInfo::store).orElse("")).filter(store -> !store.equals(own))
+        .map(member -> lastSeen(member).flatMap(NodeInfo::owner).map(OwnerInfo::store).orElse(""))
+        .filter(store -> !store.equals(own))
         .collect(Collectors.toSet());
   }
 
