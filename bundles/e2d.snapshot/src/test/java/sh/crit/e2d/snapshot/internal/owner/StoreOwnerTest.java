@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
@@ -212,7 +213,10 @@ class StoreOwnerTest {
     first.etcd.term++;
     String after = first.backup(owner, 50).id();
     Backups empty = first.node().offers();
-    String question = assertThrows(E2dException.class, empty::newest).getMessage();
+    E2dException refusal = assertThrows(E2dException.class, empty::newest);
+    assertEquals(ErrorCode.PRECONDITION_FAILED, refusal.code());
+    assertEquals(empty.choice().orElseThrow().newest().id(), refusal.subject());
+    String question = refusal.getMessage();
     assertTrue(
         question.contains("e2d restore " + before) && question.contains("e2d restore " + after),
         question);

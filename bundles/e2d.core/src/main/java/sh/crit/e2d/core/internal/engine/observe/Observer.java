@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.LocalNode;
@@ -266,7 +267,8 @@ public final class Observer {
     } catch (E2dException e) {
       return restorer
           .choice()
-          .filter(asked -> asked.why().equals(e.getMessage()))
+          .filter(asked -> e.code() == ErrorCode.PRECONDITION_FAILED)
+          .filter(asked -> asked.newest().id().equals(e.subject()))
           .map(asked -> BackupState.holds(asked.newest()).with(asked))
           .filter(BackupState::awaitsChoice)
           .orElseThrow(() -> e);

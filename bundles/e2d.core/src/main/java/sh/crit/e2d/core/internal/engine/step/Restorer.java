@@ -16,7 +16,12 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
  * be made on the decision thread. An {@link E2dException} says what the operator must fix.
  */
 public interface Restorer {
-  /** The newest usable backup. Empty when the store answers and has none. */
+  /**
+   * The newest usable backup. Empty when the store answers and has none.
+   *
+   * @throws E2dException with the code {@code PRECONDITION_FAILED} and the backup's ID as its
+   *     subject, if the operator must make a {@link #choice} first
+   */
   Optional<BackupState.Offer> newest() throws E2dException;
 
   /** A number that changes while {@link #newest} makes progress. Does not block. */
