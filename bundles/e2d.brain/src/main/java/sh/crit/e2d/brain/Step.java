@@ -82,7 +82,9 @@ public sealed interface Step {
   record MarkRestored(ClusterReading basis, Ballot ballot) implements Step {
     @Override
     public String describe() {
-      return "mark the cluster as restored from backup " + ballot.backup();
+      return "check that e2d's own keys name backup "
+          + ballot.backup()
+          + " as the cluster's origin";
     }
   }
 
