@@ -125,8 +125,7 @@ final class BundleMaker implements RecoveryBundles {
 
   private BundleWriter collect(BundleSources.Maker node, Consumer<String> progress)
       throws E2dException {
-    Snapshots.Target newest = sources.newest(progress);
-    prepare(newest);
+    prepare(sources.newest(progress));
     Path store = work.resolve("store");
     Path published = store.resolve(RecoveryFiles.STORE_NAME);
     BackupView backup = sources.copy(published.toUri().toString(), progress);
@@ -135,7 +134,7 @@ final class BundleMaker implements RecoveryBundles {
     } catch (IOException e) {
       throw BundleErrors.unwritable(published, e);
     }
-    long revision = backup.id().equals(newest.base().id()) ? newest.revision() : backup.revision();
+
     Description description =
         new Description(
             BundleWriter.FORMAT,
@@ -144,7 +143,7 @@ final class BundleMaker implements RecoveryBundles {
             backup.clusterId(),
             backup.id(),
             backup.time(),
-            revision,
+            backup.revision(),
             backup.size(),
             node.versions(),
             node.plugins());

@@ -72,15 +72,15 @@ final class TestSources implements BundleSources {
 
   @Override
   public Snapshots.Target newest(Consumer<String> progress) {
-    return new Snapshots.Target(ID + "@50", 50, view(), "", "");
+    return new Snapshots.Target(ID + "@50", 50, view(41), "", "");
   }
 
-  private BackupView view() {
+  private BackupView view(long revision) {
     return new BackupView(
         ID,
         "",
         "2026-01-02T03:04:05Z",
-        41,
+        revision,
         backup.length,
         backup.length,
         "",
@@ -110,7 +110,7 @@ final class TestSources implements BundleSources {
     }
     copying.accept(progress);
     duringCopy.run();
-    return view();
+    return view(50);
   }
 
   @Override

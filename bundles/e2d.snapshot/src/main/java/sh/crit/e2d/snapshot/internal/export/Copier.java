@@ -60,13 +60,16 @@ public record Copier(
     InstantSource clock) {
   private static final String OPERATION = "snapshot.copy";
 
+  /** A backup in the target store, and the last revision of its changes there. */
+  private record Copied(Entry backup, long reach) {}
+
   /**
    * Copies a backup, reads the copy back, and copies the changes after the backup. The copy becomes
    * the target store's newest backup, unless that store's newest backup is later or belongs to
    * another cluster.
    *
    * @param id the ID of the backup; empty for the newest state
-   * @return the copy
+   * @return the copy, with the last revision of its changes
    */
   public BackupView copy(Catalog from, String id, String to, Consumer<String> progress)
       throws E2dException {
@@ -86,22 +89,25 @@ public record Copier(
               .map(Entry::id)
               .collect(Collectors.toSet()));
       Listing before = there.listing();
+      long reach = 0;
       for (Entry previous : others) {
         progress.accept("some of the latest changes follow backup " + previous.id());
         Entry placed = placed(listing, before, previous);
         noteUsers(Point.of(previous), from, placed, there);
-        copy(from, previous.object(), placed, there, progress);
+        reach = Math.max(reach, copy(from, previous.object(), placed, there, progress).reach());
       }
       Entry entry = placed(listing, before, described(from, wanted, progress));
       noteUsers(Point.of(wanted), from, entry, there);
-      Entry copied = copy(from, wanted.object(), entry, there, progress);
+      Copied copied = copy(from, wanted.object(), entry, there, progress);
       LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
       FileRetention.copy(from, there, wanted, progress);
       // Check again for a change of etcd's users, which may have happened during the changes that
       // were just copied.
-      Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
+      Optional<String> warning =
+          noteUsers(reached(from, wanted), from, copied.backup(), there).warning();
       warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));
-      return Views.withProblem(Views.of(there.store(), copied), warning);
+      BackupView view = Views.withProblem(Views.of(there.store(), copied.backup()), warning);
+      return Views.upTo(Math.max(reach, copied.reach()), view);
     }
   }
 
@@ -164,7 +170,7 @@ public record Copier(
         .toList();
   }
 
-  private Entry copy(
+  private Copied copy(
       Catalog from, String object, Entry entry, Catalog there, Consumer<String> progress)
       throws E2dException {
     Optional<Entry> present = there.listing().entry(entry.id());
@@ -173,9 +179,9 @@ public record Copier(
     }
     Entry copied =
         present.isPresent() ? present.get() : stored(from, object, entry, there, progress);
-    changes.run(from, entry, there, copied, progress);
+    long reach = changes.run(from, entry, there, copied, progress);
     publish(there, copied, progress);
-    return copied;
+    return new Copied(copied, reach);
   }
 
   /**

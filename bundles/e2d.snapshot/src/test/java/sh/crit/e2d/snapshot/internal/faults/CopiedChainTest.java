@@ -78,8 +78,10 @@ class CopiedChainTest {
   @MethodSource("forms")
   void theCopyHasEveryRevisionAndTime(BackupFormat form) throws Exception {
     prepare(form);
-    List<String> told = copy("");
+    List<String> told = new ArrayList<>();
+    long reported = world.node().service().copy("", World.OTHER, told::add).revision();
 
+    assertEquals(world.etcd.revision, reported);
     assertReaches(world.etcd.revision);
     for (Map.Entry<Instant, Long> time : times.entrySet()) {
       String id = there().service().find("", time.getKey()).id();

@@ -45,10 +45,11 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
    *
    * @param original the backup in the source store
    * @param base the backup in the target store
+   * @return the last revision of the chain in the target store
    * @throws E2dException PRECONDITION_FAILED if different changes follow the backup in the target
    *     store
    */
-  public void run(
+  public long run(
       Catalog from, Entry original, Catalog there, Entry base, Consumer<String> progress)
       throws E2dException {
     Chain chain = chains.follow(from, original);
@@ -61,11 +62,12 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
         copy(from, chunk, there);
       }
     }
+    long reach = Math.max(chain.reach(), present.reach());
     if (chain.hasChunks()) {
       progress.accept(
-          "the changes after backup %s exist there up to revision %s"
-              .formatted(base.id(), Math.max(chain.reach(), present.reach())));
+          "the changes after backup %s exist there up to revision %s".formatted(base.id(), reach));
     }
+    return reach;
   }
 
   /** Checks that one chain is a prefix of the other, regardless of how each is merged. */
