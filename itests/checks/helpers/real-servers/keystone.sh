@@ -41,6 +41,8 @@ start_keystone() { # URL of the object store, to which the ID of the project is 
   rm -rf "$dir"
   mkdir -p "$dir/keys"
   "$python" -c 'import base64, os; print(base64.urlsafe_b64encode(os.urandom(32)).decode(), end="")' >"$dir/keys/0"
+  # Keystone leaves reads open until its garbage is collected. Without a write-ahead log, they make its own writes fail.
+  "$python" -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute("PRAGMA journal_mode=WAL")' "$dir/keystone.db"
   cat >"$dir/keystone.conf" <<END
 [database]
 connection = sqlite:///$dir/keystone.db
