@@ -3,12 +3,21 @@ package sh.crit.e2d.config.internal.osgi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import sh.crit.e2d.config.ConfigurationProblem;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
 
 /** Warnings about a configuration that is not, or not fully, active; one line each. */
 final class Notices {
+  /** The keys that do not change while etcd keeps running. */
+  private static final List<String> OF_ETCD =
+      Stream.of(Keys.DATA_DIR, Keys.HOST, Keys.LISTEN_CLIENT, Keys.LISTEN_PEER)
+          .map(Key::fullName)
+          .toList();
+
   /** The maximum number of mistakes that are shown. */
   private static final int MAX = 10;
 
@@ -44,7 +53,10 @@ final class Notices {
                 + change.from()
                 + " to "
                 + change.to()
-                + "; takes effect after bin/stop and bin/start")
+                + "; takes effect after "
+                + (OF_ETCD.contains(change.key())
+                    ? "a restart of the node: systemctl restart e2d, or bin/stop and bin/start"
+                    : "a restart of e2d: e2d detach, and without systemd also bin/start"))
         .toList();
   }
 

@@ -138,11 +138,11 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
     assertEquals(
         List.of(
             file
-                + ":1: name changed from node-1 to node-2; takes effect after bin/stop and bin/start",
+                + ":1: name changed from node-1 to node-2; takes effect after a restart of e2d: e2d detach, and without systemd also bin/start",
             file
                 + ":2: clientAddr changed from 0.0.0.0:2379 to 0.0.0.0:"
                 + port
-                + "; takes effect after bin/stop and bin/start"),
+                + "; takes effect after a restart of the node: systemctl restart e2d, or bin/stop and bin/start"),
         logged(Level.WARN));
     assertEquals(logged(Level.WARN), publisher.warnings());
     assertEquals("node-1", property(CORE, "name"));
@@ -178,7 +178,7 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
     assertEquals(
         List.of(
             file
-                + ":1: clusterToken changed from one to another; takes effect after bin/stop and bin/start"),
+                + ":1: clusterToken changed from one to another; takes effect after a restart of e2d: e2d detach, and without systemd also bin/start"),
         publisher.warnings());
   }
 
