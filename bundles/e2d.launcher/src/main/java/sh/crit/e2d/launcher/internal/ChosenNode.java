@@ -46,6 +46,10 @@ final class ChosenNode implements StoredSettings.Loader {
     this.checker = new LibraryChecker(layout, environment);
   }
 
+  Map<String, String> environment() {
+    return environment;
+  }
+
   /** The data directory that the node uses now, or else the configured one. */
   NodeFiles files() throws E2dException {
     return checker.locate(

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -61,6 +62,10 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
         throw e;
       }
     }
+    OptionalInt done = ServiceVariables.rerun(context, call, choice);
+    if (done.isPresent()) {
+      return done.getAsInt();
+    }
     DoctorView view = examine(call, choice, context.node(choice).read());
     context.print(
         (call.json() ? ViewJson.write(view) : DoctorText.of(view, TextLayout.PLAIN))
@@ -113,8 +118,8 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
   }
 
   /**
-   * Checks the backup store. A failure is only a warning, because the e2d service may have
-   * different credentials from this command.
+   * Checks the backup store. A failure is only a warning, because the service has other permissions
+   * than this command.
    */
   private List<Finding> ofStore(String node, ConfigurationChoice choice) {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
@@ -127,7 +132,7 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
           new Finding(
               node, "store", Result.UNCHECKED, e.getMessage(), "check again when the node runs"));
     }
-    String caveat = "; this command does not read /etc/e2d.conf, so check again when the node runs";
+    String caveat = "; check again when the node runs";
     return ViewJson.read(answer.toString(StandardCharsets.UTF_8), DoctorView.class)
         .findings()
         .stream()

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -51,11 +52,18 @@ record StandaloneCommands(OfflineContext context) implements OfflineCommand {
           + " undoes the restore. See docs/start/companion.md in the manual.";
 
   @Override
-  public int run(Call call) throws E2dException {
+  public int run(Call call) throws E2dException, InterruptedException {
     if (needsNode(call)) {
       return new RemoteCommands(context).ask(call);
     }
     ConfigurationChoice choice = context.choice(call);
+    // Another store than the service's may need other credentials.
+    if (call.name().startsWith("snapshot ") && !call.has("--url")) {
+      OptionalInt done = ServiceVariables.rerun(context, call, choice);
+      if (done.isPresent()) {
+        return done.getAsInt();
+      }
+    }
     int exitCode = runWithoutNode(call, choice, context.process().out());
     if (exitCode == OfflineContext.SUCCESS && call.name().equals("snapshot export")) {
       separateWal(choice).map(WAL_WARNING::formatted).ifPresent(context.process().err()::println);
